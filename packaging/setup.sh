@@ -29,7 +29,7 @@ declare -A package_of=(
   [qemu-storage-daemon]=qemu-system-common [qemu-img]=qemu-utils [/usr/share/OVMF/OVMF_CODE_4M.fd]=ovmf [/usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so]=qemu-block-extra
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
-  [systemd-nspawn]=systemd-container [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
+  [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
@@ -45,8 +45,8 @@ s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server 
 database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
 # What instant recovery runs, and the initiators and checkers that its tests use.
 recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so iscsi-test-cu iscsid fio fusermount3 sfdisk mkfs.fat mcopy objcopy setfacl setcap /usr/lib/grub/i386-pc/boot.img)
-# What the tests of shell completion and man pages run, and what builds and boots the package's minimal Debian.
-package_needs=(zsh fish mandoc mmdebstrap systemd-nspawn)
+# What the tests of shell completion, man pages and released state run, and what builds and boots the package's minimal Debian.
+package_needs=(xz zsh fish mandoc mmdebstrap systemd-nspawn)
 # What the tests of file sync run: ssh, and a file system that ignores case.
 sync_needs=(ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 # What the tests of node deployment run.

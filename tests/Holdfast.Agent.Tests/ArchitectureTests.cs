@@ -7,6 +7,7 @@ using Holdfast.Agent.Features;
 namespace Holdfast.Agent.Tests;
 
 /// <summary>Checks the code against the tables in <c>docs/design/overview.md</c>.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed partial class ArchitectureTests
 {
     private const string AgentNamespace = "Holdfast.Agent.";

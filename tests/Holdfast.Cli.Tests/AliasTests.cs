@@ -4,6 +4,7 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AliasTests
 {
     private const string VaultKeys = "vault: /srv/vault, password-file: /etc/key";

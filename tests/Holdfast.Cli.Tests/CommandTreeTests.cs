@@ -6,6 +6,7 @@ using Holdfast.Cli.Resources;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed partial class CommandTreeTests
 {
     public static TheoryData<string> EveryCommand => [.. Walk(HoldfastCommandLine.Build(), "")];

@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ConfigCheckTests
 {
     private const string Job = "kind: Job\nname: j\nvault: /v\npassword-file: /p\n";

@@ -2,6 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class DamagedCopyTests
 {
     [Theory]

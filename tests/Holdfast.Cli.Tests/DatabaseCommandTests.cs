@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DatabaseCommandTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-database-cli-");

@@ -3,6 +3,7 @@ using Holdfast.Cli.Resources;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class DeclarationTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-cli-");

@@ -3,6 +3,7 @@ using Holdfast.Cli.Machine;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class DeployPrerequisitesTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Cli.Tests.Files;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Messages that a user depends on while setting up the first backups.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class FirstUseTests
 {
     [Fact]

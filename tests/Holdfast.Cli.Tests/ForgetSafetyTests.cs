@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ForgetSafetyTests : IAsyncLifetime
 {
     private ScratchVault _scratch = null!;

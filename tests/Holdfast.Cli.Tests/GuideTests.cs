@@ -4,6 +4,7 @@ using Holdfast.Cli.Tests.Files;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Runs the <c>sh</c> blocks of a guide in order, in one shell, in an empty directory.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed partial class GuideTests
 {
     [Theory]

@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class HistoryTests
 {
     private const string Api = "/v1/management/service/api/v1/history";

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>In memory: a file system that cannot share blocks, whatever machine this is.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ImageTests : IAsyncLifetime
 {
     private const int Length = 3 << 20;
@@ -25,6 +26,7 @@ public sealed class ImageTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task An_image_is_backed_up_continued_and_restored()
     {
         var image = _scratch["disk+1.img"];

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class KnownVaultTests
 {
     private const string Service = "/v1/management/service/api/v1";

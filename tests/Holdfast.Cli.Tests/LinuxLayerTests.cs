@@ -5,6 +5,7 @@ using System.Text;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Only Holdfast.Linux and the standalone leash use the operating system directly.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class LinuxLayerTests
 {
     private const string Layer = "Holdfast.Linux";

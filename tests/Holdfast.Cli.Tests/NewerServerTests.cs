@@ -1,6 +1,7 @@
 namespace Holdfast.Cli.Tests;
 
 /// <summary>During a rolling upgrade, responses can have fields that this version does not know.</summary>
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class NewerServerTests
 {
     private const string Service = "/v1/management/service/api/v1";

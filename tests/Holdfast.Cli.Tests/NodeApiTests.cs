@@ -2,6 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class NodeApiTests
 {
     private const string Done = """{"message":"It is done."}""";

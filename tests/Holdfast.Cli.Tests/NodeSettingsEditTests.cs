@@ -4,6 +4,7 @@ using Holdfast.Cluster.Nodes;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class NodeSettingsEditTests
 {
     private static readonly NodeSettings Present = new() { Description = "rack 4", Jobs = 2 };

@@ -4,6 +4,7 @@ using Holdfast.Cli.Output;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class OutputTests : IAsyncLifetime
 {
     private ScratchVault _scratch = null!;
@@ -31,6 +32,7 @@ public sealed class OutputTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_backup_goes_on_when_nobody_looks_on_any_more()
     {
         var path = _scratch.Write("data/a.txt", "one");

@@ -2,6 +2,7 @@ using Holdfast.Cli.Recoveries;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class PinRemovalTests
 {
     [Fact]

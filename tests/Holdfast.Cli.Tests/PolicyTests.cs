@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyTests : IDisposable
 {
     private const string Service = "/v1/management/service/api/v1";

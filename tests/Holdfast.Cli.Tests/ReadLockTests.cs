@@ -1,6 +1,7 @@
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Who reads holds a lock, so that no prune takes away what is being read; and does not begin beside one.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ReadLockTests : IAsyncLifetime
 {
     private const int MoreThanAPipeHolds = 4 * 1024 * 1024;

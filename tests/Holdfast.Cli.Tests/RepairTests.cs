@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RepairTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RestoreTests : IAsyncLifetime
 {
     private ScratchVault _scratch = null!;
@@ -96,6 +97,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Of_a_backup_of_relative_paths_the_directory_is_to_be_named_before_anything_is_removed()
     {
         _scratch.Restic("backup", "data");

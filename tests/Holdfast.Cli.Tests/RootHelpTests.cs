@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class RootHelpTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Backends;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>The commands that people use, on a vault in a bucket of an S3 server that nobody here wrote; restic reads it there too.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class S3VaultTests(SwiftServer server) : IClassFixture<SwiftServer>, IDisposable
 {
     private const string Password = "secret";
@@ -13,6 +14,7 @@ public sealed class S3VaultTests(SwiftServer server) : IClassFixture<SwiftServer
     public void Dispose() => _scratch.Dispose();
 
     [SwiftFact]
+    [Slow]
     public async Task A_vault_lives_in_a_bucket_from_its_first_day_to_a_prune_and_restic_reads_it_there()
     {
         var vault = server.NewVault().ToString();

@@ -4,6 +4,7 @@ using Holdfast.Cli.Consoles;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SettingsEditTests
 {
     private static readonly JsonObject Settings = JsonNode.Parse("""{"history":{"eventsDays":90},"secondPerson":{"all":false,"acts":["node.evict"]},"consoleAddress":null,"revision":"1"}""")!.AsObject();

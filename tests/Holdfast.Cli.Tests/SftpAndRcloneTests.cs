@@ -4,6 +4,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Runs commands against sshd and rclone, in namespaces with only loopback and a private ~/.ssh.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class SftpAndRcloneTests
 {
     private const string Setup = """
@@ -79,7 +80,7 @@ public sealed class SftpAndRcloneTests
         );
 
     [RootFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public Task Registered_vaults_are_created_backed_up_to_and_copied_by_the_cluster() =>
         RunAsync(
             """

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Holdfast.Cli.Tests;
 
 /// <summary>Lists of what is to be backed up: restic must store the very same for the same list.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class SourceListTests : IAsyncLifetime
 {
     private const string Tree = """

@@ -3,6 +3,7 @@ using Holdfast.Cli.Output;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class TerminalEscapeTests
 {
     [Fact]

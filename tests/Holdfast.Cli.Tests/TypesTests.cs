@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class TypesTests
 {
     [Fact]

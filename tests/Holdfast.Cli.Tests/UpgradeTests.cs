@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class UpgradeTests
 {
     private const string Walk = "POST /v1/upgrade?finish=false";

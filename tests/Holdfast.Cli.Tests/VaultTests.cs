@@ -2,6 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-cli-vault-");

@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class WaitTests
 {
     private const string Done = """{"message":"Role web moves."}""";

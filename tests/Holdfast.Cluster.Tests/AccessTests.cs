@@ -2,6 +2,7 @@ using Holdfast.Cluster.Access;
 
 namespace Holdfast.Cluster.Tests;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AccessTests
 {
     private static readonly AccessRecord Office = AccessRecord.Empty

@@ -10,6 +10,7 @@ using Microsoft.Playwright;
 namespace Holdfast.Console.Tests;
 
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class AlertChannelTests(Browser browser)
 {
     [ConsoleFact]

@@ -9,6 +9,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>The service has one node, so the browser answers the requests about an existing database itself.</summary>
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class DatabaseTests(Browser browser)
 {
     private const string Loss = "Promoting c would lose 2 KiB of WAL.";

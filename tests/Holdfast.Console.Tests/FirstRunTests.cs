@@ -8,6 +8,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>A newcomer's first minutes, on a cluster that nobody has signed in to.</summary>
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed partial class FirstRunTests(Browser browser) : IDisposable
 {
     private const int MaxSteps = 20;

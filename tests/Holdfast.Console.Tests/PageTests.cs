@@ -2,6 +2,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>Every page of a service that has been at work, on a desktop in light or on a phone in dark, and in the long tier on both: that it is there, that axe finds no serious fault, that nothing is wider than the window. What it looked like is kept.</summary>
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class PageTests(Browser browser)
 {
     private static readonly (string Path, string Title)[] Pages =

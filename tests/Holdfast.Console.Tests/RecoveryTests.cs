@@ -4,9 +4,11 @@ using Microsoft.Playwright;
 namespace Holdfast.Console.Tests;
 
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class RecoveryTests(Browser browser)
 {
     [ConsoleFact(NeedsRoot = true)]
+    [Slow]
     public async Task A_virtual_machine_is_started_from_a_snapshot_used_and_discarded()
     {
         await using var vault = await KnownVault.CreateAsync(browser.Service, "machines");

@@ -4,6 +4,7 @@ using Microsoft.Playwright;
 namespace Holdfast.Console.Tests;
 
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class RerunTests(Browser browser)
 {
     [ConsoleFact]

@@ -4,6 +4,7 @@ using Holdfast.Management.Tests.Service;
 namespace Holdfast.Console.Tests;
 
 /// <summary>What the console decides, apart from any browser: its own tests, and its types.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class ScriptTests
 {
     [ConsoleTheory]

@@ -9,6 +9,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>The service has no shared disk, so the browser itself answers for an existing volume.</summary>
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class SharedVolumeTests(Browser browser)
 {
     private readonly ConcurrentQueue<string> _changes = new();

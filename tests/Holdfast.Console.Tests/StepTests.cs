@@ -6,6 +6,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>What administrators do, in a browser.</summary>
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class StepTests(Browser browser)
 {
     [ConsoleFact]
@@ -287,6 +288,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_file_is_found_in_a_snapshot_and_brought_back()
     {
         var contents = await browser.ContentsAsync();
@@ -328,6 +330,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_vault_is_made_shown_what_rules_would_forget_given_a_password_and_a_file_out_of_it_downloaded()
     {
         var state = browser.Service.State;
@@ -383,6 +386,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_database_is_found_in_a_vault_and_brought_back_as_it_was_at_the_end_of_a_backup()
     {
         await using var vault = await KnownVault.CreateAsync(browser.Service, "databases");
@@ -418,6 +422,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_snapshot_is_put_on_hold_released_forgotten_by_its_name_and_brought_back()
     {
         await using var vault = await KnownVault.CreateAsync(browser.Service, "shelf");

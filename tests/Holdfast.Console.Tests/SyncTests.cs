@@ -4,6 +4,7 @@ using Microsoft.Playwright;
 namespace Holdfast.Console.Tests;
 
 [Collection(BrowserCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class SyncTests(Browser browser)
 {
     private const string Markup = "<img src=x onerror=alert(1)>.txt";
@@ -11,6 +12,7 @@ public sealed class SyncTests(Browser browser)
     private ApiClient Api => browser.Service.Admin;
 
     [ConsoleFact]
+    [Slow]
     public async Task A_sync_is_created_with_a_preview_and_loses_nothing_to_a_conflict_or_a_mass_deletion()
     {
         using var folders = new SyncFolders();

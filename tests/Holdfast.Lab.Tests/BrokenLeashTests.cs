@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.Lab.Tests;
 
 /// <summary>That the count of double ownership is not zero by construction: with the leash out of order it is not.</summary>
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class BrokenLeashTests
 {
     private const string Role = "echo";

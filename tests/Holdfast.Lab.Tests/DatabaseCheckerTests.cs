@@ -5,9 +5,11 @@ using Xunit;
 namespace Holdfast.Lab.Tests;
 
 /// <summary>The database campaign's verdict means something only if its checks can fail.</summary>
+[Tier(Tier.Quick), Area(Area.Tooling)]
 public sealed class DatabaseCheckerTests
 {
     [PostgresFact]
+    [Tier(Tier.Lab)]
     public async Task Promoting_a_stale_standby_by_hand_shows_as_lost_commits_and_two_primaries()
     {
         await using var lab = await LabNetwork.CreateAsync(

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests;
 
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class DiskTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

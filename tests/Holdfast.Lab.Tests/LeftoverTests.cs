@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Holdfast.Lab.Disks;
 using Holdfast.Lab.Linux;
@@ -6,6 +5,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests;
 
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class LeftoverTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -15,11 +15,10 @@ public sealed class LeftoverTests
     public async Task A_killed_lab_is_swept_by_the_next_one()
     {
         using var victim = StartLab();
-        var id = (await victim.StandardOutput.ReadLineAsync())!;
+        var id = (await victim.ReadLineAsync())!;
         Assert.NotEmpty(Traces(id));
 
-        victim.Kill();
-        await victim.WaitForExitAsync();
+        await victim.KillAsync();
         await using var next = await LabNetwork.CreateAsync(new LabOptions { StateDiskBytes = 64 << 20 });
 
         Assert.Empty(Traces(id));
@@ -30,9 +29,9 @@ public sealed class LeftoverTests
     public async Task Hosts_and_disks_of_a_killed_lab_end_by_themselves()
     {
         using var victim = StartLab();
-        var id = (await victim.StandardOutput.ReadLineAsync())!;
+        var id = (await victim.ReadLineAsync())!;
 
-        victim.Kill();
+        await victim.KillAsync();
 
         await Waiting.UntilAsync(() => Traces(id).All(trace => trace.StartsWith("folder", StringComparison.Ordinal)), Limit, "something lives on");
         await LabLeftovers.SweepAsync(Folder);
@@ -65,12 +64,11 @@ public sealed class LeftoverTests
     public async Task An_interrupted_lab_leaves_nothing()
     {
         using var victim = StartLab();
-        var id = (await victim.StandardOutput.ReadLineAsync())!;
+        var id = (await victim.ReadLineAsync())!;
 
-        Libc.kill(victim.Id, (int)Signal.Terminate);
-        await victim.WaitForExitAsync();
+        var ended = await victim.StopAsync();
 
-        Assert.Equal(128 + 15, victim.ExitCode);
+        Assert.Equal(128 + 15, ended.ExitCode);
         Assert.Empty(Traces(id));
     }
 
@@ -87,12 +85,11 @@ public sealed class LeftoverTests
         Assert.Equal("a\n", (await host.RunAsync(["hostname"], Limit)).Output);
     }
 
-    private static Process StartLab()
+    private static TestProcess StartLab()
     {
         var start = Command.StartInfo([DotnetHost.Path, typeof(LeftoverTests).Assembly.Location]);
-        start.RedirectStandardOutput = true;
         start.RedirectStandardInput = true;
-        return Process.Start(start)!;
+        return TestProcess.Start(start);
     }
 
     // Everything on the machine that carries the lab's name, whether or not the lab lives.

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests;
 
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class ObservationTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests;
 
+[Tier(Tier.Quick), Area(Area.Tooling)]
 public sealed class OutageTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.Lab.Tests;
 
 /// <summary>That a power-off of the lab is one that a database notices: the referee is PostgreSQL itself.</summary>
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class PostgresTests : IAsyncLifetime
 {
     private const string Data = "/var/lib/holdfast/postgres";

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Holdfast.Lab.Tests;
 
+[Tier(Tier.Lab), Area(Area.Tooling)]
 public sealed class StallTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);

@@ -7,6 +7,7 @@ using Holdfast.Simulation.Stores;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Failsafe mode and suspension in virtual time.</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class FailsafeTests
 {
     private const int Seeds = 5;

@@ -3,6 +3,7 @@ using Holdfast.Simulation.Campaigns;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Seeds that once found a bug. What each found is also a test of its own where it was mended, since another change may give the seed another story.</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class FoundSeedTests
 {
     [Theory]

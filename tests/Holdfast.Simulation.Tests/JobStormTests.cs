@@ -3,6 +3,7 @@ using Holdfast.Simulation.Jobs;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Owners of jobs are killed around due times, 80 times and with HOLDFAST_LONG=1 five thousand: one row a due run, and one effect a completed one.</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class JobStormTests
 {
     private static readonly int Kills = Tier.IsLong ? 5_000 : 80;

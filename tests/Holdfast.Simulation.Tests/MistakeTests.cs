@@ -5,6 +5,7 @@ using Holdfast.Simulation.Mistakes;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Every rule of the lease protocol is switched off once, and the simulation must notice: else it would prove nothing.</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class MistakeTests
 {
     private const int MostSeeds = 600;
@@ -18,7 +19,7 @@ public sealed class MistakeTests
 
     [Theory]
     [MemberData(nameof(MetByStorms))]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public void A_rule_that_is_not_kept_is_noticed_by_some_storm(Mistake mistake)
     {
         // One after the other: a storm that goes wrong can take a hundred times as long, and one is enough.

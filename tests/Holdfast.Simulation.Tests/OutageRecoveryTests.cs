@@ -7,6 +7,7 @@ using Holdfast.Simulation.Stores;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>Outages that end close to the owner's deadline, when only some leases have lapsed (leases rule 28).</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class OutageRecoveryTests
 {
     public static TheoryData<string> Profiles => [.. TimingProfile.All.Select(profile => profile.Name)];

@@ -4,6 +4,7 @@ using Holdfast.Simulation.Replication;
 
 namespace Holdfast.Simulation.Tests;
 
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class ReplicationStormTests
 {
     private const int SearchLimit = 3_000;

@@ -5,6 +5,7 @@ using Holdfast.Simulation.Stores;
 
 namespace Holdfast.Simulation.Tests;
 
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class SimulationRunTests
 {
     [Fact]

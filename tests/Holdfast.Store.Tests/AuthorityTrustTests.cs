@@ -5,6 +5,7 @@ using System.Security.Authentication;
 
 namespace Holdfast.Store.Tests;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class AuthorityTrustTests
 {
     [Fact]

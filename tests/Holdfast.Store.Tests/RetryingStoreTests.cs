@@ -4,6 +4,7 @@ using static Holdfast.Store.Tests.Transactions;
 
 namespace Holdfast.Store.Tests;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class RetryingStoreTests : IDisposable
 {
     private static readonly StoreTransaction Create = Writes(("roles/a", "1"), ("owners/a", "2")).If("roles/a", 0);

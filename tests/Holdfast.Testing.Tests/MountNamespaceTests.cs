@@ -1,5 +1,6 @@
 namespace Holdfast.Testing.Tests;
 
+[Tier(Tier.Integration), Area(Area.Tooling)]
 public sealed class MountNamespaceTests
 {
     [RootFact]

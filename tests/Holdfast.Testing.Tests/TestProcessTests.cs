@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Holdfast.Testing.Tests;
 
+[Tier(Tier.Quick), Area(Area.Tooling)]
 public sealed class TestProcessTests
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace Holdfast.Testing.Tests;
 
+[Tier(Tier.Quick), Area(Area.Tooling)]
 public sealed class WaitTests
 {
     [Fact]

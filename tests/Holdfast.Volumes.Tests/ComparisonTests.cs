@@ -1,5 +1,6 @@
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Integration), Area(Area.VolumeCampaigns)]
 public sealed class ComparisonTests
 {
     public static TheoryData<string, int> Seeds

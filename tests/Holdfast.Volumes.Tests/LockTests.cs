@@ -2,6 +2,7 @@ using static Holdfast.Volumes.Tests.Support.PosixFile;
 
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class LockTests
 {
     [RootFact]

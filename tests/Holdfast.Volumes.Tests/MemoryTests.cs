@@ -4,10 +4,11 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Integration), Area(Area.VolumeCampaigns)]
 public sealed class MemoryTests(Xunit.Abstractions.ITestOutputHelper output)
 {
     [RootFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Client_and_server_together_stay_under_200_MB_after_walking_500000_files()
     {
         await using var disk = await TestDisk.CreateAsync(megabytes: 2000, inodes: 520_000);

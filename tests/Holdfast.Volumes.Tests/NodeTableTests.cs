@@ -4,6 +4,7 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class NodeTableTests
 {
     private const int Files = 30_000;

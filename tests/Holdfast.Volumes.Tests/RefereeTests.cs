@@ -1,6 +1,7 @@
 namespace Holdfast.Volumes.Tests;
 
 /// <summary>Programs that check a file system themselves, while its server moves, crashes and loses power.</summary>
+[Tier(Tier.Integration), Area(Area.VolumeCampaigns)]
 public sealed class RefereeTests
 {
     [RootFact]

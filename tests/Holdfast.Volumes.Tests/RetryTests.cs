@@ -4,6 +4,7 @@ using Holdfast.Volumes.Server;
 namespace Holdfast.Volumes.Tests;
 
 /// <summary>Each change is made, its reply is lost, and the client sends it again.</summary>
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class RetryTests
 {
     [RootTheory]

@@ -1,5 +1,6 @@
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class SemanticsTests
 {
     private const string Nobody = "setpriv --reuid 4711 --regid 4711 --clear-groups";

@@ -4,6 +4,7 @@ using Holdfast.Volumes.Server;
 namespace Holdfast.Volumes.Tests;
 
 /// <summary>The server exports <c>disk/export</c>, beside which there is a file that it must not reach.</summary>
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class ServerGuardTests : IAsyncLifetime
 {
     private readonly VolumeServerOptions _options = new([RawClient.Member], _ => { });

@@ -6,6 +6,7 @@ using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Volumes.Tests;
 
+[Tier(Tier.Integration), Area(Area.Volumes)]
 public sealed class TransportTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Agent.Access;
 
 namespace Holdfast.Agent.Tests.Access;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AuditTrailTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Api;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ApiProblemTests
 {
     [Fact]

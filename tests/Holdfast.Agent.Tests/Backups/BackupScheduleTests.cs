@@ -2,6 +2,7 @@ using Holdfast.Agent.Backups;
 
 namespace Holdfast.Agent.Tests.Backups;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class BackupScheduleTests
 {
     private static readonly DateTimeOffset Now = new(2026, 5, 4, 3, 2, 1, TimeSpan.Zero);

@@ -9,6 +9,7 @@ using Holdfast.Contracts.Databases;
 
 namespace Holdfast.Agent.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class DatabaseDeclarationTests
 {
     internal static string Yaml(

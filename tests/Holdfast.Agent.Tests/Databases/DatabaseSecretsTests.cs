@@ -8,6 +8,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class DatabaseSecretsTests
 {
     [Fact]

@@ -14,6 +14,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 namespace Holdfast.Agent.Tests.Databases;
 
 /// <summary>The primary is a, b is synchronous, and c is not.</summary>
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class DatabaseStatusTests
 {
     private static Scene Serving => Admitting(Running());

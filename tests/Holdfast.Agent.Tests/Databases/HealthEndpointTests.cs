@@ -4,6 +4,7 @@ using Holdfast.Cluster.Replication;
 
 namespace Holdfast.Agent.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class HealthEndpointTests
 {
     private static readonly string[] Paths =

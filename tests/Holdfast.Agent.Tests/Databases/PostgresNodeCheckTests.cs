@@ -7,6 +7,7 @@ using Holdfast.Agent.Resources.Processes;
 namespace Holdfast.Agent.Tests.Databases;
 
 /// <summary>Node a, with a <c>postgres</c> that only tells its version.</summary>
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class PostgresNodeCheckTests : IDisposable
 {
     private const UnixFileMode Open = (UnixFileMode)0b111_101_101;

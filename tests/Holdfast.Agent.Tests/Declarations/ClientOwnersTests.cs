@@ -7,6 +7,7 @@ using Holdfast.Configuration;
 namespace Holdfast.Agent.Tests.Declarations;
 
 /// <summary>Members a and b, and a client machine, laptop.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ClientOwnersTests
 {
     private const string Job = "resources: { job: { type: job, run: command, command: [/bin/true] } }";

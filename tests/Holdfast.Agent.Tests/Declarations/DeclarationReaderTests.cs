@@ -5,6 +5,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Agent.Tests.Declarations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class DeclarationReaderTests
 {
     private static readonly NodeName[] Nodes = [new("a"), new("b"), new("c")];

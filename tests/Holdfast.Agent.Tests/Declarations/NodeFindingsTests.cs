@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeFindingsTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Declarations;
 
 /// <summary>The policies of roles, as people write them.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class PolicyDeclarationTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Declarations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ValueSpellingTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Declarations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class YamlLoaderTests
 {
     [Fact]

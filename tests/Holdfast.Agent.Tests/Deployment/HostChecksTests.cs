@@ -3,6 +3,7 @@ using Holdfast.Contracts.Deployment;
 
 namespace Holdfast.Agent.Tests.Deployment;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class HostChecksTests
 {
     private const string Healthy = """

@@ -2,6 +2,7 @@ using Holdfast.Agent.Etcd;
 
 namespace Holdfast.Agent.Tests.Etcd;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class CopyMarkTests : IDisposable
 {
     private readonly TempDirectory _data = new("holdfast-copy-");

@@ -3,6 +3,7 @@ using Holdfast.Agent.Etcd;
 
 namespace Holdfast.Agent.Tests.Etcd;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class EtcdPrerequisitesTests
 {
     [Theory]

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Etcd;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class EtcdSupervisorTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

@@ -3,6 +3,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Events;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class JournalFileTests : IDisposable
 {
     private readonly TempDirectory _directory = new("holdfast-journal-");

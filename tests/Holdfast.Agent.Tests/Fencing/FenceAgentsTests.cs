@@ -4,6 +4,7 @@ using Holdfast.Cluster.Fencing;
 namespace Holdfast.Agent.Tests.Fencing;
 
 /// <summary>A real fence agent, of the package fence-agents: the one that keeps the state of its machine in a file.</summary>
+[Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class FenceAgentsTests : IDisposable
 {
     private readonly string _file = Path.Combine(Path.GetTempPath(), $"fence-{Guid.NewGuid():n}");

@@ -16,6 +16,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Fencing;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class FenceSecretsTests
 {
     private const string Power = "fence_test plug=1 secret_key=sesame";

@@ -8,6 +8,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Fencing;
 
 /// <summary>The first release wrote the secret options of fence agents to events and audit records.</summary>
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class LegacyFenceSecretsTests : IDisposable
 {
     private const string Stored = "power fence_test token=sesame plug=1";

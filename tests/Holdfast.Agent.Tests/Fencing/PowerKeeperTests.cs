@@ -12,6 +12,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Fencing;
 
 /// <summary>Three nodes with power switches, and a role each on a and b whose lost owner has to be switched off before it starts elsewhere.</summary>
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class PowerKeeperTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AccessRulesTests
 {
     [Theory]

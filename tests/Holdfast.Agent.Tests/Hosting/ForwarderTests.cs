@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ForwarderTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class HousekeepingTests : IDisposable
 {
     private readonly TempDirectory _state = new("holdfast-house-");

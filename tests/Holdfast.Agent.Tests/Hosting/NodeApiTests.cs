@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Agent.Tests.Hosting;
 
 /// <summary>The real features behind a real socket, on an empty embedded store and without their loops.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeApiTests : IAsyncLifetime, IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-api-");

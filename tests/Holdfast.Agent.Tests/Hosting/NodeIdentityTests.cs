@@ -3,6 +3,7 @@ using Holdfast.Cluster;
 
 namespace Holdfast.Agent.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeIdentityTests : IDisposable
 {
     private static readonly NodeIdentity Identity = new()

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ServerTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

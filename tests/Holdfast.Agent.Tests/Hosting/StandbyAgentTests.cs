@@ -8,6 +8,7 @@ using Holdfast.Store;
 namespace Holdfast.Agent.Tests.Hosting;
 
 /// <summary>An agent that waits for control, before a leash that answers its hello when the test says so.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class StandbyAgentTests : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

@@ -8,6 +8,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.Tests.Jobs;
 
 /// <summary>Which disks of roles a job needs; none of these is mounted here.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class DisksOfJobTests
 {
     private static readonly RoleSpec Films = JobWorld.Declared("roles: { films: { resources: { disk: { type: disk, device: /dev/none, target: /srv/films } } } }");

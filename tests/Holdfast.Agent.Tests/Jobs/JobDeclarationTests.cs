@@ -7,6 +7,7 @@ using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobDeclarationTests
 {
     private static readonly NodeName[] Nodes = [new("a"), new("b")];

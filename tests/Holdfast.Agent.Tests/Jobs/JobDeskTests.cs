@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobDeskTests : IAsyncLifetime
 {
     private readonly JobWorld _world = new();

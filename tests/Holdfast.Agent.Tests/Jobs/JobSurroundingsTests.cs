@@ -9,6 +9,7 @@ using Holdfast.Configuration.Jobs;
 
 namespace Holdfast.Agent.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobSurroundingsTests
 {
     private static readonly NodeName A = new("a");

@@ -5,6 +5,7 @@ using Holdfast.Agent.Resources.Processes;
 
 namespace Holdfast.Agent.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class PasswordFileCheckTests : IDisposable
 {
     private readonly string _file = Path.GetTempFileName();

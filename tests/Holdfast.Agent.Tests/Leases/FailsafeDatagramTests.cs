@@ -4,6 +4,7 @@ using Holdfast.Cluster.Leases;
 
 namespace Holdfast.Agent.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class FailsafeDatagramTests
 {
     private static readonly byte[] Key = FailsafeDatagram.DeriveKey(new byte[32]);

@@ -10,6 +10,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class LeaseKeeperTests
 {
     private static readonly TimeSpan D = TimingProfile.Lan.LeaseDuration;

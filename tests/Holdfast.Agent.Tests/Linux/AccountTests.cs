@@ -3,6 +3,7 @@ using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Tests.Linux;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed partial class AccountTests
 {
     [Fact]
@@ -24,6 +25,7 @@ public sealed partial class AccountTests
     }
 
     [NssSystemdFact]
+    [Tier(Tier.Integration)]
     public async Task An_account_that_only_NSS_knows_is_found_with_a_large_entry_and_many_groups()
     {
         var groups = Enumerable.Range(40_000, 300).Select(id => (uint)id).ToArray();

@@ -3,6 +3,7 @@ using static Holdfast.Agent.Tests.Linux.ProcessRunnerTests;
 
 namespace Holdfast.Agent.Tests.Linux;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ChildProcessTests
 {
     [Fact]

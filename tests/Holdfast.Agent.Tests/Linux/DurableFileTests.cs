@@ -2,6 +2,7 @@ using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Tests.Linux;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class DurableFileTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -2,6 +2,7 @@ using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Tests.Linux;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class MountTableTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Tests.Linux;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ProcessRunnerTests
 {
     [Fact]
@@ -133,6 +134,7 @@ public sealed class ProcessRunnerTests
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_program_runs_as_the_given_user_with_only_the_given_groups()
     {
         var user = new ProcessUser(4242, 4243, [4244, 4245]) { NoNewPrivileges = true, DropCapabilities = true };

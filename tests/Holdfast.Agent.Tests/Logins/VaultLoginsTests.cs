@@ -7,6 +7,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Logins;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class VaultLoginsTests
 {
     [Fact]

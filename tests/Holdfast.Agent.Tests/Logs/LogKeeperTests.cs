@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Logs;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class LogKeeperTests : IDisposable
 {
     private const int Kept = 64 << 10;

@@ -3,6 +3,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Looks;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class MachineContentsTests : IDisposable
 {
     private readonly TempDirectory _root = new("hf-contents");

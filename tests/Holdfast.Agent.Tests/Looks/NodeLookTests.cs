@@ -4,6 +4,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Looks;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class NodeLookTests
 {
     [Theory]

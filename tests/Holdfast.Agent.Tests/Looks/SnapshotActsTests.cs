@@ -5,6 +5,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Tests.Looks;
 
 /// <summary>Which command an act on a snapshot is.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SnapshotActsTests
 {
     private static readonly SnapshotActRequest Tag = new(SnapshotAct.Tag, "/srv/vault", "/etc/key", ["audit", "-x"], ["old"]);

@@ -3,6 +3,7 @@ using Holdfast.Cluster;
 
 namespace Holdfast.Agent.Tests.Membership;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class LocalAddressTests
 {
     [Theory]

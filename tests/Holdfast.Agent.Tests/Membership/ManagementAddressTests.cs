@@ -5,6 +5,7 @@ using Holdfast.Cluster;
 
 namespace Holdfast.Agent.Tests.Membership;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class ManagementAddressTests
 {
     private static readonly InterfaceState[] Interfaces =

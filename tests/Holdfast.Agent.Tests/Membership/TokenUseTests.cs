@@ -7,6 +7,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Membership;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class TokenUseTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);

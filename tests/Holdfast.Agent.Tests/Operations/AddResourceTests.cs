@@ -10,6 +10,7 @@ using Holdfast.Simulation.Stores;
 
 namespace Holdfast.Agent.Tests.Operations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AddResourceTests
 {
     private static readonly RoleName Orders = new("orders");

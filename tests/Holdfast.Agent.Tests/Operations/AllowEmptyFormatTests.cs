@@ -10,6 +10,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Operations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AllowEmptyFormatTests
 {
     private const string Job = """

@@ -7,6 +7,7 @@ using Holdfast.Simulation.Machines;
 
 namespace Holdfast.Agent.Tests.Operations;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class DeclareCalendarTests
 {
     private const string Calendar = "{ kind: Calendar, name: holidays, days: [12-25] }";

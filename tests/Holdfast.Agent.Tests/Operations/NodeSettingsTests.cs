@@ -13,6 +13,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Operations;
 
 /// <summary>What a node is set to, from any node.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeSettingsTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Holdfast.Simulation.Stores;
 namespace Holdfast.Agent.Tests.Planning;
 
 /// <summary>The policies of roles on three nodes with the production planner, keeper and runner under virtual time.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class PolicyTests
 {
     private static readonly TimeSpan Takeover = TimingProfile.Lan.LeaseDuration + TimingProfile.Lan.Margin + TimeSpan.FromMilliseconds(200);

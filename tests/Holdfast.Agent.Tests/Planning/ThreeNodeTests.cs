@@ -14,6 +14,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Planning;
 
 /// <summary>Planner, keeper, runner and feed of three nodes; that no role ever runs twice is checked after every effect.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ThreeNodeTests
 {
     private static readonly TimeSpan Takeover = TimingProfile.Lan.LeaseDuration + TimingProfile.Lan.Margin + TimeSpan.FromMilliseconds(200);

@@ -9,6 +9,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Planning;
 
 /// <summary>What somebody writes into the store by hand ends no agent, stops no role and starts none twice; that none ever runs twice is checked after every effect.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class UnreadableRecordTests
 {
     private static readonly TimeSpan Takeover = TimingProfile.Lan.LeaseDuration + TimingProfile.Lan.Margin + TimeSpan.FromMilliseconds(500);

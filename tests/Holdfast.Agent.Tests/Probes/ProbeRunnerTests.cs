@@ -11,6 +11,7 @@ using Holdfast.Store.Tests;
 
 namespace Holdfast.Agent.Tests.Probes;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ProbeRunnerTests : IDisposable
 {
     private readonly ProbeRunner _runner = new(TimeProvider.System);

@@ -3,6 +3,7 @@ using Holdfast.Agent.Recovery;
 
 namespace Holdfast.Agent.Tests.Recovery;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class LeftBehindTests
 {
     private static readonly PeerStanding Recovered = new("c1", 7, "new", Quorate: true, Member: false);

@@ -3,6 +3,7 @@ using Holdfast.Agent.Recovery;
 namespace Holdfast.Agent.Tests.Recovery;
 
 /// <summary>After a failover of the shared database nobody is asked only when nothing can have been lost (leases rule 18).</summary>
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class PromotedDatabaseTests
 {
     [Theory]

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Agent.Tests.Rehearsals;
 
 /// <summary>What the owner of a role does while another node rehearses it on the disks that it holds still.</summary>
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class DiskFreezesTests : IAsyncLifetime
 {
     private static readonly RoleName Orders = new("orders");

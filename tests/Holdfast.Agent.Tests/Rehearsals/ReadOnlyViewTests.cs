@@ -4,6 +4,7 @@ using Holdfast.Agent.Tests.Resources;
 namespace Holdfast.Agent.Tests.Rehearsals;
 
 /// <summary>With a real ext4 file system; needs root.</summary>
+[Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class ReadOnlyViewTests
 {
     [RootFact]

@@ -7,6 +7,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Agent.Tests.Resources;
 
 /// <summary>With real packets between two network namespaces; needs root.</summary>
+[Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class AddressTests
 {
     private static readonly TimeSpan Generous = TimeSpan.FromSeconds(3);

@@ -7,6 +7,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class FileShareTests
 {
     private const string Below = """

@@ -4,6 +4,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class FilesResourceTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-files-");

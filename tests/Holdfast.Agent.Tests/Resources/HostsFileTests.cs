@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Names;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class HostsFileTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-hosts-");

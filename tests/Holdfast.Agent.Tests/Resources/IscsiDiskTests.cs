@@ -5,6 +5,7 @@ using Holdfast.Linux.Iscsi;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class IscsiDiskTests
 {
     private const string Lun = "iscsi://127.0.0.1:1/iqn.2026-01.test:disks/3";

@@ -5,6 +5,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class LinkOutageTests
 {
     private const int Never = int.MaxValue;

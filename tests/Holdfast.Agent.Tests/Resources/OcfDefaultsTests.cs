@@ -2,6 +2,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class OcfDefaultsTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class OcfResourceTests
 {
     private const string Address = "{ type: ocf, agent: 'ocf:heartbeat:IPaddr2', parameters: { ip: 10.0.0.5, nic: eth0 }, start-timeout: 7s, stop-timeout: 3s }";
@@ -100,6 +101,7 @@ public sealed class OcfResourceTests
         Assert.Equal(needs, TestRole.Of($"{{ type: ocf, agent: 'ocf:heartbeat:Filesystem', parameters: {{ directory: /srv/x, device: d, {type} }}{more} }}").NeedsConfirmedEnd);
 
     [ResourceAgentsFact]
+    [Tier(Tier.Integration)]
     public async Task Actions_run_in_order_with_what_the_leash_takes_back_listed_before_the_first()
     {
         await using var leash = new FakeLeash { OnRun = run => new RunResult(run.Command[^1] == "monitor" ? 7 : 0, false, "") };
@@ -113,6 +115,7 @@ public sealed class OcfResourceTests
     }
 
     [ResourceAgentsFact]
+    [Tier(Tier.Integration)]
     public async Task What_runs_before_its_start_is_stopped_first()
     {
         await using var leash = new FakeLeash();
@@ -123,6 +126,7 @@ public sealed class OcfResourceTests
     }
 
     [ResourceAgentsFact]
+    [Tier(Tier.Integration)]
     public async Task A_failed_start_says_what_the_agent_said_and_leaves_nothing()
     {
         await using var leash = new FakeLeash { OnRun = run => run.Command[^1] switch { "monitor" => new(7, false, ""), "start" => new(6, false, "noise\nocf-exit-reason:No interface for it\nmore"), _ => new(0, false, "") } };

@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class ProcessResourceTests
 {
     private const string Declared = "{ type: process, command: [/bin/sleep, '9'], user: root, directory: /tmp, environment: { A: b c }, stop-signal: SIGINT, stop-timeout: 5s }";
@@ -91,6 +92,7 @@ public sealed class ProcessResourceTests
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task What_could_run_on_a_node_is_accepted()
     {
         Assert.Empty(await TestRole.CheckOnNodeAsync(TestRole.Of("{ type: process, command: sleep 1, directory: / }")));

@@ -5,6 +5,7 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class RecoveryDeclarationTests : IDisposable
 {
     private const string Vault = "vault: /v, password-file: /d/key";

@@ -15,6 +15,7 @@ namespace Holdfast.Agent.Tests.Resources;
 
 /// <summary>The test plays the command: it writes the log, exits, and answers on the control socket.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class RecoveryResourceTests : IAsyncLifetime
 {
     private const string Vault = "rest:http://vault/a/";

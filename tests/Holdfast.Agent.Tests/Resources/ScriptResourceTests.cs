@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class ScriptResourceTests
 {
     private const string Declared = "{ type: script, online: up now, check: look, offline: down, user: root, check-interval: 2s, start-timeout: 7s, stop-timeout: 3s }";

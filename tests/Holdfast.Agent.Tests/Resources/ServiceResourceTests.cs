@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.Services;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class ServiceResourceTests
 {
     [Theory]

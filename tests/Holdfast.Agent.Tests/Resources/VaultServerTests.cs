@@ -6,6 +6,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class VaultServerTests
 {
     private const string Below = """

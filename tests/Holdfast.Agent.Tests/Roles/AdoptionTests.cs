@@ -6,6 +6,7 @@ using Holdfast.Simulation.Machines;
 namespace Holdfast.Agent.Tests.Roles;
 
 /// <summary>An agent goes on with what the one before it left running, when the two know different things of it.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AdoptionTests
 {
     private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(1);

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Agent.Tests.Roles;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ResourceWatchTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using static Holdfast.Agent.Tests.Roles.MachineRole;
 namespace Holdfast.Agent.Tests.Roles;
 
 /// <summary>A role goes on without what is not critical.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleMachineCriticalTests
 {
     private static readonly RoleSpec WithMetrics = Of("db", "metrics:db", "graphs:metrics") is var role

@@ -4,6 +4,7 @@ using static Holdfast.Agent.Tests.Roles.MachineRole;
 namespace Holdfast.Agent.Tests.Roles;
 
 /// <summary>In maintenance the owner of a role observes and leaves alone.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleMachineMaintenanceTests
 {
     private static readonly RoleSpec Chain = Of("app:db", "db");

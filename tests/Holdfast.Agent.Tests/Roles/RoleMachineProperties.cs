@@ -8,6 +8,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.Tests.Roles;
 
 /// <summary>What holds whatever happens in whatever order. A failing property prints the seed of its script.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleMachineProperties
 {
     private static readonly string[] Names = ["a", "b", "c", "d", "e"];

@@ -3,6 +3,7 @@ using static Holdfast.Agent.Tests.Roles.MachineRole;
 
 namespace Holdfast.Agent.Tests.Roles;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleMachineTests
 {
     private static readonly RoleSpec Chain = Of("app:db,ip", "db:disk", "disk", "ip");

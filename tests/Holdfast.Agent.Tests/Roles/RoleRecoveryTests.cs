@@ -8,6 +8,7 @@ using Holdfast.Simulation.Machines;
 namespace Holdfast.Agent.Tests.Roles;
 
 /// <summary>Restarts of a role on simulated nodes, in virtual time.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleRecoveryTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);

@@ -12,6 +12,7 @@ using static Holdfast.Agent.Tests.Syncs.SyncViews;
 
 namespace Holdfast.Agent.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncDecisionTests
 {
     private static readonly DateTimeOffset Now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

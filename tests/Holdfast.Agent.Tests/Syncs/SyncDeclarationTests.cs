@@ -15,6 +15,7 @@ using static Holdfast.Agent.Tests.Jobs.JobWorld;
 
 namespace Holdfast.Agent.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncDeclarationTests
 {
     private const string Head = "kind: Sync\nname: docs\n";

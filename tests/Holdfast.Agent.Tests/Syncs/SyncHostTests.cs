@@ -9,6 +9,7 @@ using static Holdfast.Agent.Tests.Syncs.SyncViews;
 
 namespace Holdfast.Agent.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncHostTests
 {
     private const string Unit = "@sync/docs.x";

@@ -13,6 +13,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Tests.Trust;
 
 /// <summary>What a node trusts while one authority follows another, with everything that was made before living on.</summary>
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class AuthorityReplacedTests : IDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();

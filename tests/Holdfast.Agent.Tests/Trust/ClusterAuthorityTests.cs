@@ -8,6 +8,7 @@ using Holdfast.Store;
 
 namespace Holdfast.Agent.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class ClusterAuthorityTests : IDisposable
 {
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();

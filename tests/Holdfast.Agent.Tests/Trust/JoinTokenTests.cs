@@ -4,6 +4,7 @@ using Holdfast.Cluster;
 
 namespace Holdfast.Agent.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class JoinTokenTests
 {
     private static readonly string Fingerprint = Convert.ToHexString(SHA256.HashData([1]));

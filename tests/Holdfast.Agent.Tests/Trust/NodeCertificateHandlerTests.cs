@@ -5,6 +5,7 @@ using Holdfast.Agent.Peers;
 
 namespace Holdfast.Agent.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class NodeCertificateHandlerTests
 {
     [Fact]

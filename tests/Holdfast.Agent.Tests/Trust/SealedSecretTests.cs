@@ -3,6 +3,7 @@ using Holdfast.Agent.Trust;
 
 namespace Holdfast.Agent.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class SealedSecretTests
 {
     private static readonly byte[] Key = RandomNumberGenerator.GetBytes(32);

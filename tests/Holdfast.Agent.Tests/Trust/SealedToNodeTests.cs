@@ -3,6 +3,7 @@ using Holdfast.Agent.Trust;
 
 namespace Holdfast.Agent.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class SealedToNodeTests
 {
     private static readonly byte[] Secret = [1, 2, 3, 4];

@@ -19,6 +19,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Agent.Tests.Volumes;
 
 /// <summary>The volume data is attached to a, and the role app uses it on b.</summary>
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class ClusterVolumeTests
 {
     private const string Disk = "disk: { type: disk, device: /dev/x, fence: lease }";

@@ -10,6 +10,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Tests.Volumes;
 
 /// <summary>The disks of roles as the shared volumes of a cluster.</summary>
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class SharedVolumesTests
 {
     private const string Disk = "roles: { orders: { resources: { data: { type: disk, device: /dev/disk/by-id/orders, target: /srv/orders } } } }";

@@ -4,6 +4,7 @@ using Holdfast.Vault.Locks;
 
 namespace Holdfast.Blocks.Tests.Databases;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClassFixture<BackedUpDatabase>
 {
     private const string Notes = "select string_agg(id::text, ',' order by id) from notes";
@@ -77,7 +78,7 @@ public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClas
         Assert.Equal("1,2,3", await NotesAtAsync("late", "--target-time", backup.TimeAfterThird));
 
     [RootFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task The_other_recovery_targets_work_too()
     {
         Assert.Equal("1,2", await NotesAtAsync("lsn", "--target-lsn", backup.AfterSecond.Lsn));

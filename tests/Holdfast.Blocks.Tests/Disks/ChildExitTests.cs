@@ -3,6 +3,7 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Blocks.Tests.Disks;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class ChildExitTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using static Holdfast.Blocks.Tests.Disks.DiskWorld;
 
 namespace Holdfast.Blocks.Tests.Disks;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class DiskCommandTests
 {
     private const string Iqn = "iqn.2026-01.test.holdfast:disks";

@@ -5,6 +5,7 @@ using static Holdfast.Blocks.Tests.Disks.DiskWorld;
 
 namespace Holdfast.Blocks.Tests.Disks;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class MirrorTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using static Holdfast.Blocks.Nbd.NbdProtocol;
 namespace Holdfast.Blocks.Tests.Disks;
 
 /// <summary>Mutates valid conversations. Each must end cleanly, with no effect on other clients.</summary>
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class NbdFuzzTests
 {
     private const int DiskBytes = 4096;
@@ -60,6 +61,7 @@ public sealed class NbdFuzzTests
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task QEMU_sees_the_zero_ranges_and_does_not_read_them()
     {
         using var space = await Workspace.CreateAsync();

@@ -7,6 +7,7 @@ using Holdfast.Testing;
 namespace Holdfast.Blocks.Tests.Fuse;
 
 /// <summary>The test serves the mount, so only its child processes may use it.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class FuseMountTests
 {
     private readonly RecordingFileSystem _files = new();

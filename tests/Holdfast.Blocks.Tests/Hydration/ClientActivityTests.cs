@@ -2,6 +2,7 @@ using Holdfast.Blocks.Hydration;
 
 namespace Holdfast.Blocks.Tests.Hydration;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class ClientActivityTests
 {
     private readonly ManualClock _clock = new();

@@ -6,6 +6,7 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Blocks.Tests.Hydration;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class HydrationFaultTests
 {
     [RootFact]

@@ -1,5 +1,6 @@
 namespace Holdfast.Blocks.Tests.Hydration;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class HydrationModelTests
 {
     private const int Names = 20;

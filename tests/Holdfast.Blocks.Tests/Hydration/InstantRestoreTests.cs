@@ -4,6 +4,7 @@ using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Blocks.Tests.Hydration;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class InstantRestoreTests
 {
     private const string SameMetadata = """

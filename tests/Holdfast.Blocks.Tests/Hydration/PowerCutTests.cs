@@ -3,6 +3,7 @@ using Holdfast.Blocks.Tests.Support;
 namespace Holdfast.Blocks.Tests.Hydration;
 
 /// <summary>The target is on an ext4 that is shut down without flushing, which drops all unsynced data.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class PowerCutTests
 {
     private const int Files = 24;

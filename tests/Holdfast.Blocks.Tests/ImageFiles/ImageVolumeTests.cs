@@ -4,6 +4,7 @@ using Holdfast.Blocks.Tests.Support;
 
 namespace Holdfast.Blocks.Tests.ImageFiles;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class ImageVolumeTests
 {
     private const string Unknown = "no known file system";

@@ -4,11 +4,13 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed partial class ConformanceTests(ITestOutputHelper output)
 {
     private const int PassesOfTgt = 172;
 
     [Fact]
+    [Slow]
     public async Task The_suite_of_libiscsi_has_no_failures_and_at_least_as_many_passes_as_with_tgt()
     {
         using var workspace = await Workspace.CreateAsync();

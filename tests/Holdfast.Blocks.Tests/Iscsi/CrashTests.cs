@@ -4,6 +4,7 @@ using static Holdfast.Blocks.Tests.Iscsi.TestInitiator;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class CrashTests
 {
     private const int Blocks = 128 * 1024;

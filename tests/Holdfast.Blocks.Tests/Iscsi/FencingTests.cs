@@ -7,6 +7,7 @@ using static Holdfast.Blocks.Tests.Iscsi.TestInitiator;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class FencingTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Holdfast.Blocks.Tests.Support;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class FileBlockDeviceTests
 {
     private readonly ProblemLog _problems = new(TimeProvider.System, _ => { });

@@ -5,6 +5,7 @@ using static Holdfast.Blocks.Tests.Iscsi.TestInitiator;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class FuzzTests
 {
     private static readonly string[] Keys =

@@ -8,6 +8,7 @@ using static Holdfast.Blocks.Tests.Iscsi.TestInitiator;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class ProtocolTests
 {
     private static readonly ChapAccount Account = new("user", "initiator-secret"u8.ToArray());

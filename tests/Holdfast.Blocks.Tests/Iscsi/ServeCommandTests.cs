@@ -4,6 +4,7 @@ using static Holdfast.Blocks.Tests.Iscsi.ServedTarget;
 
 namespace Holdfast.Blocks.Tests.Iscsi;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class ServeCommandTests
 {
     [Fact]

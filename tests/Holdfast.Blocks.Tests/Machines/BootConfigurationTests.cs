@@ -3,6 +3,7 @@ using Holdfast.Protection.Machines;
 
 namespace Holdfast.Blocks.Tests.Machines;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class BootConfigurationTests
 {
     private static readonly MachineDescription Machine = new()

@@ -6,6 +6,7 @@ using Holdfast.Protection.VolumeSnapshots;
 
 namespace Holdfast.Blocks.Tests.Machines;
 
+[Tier(Tier.Integration), Area(Area.Disaster)]
 public sealed class MachineBackupTests
 {
     private const string Listing =

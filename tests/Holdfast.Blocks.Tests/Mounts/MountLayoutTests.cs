@@ -4,6 +4,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Blocks.Tests.Mounts;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class MountLayoutTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Locks;
 
 namespace Holdfast.Blocks.Tests.Mounts;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class MountTests
 {
     /// <summary>Creates every kind of file in <c>data</c>. System call 188 is setxattr.</summary>

@@ -7,6 +7,7 @@ using Holdfast.Vault.Locks;
 namespace Holdfast.Blocks.Tests.Recoveries;
 
 /// <summary><c>holdfast recovery</c> without a cluster.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class RecoveryCommandTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Holdfast.Contracts.Recoveries;
 namespace Holdfast.Blocks.Tests.Recoveries;
 
 /// <summary>What stop, discard and resume refuse, and what happens while the vault is unreachable.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class RecoveryGuardTests
 {
     [RootFact]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Locks;
 
 namespace Holdfast.Blocks.Tests.State;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class PinTests
 {
     private const string PinId = "0123456789abcdef";
@@ -44,6 +45,7 @@ public sealed class PinTests
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Restic_can_back_up_but_not_forget_while_a_snapshot_is_pinned()
     {
         using var workspace = await Workspace.CreateAsync();

@@ -9,6 +9,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Blocks.Tests.State;
 
 /// <summary>The periodic checks of a running recovery.</summary>
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class RecoveryCheckTests
 {
     private const string PinId = "0123456789abcdef";
@@ -48,6 +49,7 @@ public sealed class RecoveryCheckTests
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_full_vault_is_a_problem_and_a_read_only_one_is_not()
     {
         await using var world = await DiskWorld.CreateAsync();

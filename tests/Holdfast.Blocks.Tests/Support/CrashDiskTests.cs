@@ -1,5 +1,6 @@
 namespace Holdfast.Blocks.Tests.Support;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class CrashDiskTests
 {
     [RootFact]

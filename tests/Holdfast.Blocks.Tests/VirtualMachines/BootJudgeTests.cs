@@ -2,6 +2,7 @@ using Holdfast.Blocks.VirtualMachines;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class BootJudgeTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(150);

@@ -81,7 +81,7 @@ internal sealed class LinuxGuestFactAttribute : Xunit.FactAttribute
 {
     public LinuxGuestFactAttribute() =>
         Skip =
-            LinuxGuest.Kernel is null ? "There is no kernel in artifacts/kernel; ./test --long fetches Debian's."
+            LinuxGuest.Kernel is null ? "There is no kernel in artifacts/kernel; ./test --area fetches Debian's."
             : !Directory.Exists(LinuxGuest.Grub) ? "The package grub-pc-bin is missing."
             : null;
 }

@@ -4,6 +4,7 @@ using Holdfast.Blocks.VirtualMachines;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class ScreenshotTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class VmDefinitionTests
 {
     private const string EfiSystem = "c12a7328-f81f-11d2-ba4b-00a0c93ec93b";

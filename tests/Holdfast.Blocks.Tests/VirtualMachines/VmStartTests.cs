@@ -9,6 +9,7 @@ using static Holdfast.Blocks.Tests.VirtualMachines.TinyGuests;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class VmStartTests : IAsyncLifetime
 {
     private const string Ready = " is running (";
@@ -97,6 +98,7 @@ public sealed class VmStartTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task UEFI_is_detected_and_its_variables_persist()
     {
         await _workspace.BackUpUefiGuestAsync();

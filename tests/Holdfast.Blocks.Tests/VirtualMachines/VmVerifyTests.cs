@@ -4,6 +4,7 @@ using static Holdfast.Blocks.Tests.VirtualMachines.TinyGuests;
 
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class VmVerifyTests : IAsyncLifetime
 {
     private Workspace _workspace = null!;
@@ -126,7 +127,7 @@ public sealed class VmVerifyTests : IAsyncLifetime
     }
 
     [Theory]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     [InlineData("BOOTX64.EFI", 0, "the expected text")]
     [InlineData("OTHER.EFI", 4, "opened its shell")]
     public async Task A_UEFI_guest_needs_the_default_loader(string loader, int exitCode, string reason)
@@ -140,7 +141,7 @@ public sealed class VmVerifyTests : IAsyncLifetime
     }
 
     [LinuxGuestFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Linux_passes_and_fails_once_its_root_file_system_is_destroyed()
     {
         await _workspace.BackUpDiskAsync(LinuxGuest.Script);

@@ -2,6 +2,7 @@ using Holdfast.Cli.Client;
 
 namespace Holdfast.Cli.Tests.Client;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AgentSocketTests
 {
     [Theory]

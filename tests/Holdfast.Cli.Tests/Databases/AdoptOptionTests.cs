@@ -3,6 +3,7 @@ using Holdfast.Cli.Databases.Replicated;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class AdoptOptionTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using Holdfast.Management.Alerts.Sources;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [Fact]

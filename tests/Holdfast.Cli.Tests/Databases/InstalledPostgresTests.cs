@@ -4,6 +4,7 @@ using Holdfast.Protection.Tests.Databases;
 namespace Holdfast.Cli.Tests.Databases;
 
 /// <summary>PostgreSQL as administrators install and configure it.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class InstalledPostgresTests : IDisposable
 {
     private readonly DebianSite _site = new();

@@ -7,6 +7,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class InstantRestoreUsageTests : IDisposable
 {
     private readonly TempDirectory _directory = new("holdfast-instant-");

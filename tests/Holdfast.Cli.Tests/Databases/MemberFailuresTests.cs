@@ -3,6 +3,7 @@ using Holdfast.Contracts.Databases;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberFailuresTests
 {
     /// <summary>A letter is the member's state for five seconds: failed, down, cloning or standby.</summary>

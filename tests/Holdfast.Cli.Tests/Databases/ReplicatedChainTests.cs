@@ -8,6 +8,7 @@ using Holdfast.Protection.Databases.Postgres;
 namespace Holdfast.Cli.Tests.Databases;
 
 /// <summary>The backups of real members across three failovers, without a cluster.</summary>
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<WorkerFolder>, IDisposable
 {
     private const int LostRow = 99;
@@ -16,6 +17,7 @@ public sealed class ReplicatedChainTests(WorkerFolder vault) : IClassFixture<Wor
     private readonly Dictionary<int, string> _timeAfter = [];
 
     [Fact]
+    [Slow]
     public async Task The_chain_has_no_gap_after_three_failovers_and_restores_to_every_timeline()
     {
         var a = _site.Initialize("a");

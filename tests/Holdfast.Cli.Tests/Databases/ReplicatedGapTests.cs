@@ -5,6 +5,7 @@ using Holdfast.Linux.Files;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<WorkerFolder>, IDisposable
 {
     private readonly ReplicaSite _site = new(vault);

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace Holdfast.Cli.Tests.Databases;
 
 /// <summary>Drills, losses and replacements on real PostgreSQL.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
 {
     private readonly DebianSite _site = new();
@@ -57,7 +58,7 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Random_histories_restore_the_rows_of_the_model(int seed)
     {
         var random = new Random(seed);

@@ -6,6 +6,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class RoleRestorePlannerTests
 {
     private const string Disk = "data: { type: disk, device: /dev/sdb, target: /srv/orders }";

@@ -6,6 +6,7 @@ using Holdfast.Protection.Machines.Rear;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class BareMetalCheckTests
 {
     private static readonly RearLayout Layout = RearLayout.Parse(

@@ -11,6 +11,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
 /// <summary>The index still lists a pack that is missing or truncated.</summary>
+[Tier(Tier.Integration), Area(Area.Disaster)]
 public sealed class DamagedPackTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class FailbackPlannerTests
 {
     private const string Lun = "iscsi://10.0.0.60:3260/iqn.2026-01.test:san/0";

@@ -7,6 +7,7 @@ using Holdfast.Contracts.DisasterRecovery;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class GuestGuardTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Contracts.DisasterRecovery;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class NodeFailbackTests : IDisposable
 {
     private static readonly DiskFacts Disk = new("/dev/sdx", 100)

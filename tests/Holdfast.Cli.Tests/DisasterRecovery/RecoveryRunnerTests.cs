@@ -11,6 +11,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class RecoveryRunnerTests : IAsyncLifetime
 {
     private static readonly Dictionary<string, string> Options = new() { ["volume"] = "db" };
@@ -84,6 +85,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_plan_shows_the_listed_ID_of_a_snapshot_whose_tags_have_changed()
     {
         await StoreManifestAsync("office", "c1");

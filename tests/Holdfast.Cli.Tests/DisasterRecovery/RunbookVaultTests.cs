@@ -3,6 +3,7 @@ using Holdfast.Cli.DisasterRecovery;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class RunbookVaultTests
 {
     private const string Url = "rest:https://10.0.0.50:8000/main/";

@@ -13,6 +13,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class SitePlannerTests
 {
     private static readonly RecoverySnapshot Manifest = new(

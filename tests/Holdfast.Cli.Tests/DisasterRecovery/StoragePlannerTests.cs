@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class StoragePlannerTests
 {
     private const long GiB = 1L << 30;

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Integration), Area(Area.Disaster)]
 public sealed class TargetDiskTests
 {
     private const string Uuid = "0f0e0d0c-0b0a-4908-8706-050403020100";

@@ -7,6 +7,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class VolumePlannerTests
 {
     private const string Link = "/dev/disk/by-id/wwn-1";

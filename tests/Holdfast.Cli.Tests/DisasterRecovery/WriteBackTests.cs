@@ -12,6 +12,7 @@ using static Holdfast.Cluster.Roles.WriteBackRules;
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
 /// <summary>The hold on a role, and everything that could lift it by accident.</summary>
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class WriteBackTests
 {
     private const string Yaml = """

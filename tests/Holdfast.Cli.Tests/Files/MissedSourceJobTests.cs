@@ -6,6 +6,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Tests.Files;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class MissedSourceJobTests : FileCommandTest
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests.Files;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class MissedSourceTests : FileCommandTest
 {
     private const string Missed = "backup.source-empty";
@@ -39,6 +40,7 @@ public sealed class MissedSourceTests : FileCommandTest
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_relative_snapshot_by_restic_is_a_baseline_and_restic_reads_the_marked_one()
     {
         Scratch.Restic("backup", "data", "--host", "web");
@@ -130,6 +132,7 @@ public sealed class MissedSourceTests : FileCommandTest
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task The_command_runs_after_the_pre_command_and_its_output_is_saved()
     {
         var dump = Scratch["dump"];

@@ -2,6 +2,7 @@ using System.Text;
 
 namespace Holdfast.Cli.Tests.Files;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class PathInputTests : FileCommandTest
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 
 namespace Holdfast.Cli.Tests.Files;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RestoreSafetyTests : FileCommandTest
 {
     private string[] Mirror => ["restore", $"latest:{Data}", "--target", Data, "--delete"];
@@ -48,6 +49,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task Delete_keeps_what_was_unreadable()
     {
         await ShellAsync(
@@ -93,6 +95,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Delete_warns_of_a_snapshot_without_a_record_and_keeps_files_older_than_it()
     {
         Scratch.Write("data/big", "too large");
@@ -105,6 +108,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Delete_needs_confirmation_for_a_repaired_snapshot()
     {
         Scratch.Restic("backup", Data, "--tag", "hf:repaired");
@@ -118,6 +122,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
     [Theory]
     [InlineData("n", "extra")]
     [InlineData("y", "a")]
+    [Tier(Tier.Integration)]
     public async Task A_terminal_is_asked_before_deleting_without_a_record(string answer, string remaining)
     {
         Scratch.Restic("backup", Data);
@@ -129,6 +134,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Delete_needs_confirmation_for_an_incomplete_snapshot_without_a_record()
     {
         Scratch.Restic("backup", Data, "--exclude", "hf:incomplete=yes");

@@ -2,6 +2,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Packaging;
 
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class CompletionTests
 {
     [Theory]
@@ -40,6 +41,7 @@ public sealed class CompletionTests
     [InlineData("bash")]
     [InlineData("zsh")]
     [InlineData("fish")]
+    [Tier(Tier.Integration)]
     public Task The_Tab_key_completes_commands_values_and_files(string shell) =>
         ProductShell.RunAsync(
             $$"""

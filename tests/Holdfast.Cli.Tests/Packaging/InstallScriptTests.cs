@@ -3,6 +3,7 @@ using Holdfast.Cli.Tests.Files;
 namespace Holdfast.Cli.Tests.Packaging;
 
 /// <summary>Runs <c>install</c> below DESTDIR, on small builds whose leash is <c>sleep</c>.</summary>
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class InstallScriptTests
 {
     [Fact]
@@ -22,6 +23,7 @@ public sealed class InstallScriptTests
         );
 
     [Fact]
+    [Tier(Tier.Integration)]
     public Task A_running_release_and_the_previous_one_are_kept() =>
         RunAsync(
             """
@@ -60,6 +62,7 @@ public sealed class InstallScriptTests
     [Theory]
     [InlineData("/opt/holdfast")]
     [InlineData("/srv/holdfast")]
+    [Tier(Tier.Integration)]
     public Task The_package_takes_over_a_running_installation(string prefix) =>
         RunAsync(
             $"""

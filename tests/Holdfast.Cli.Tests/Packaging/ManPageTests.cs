@@ -4,6 +4,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Packaging;
 
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class ManPageTests
 {
     [Fact]
@@ -26,6 +27,7 @@ public sealed class ManPageTests
     public void Text_never_becomes_markup(string text, string expected) => Assert.Equal(expected, ManPage.Escape(text));
 
     [Fact]
+    [Tier(Tier.Integration)]
     public Task Every_page_is_valid_and_shows_its_options_and_examples() =>
         ProductShell.RunAsync(
             """

@@ -5,9 +5,11 @@ using Holdfast.Linux.Processes;
 namespace Holdfast.Cli.Tests.Packaging;
 
 /// <summary>Packs the build in <c>dist/</c>.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed class PackageTests
 {
     [Fact]
+    [Slow]
     public async Task Both_packages_hold_the_same_release_and_the_deb_declares_what_it_needs()
     {
         var output = await ProductShell.RunAsync(
@@ -41,7 +43,7 @@ public sealed class PackageTests
         Assert.Equal(hint, DebianPackages.InstallHint(program));
 
     [RootFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public Task The_package_installs_upgrades_and_uninstalls_on_a_minimal_system() =>
         ProductShell.RunAsync(
             $"'{Repository.Root}/tests/Holdfast.Cli.Tests/Packaging/boot-minimal-system.sh'",

@@ -5,6 +5,7 @@ using Holdfast.Cli.Resources;
 namespace Holdfast.Cli.Tests.Reference;
 
 /// <summary>Checks the links and examples of the manual, including those that need a cluster to run.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed partial class ManualTests
 {
     private static readonly string[] Guides = [.. Pages("docs/guides"), Path.Combine(Repository.Root, "README.md")];

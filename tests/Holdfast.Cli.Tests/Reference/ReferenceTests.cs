@@ -1,5 +1,6 @@
 namespace Holdfast.Cli.Tests.Reference;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ReferenceTests
 {
     private static readonly Dictionary<string, Func<string>> Generators = new()

@@ -5,6 +5,7 @@ using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class LockOptionTests : ResticHabitTest
 {
     [Fact]

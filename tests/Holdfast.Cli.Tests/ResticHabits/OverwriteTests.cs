@@ -2,6 +2,7 @@ using System.Text.Json;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class OverwriteTests : ResticHabitTest
 {
     private static readonly DateTime Saved = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);

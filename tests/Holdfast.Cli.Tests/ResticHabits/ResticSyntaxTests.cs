@@ -3,6 +3,7 @@ using Holdfast.Vault.Repository;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ResticSyntaxTests : ResticHabitTest
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class SkipIfUnchangedTests : ResticHabitTest
 {
     // A relative source: the directories above an absolute one are part of the snapshot, and /tmp keeps changing.

@@ -3,6 +3,7 @@ using Holdfast.Vault.Serving;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultByNameTests : ResticHabitTest
 {
     private const string Vaults = "/v1/management/service/api/v1/vaults";

@@ -2,6 +2,7 @@ using Holdfast.Cli.Vaults;
 
 namespace Holdfast.Cli.Tests.ResticHabits;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultSelectionTests : ResticHabitTest
 {
     // V is the vault, and R and P are files with its location and password. Every other value is wrong.
@@ -50,6 +51,7 @@ public sealed class VaultSelectionTests : ResticHabitTest
         Assert.Equal(words.Split('|'), PasswordCommand.Split(command));
 
     [Fact]
+    [Tier(Tier.Integration)]
     public Task Passwords_have_the_same_bytes_as_in_restic() =>
         ShellAsync(
             """

@@ -6,6 +6,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class ConnectionTestTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class EndpointListenerTests : IDisposable
 {
     private readonly CancellationTokenSource _stop = new(TimeSpan.FromMinutes(2));

@@ -2,6 +2,7 @@ using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class SyncFallbackTests
 {
     // The process is stopped as soon as it watches a's last directory, which is when its first scan begins.

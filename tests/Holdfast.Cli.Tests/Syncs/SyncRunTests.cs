@@ -3,6 +3,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncRunTests : IDisposable
 {
     private readonly TempDirectory _work = new("hf-sync-");

@@ -3,6 +3,7 @@ using Holdfast.Cli.Tests.Files;
 namespace Holdfast.Cli.Tests.Syncs;
 
 /// <summary>Runs a real sshd with its own keys, in a network namespace that has only loopback.</summary>
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class SyncSshTests
 {
     private const string Setup = """

@@ -2,6 +2,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncUndoTests : IDisposable
 {
     private readonly TempDirectory _work = new("hf-sync-");
@@ -88,6 +89,7 @@ public sealed class SyncUndoTests : IDisposable
 
     // The manifest has an owner for the directory that a process without CAP_CHOWN cannot set.
     [RootFact]
+    [Tier(Tier.Integration)]
     public Task A_directory_that_does_not_get_its_owner_back_is_reported() =>
         ProductShell.RunAsync(
             """

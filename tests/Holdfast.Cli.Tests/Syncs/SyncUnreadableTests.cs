@@ -2,6 +2,7 @@ using Holdfast.Cli.Tests.Files;
 
 namespace Holdfast.Cli.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncUnreadableTests
 {
     // Root reads everything, so this needs a process without that capability.

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.Workers;
@@ -10,6 +11,8 @@ using Holdfast.Sync.Sessions;
 namespace Holdfast.Cli.Tests.Syncs;
 
 /// <summary>Scheduled runs of a mirror between real workers, over TLS on loopback.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class SyncWorkerTests : IAsyncLifetime
 {
     private readonly TempDirectory _root = new("hf-sync-");

@@ -3,6 +3,7 @@ using Holdfast.Cli.Volumes.Workers;
 
 namespace Holdfast.Cli.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class CutOffDetectorTests
 {
     private readonly CutOffDetector _detector = new();

@@ -3,6 +3,7 @@ using Holdfast.Cli.Volumes.Workers;
 
 namespace Holdfast.Cli.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class VolumeHelloTests
 {
     private static readonly VolumeConfig Config = new(

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>A backup worker that is killed in the middle of a large file, and the attempt after it.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class BackupResumeTests(WorkerFolder folder, ITestOutputHelper output) : IClassFixture<WorkerFolder>
 {
     private const long MiB = 1024 * 1024;

@@ -8,6 +8,7 @@ using Holdfast.Protection.Tests.Databases;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Database jobs on a real PostgreSQL, in this process, with the test as their agent.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class DatabaseWorkerTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [Fact]

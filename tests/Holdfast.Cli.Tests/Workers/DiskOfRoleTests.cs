@@ -13,6 +13,7 @@ using Holdfast.Vault.Repository;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Backup jobs of what is on a role's disk: an empty folder is never taken for it.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class DiskOfRoleTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [Fact]

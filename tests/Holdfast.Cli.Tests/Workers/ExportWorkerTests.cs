@@ -11,6 +11,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.Workers;
 
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class ExportWorkerTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     private JsonElement? _checkpoint;

@@ -7,6 +7,7 @@ using Holdfast.Protection.Tests.Machines;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Backup jobs of trees that a volume snapshot holds still.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class HeldBackupTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [RootFact]

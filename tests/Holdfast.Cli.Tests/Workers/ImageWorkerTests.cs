@@ -6,6 +6,7 @@ using Holdfast.Protection.Tests.Machines;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Image jobs, on a real XFS.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ImageWorkerTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     private const int MiB = 1024 * 1024;

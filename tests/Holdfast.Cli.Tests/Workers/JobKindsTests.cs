@@ -8,6 +8,7 @@ using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobKindsTests
 {
     private const string Vault = "vault: /v, password-file: /p";

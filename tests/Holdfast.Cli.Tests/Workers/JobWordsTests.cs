@@ -4,6 +4,7 @@ using Holdfast.Cli.Workers;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>What a job's declaration says to its worker, judged when it is declared.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobWordsTests
 {
     private const string Vault = "vault: /srv/vault, password-file: /etc/vault.key";

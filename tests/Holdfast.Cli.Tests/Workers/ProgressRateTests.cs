@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Cli.Tests.Workers;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class ProgressRateTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Holdfast.Protection.Tests.Databases;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Restore, copy and repair jobs on real vaults, with the test as their agent.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RecoveryWorkerTests : IAsyncLifetime
 {
     private readonly WorkerFolder _folder = new();

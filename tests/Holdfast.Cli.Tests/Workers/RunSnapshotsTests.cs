@@ -7,6 +7,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.Workers;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RunSnapshotsTests
 {
     [Theory]

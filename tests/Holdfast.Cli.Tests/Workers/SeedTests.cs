@@ -5,6 +5,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>Seeds of a vault that jobs of a cluster wrote: three nodes and two shared volumes, which were all on node 1 at first.</summary>
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class SeedTests : IAsyncLifetime
 {
     private readonly WorkerFolder _folder = new();
@@ -16,6 +17,7 @@ public sealed class SeedTests : IAsyncLifetime
     public Task DisposeAsync() => _folder.DisposeAsync();
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_seed_of_a_cluster_with_shared_volumes_works_and_an_incomplete_one_is_refused_with_what_is_missing()
     {
         await BackUpAsync("etc-1", "node1", "etc-1");

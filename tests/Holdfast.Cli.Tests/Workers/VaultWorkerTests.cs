@@ -15,11 +15,13 @@ using Holdfast.Vault.Serving;
 namespace Holdfast.Cli.Tests.Workers;
 
 /// <summary>The workers that look after a vault, in this process, with the test as their agent.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     private const string NextRun = "20261121T030000Z";
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_snapshot_of_a_late_attempt_is_removed_by_the_next_run_of_its_job_and_no_other_is()
     {
         var source = await SourceAsync("late", "1");
@@ -50,6 +52,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_late_snapshot_stays_as_long_as_there_is_none_in_its_place()
     {
         var source = await SourceAsync("only", "1");
@@ -63,6 +66,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_late_snapshot_that_was_tagged_meanwhile_goes_too_but_not_one_with_a_legal_hold()
     {
         var source = await SourceAsync("held", "1");
@@ -84,6 +88,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_snapshot_whose_attempt_was_lost_after_the_write_is_the_runs_also_when_somebody_tagged_it()
     {
         var source = await SourceAsync("tagged", "1");
@@ -122,6 +127,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     [InlineData("rm -r $SOURCE", "true", false, "[", "failed")]
     [InlineData("sleep 100", "true", false, "timed out after 1 s and was killed [hook.timeout]", null)]
     [InlineData("true", "exit 4", true, "; post-command failed: Command", "ok")]
+    [Tier(Tier.Integration)]
     public async Task The_command_before_a_backup_decides_whether_there_is_one_and_the_one_after_it_runs_whatever_came_of_it(string before, string after, bool completed, string reason, string? told)
     {
         var source = await SourceAsync($"around-{Guid.NewGuid():N}", "1");
@@ -138,6 +144,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task A_prune_job_keeps_what_its_rules_say_of_its_host_and_frees_the_rest()
     {
         var source = Directory.CreateDirectory(folder.In("kept")).FullName;

@@ -2,6 +2,7 @@ using Holdfast.Cli.Workers;
 
 namespace Holdfast.Cli.Tests.Workers;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class WorkerLogTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Calendars;
 
 namespace Holdfast.Cluster.Tests.Calendars;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class DayRuleTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Calendars;
 
 namespace Holdfast.Cluster.Tests.Calendars;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class WorkHoursTests
 {
     private static readonly CalendarBook Calendars = new(new Dictionary<string, NamedCalendar> { ["holidays"] = new() { Name = "holidays", Days = ["2026-12-24..2026-12-26", "01-01"] } });

@@ -2,6 +2,7 @@ using Holdfast.Cluster.Copies;
 
 namespace Holdfast.Cluster.Tests.Copies;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class CopyFreshnessTests
 {
     private const int Own = 40;

@@ -9,6 +9,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Fencing;
 
 /// <summary>Who switches a lost node off, and when nobody does.</summary>
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class PowerFencingTests
 {
     private static readonly Scene OrdersOnA = Of("a", "b", "c").Node("a", change: Switched)

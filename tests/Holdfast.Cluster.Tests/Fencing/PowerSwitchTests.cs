@@ -2,6 +2,7 @@ using Holdfast.Cluster.Fencing;
 
 namespace Holdfast.Cluster.Tests.Fencing;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class PowerSwitchTests
 {
     [Fact]

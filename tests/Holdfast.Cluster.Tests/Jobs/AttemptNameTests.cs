@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Jobs;
 
 /// <summary>An attempt is over when nothing of it can run any more, and not a moment before: its lock on a vault is taken away for that.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class AttemptNameTests
 {
     private static readonly Scene AtWork = Of("a", "b").Job("tidy").OnlineOn("tidy", "a").Working("tidy");

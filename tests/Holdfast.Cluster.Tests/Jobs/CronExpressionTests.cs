@@ -5,6 +5,7 @@ using Holdfast.Cluster.Jobs;
 
 namespace Holdfast.Cluster.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class CronExpressionTests
 {
     private static readonly TimeZoneInfo Berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");

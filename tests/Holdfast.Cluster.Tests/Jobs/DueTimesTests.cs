@@ -8,6 +8,7 @@ using Holdfast.Cluster.Naming;
 namespace Holdfast.Cluster.Tests.Jobs;
 
 /// <summary>Due times where clocks change: none twice, none lost, whatever the days, the zone and where one begins to count.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class DueTimesTests
 {
     private static readonly string[] Zones = ["UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "America/Santiago", "Pacific/Apia", "Asia/Kathmandu"];

@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Jobs;
 
 /// <summary>A job that goes with a role works while that is online beside it, and is never what the role waits for.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobCompanyTests
 {
     private static readonly Scene BesideFilms = Of("a", "b").Role("films").OnlineOn("films", "a").Job("nightly", s => s with { Affinity = [new(R("films"))] }).OnlineOn("nightly", "a");

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Cluster.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobForecastTests
 {
     private static readonly DateTimeOffset Saturday = DateTimeOffset.Parse("2026-11-21T00:00:00Z", CultureInfo.InvariantCulture);

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Tests.Jobs;
 
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class JobPlannerTests
 {
     private static readonly RoleName Name = new("nightly");

@@ -7,6 +7,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Cluster.Tests.Jobs;
 
 /// <summary>Two workers at one run, one of which does not know that its job went on: whatever comes when, at most one snapshot is recorded, and it is one that was claimed before it was written.</summary>
+[Tier(Tier.Quick), Area(Area.Jobs)]
 public sealed class LateWorkerTests
 {
     private static readonly RoleName Job = new("nightly");

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class FailsafeRulesTests
 {
     [Theory]

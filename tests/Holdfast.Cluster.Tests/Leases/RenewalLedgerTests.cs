@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Cluster.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RenewalLedgerTests
 {
     private static readonly TimeSpan D = TimeSpan.FromMilliseconds(700);

@@ -2,6 +2,7 @@ using Holdfast.Cluster.Leases;
 
 namespace Holdfast.Cluster.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class StandardProfileTests
 {
     [Fact]

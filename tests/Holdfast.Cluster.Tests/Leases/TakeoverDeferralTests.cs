@@ -4,6 +4,7 @@ using Holdfast.Cluster.Planning;
 namespace Holdfast.Cluster.Tests.Leases;
 
 /// <summary>Node b considers a takeover of a's lease around an outage of its own (leases rule 28).</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class TakeoverDeferralTests
 {
     private static readonly TimingProfile Profile = TimingProfile.Wan; // D is 6 s.

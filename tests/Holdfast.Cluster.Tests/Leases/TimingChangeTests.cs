@@ -4,6 +4,7 @@ using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Cluster.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class TimingChangeTests
 {
     private static readonly string[] Nodes = ["a", "b", "c"];

@@ -2,6 +2,7 @@ using Holdfast.Cluster.Leases;
 
 namespace Holdfast.Cluster.Tests.Leases;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class TimingFitTests
 {
     private static readonly MeasuredTiming Calm = new(Milliseconds(5), Milliseconds(20), Milliseconds(2));

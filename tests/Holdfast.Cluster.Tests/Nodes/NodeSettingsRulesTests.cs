@@ -3,6 +3,7 @@ using Holdfast.Cluster.Nodes;
 
 namespace Holdfast.Cluster.Tests.Nodes;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeSettingsRulesTests
 {
     private static readonly NodeSettings Whole = new() { Description = "rack 4, backups", Jobs = 2, Bandwidth = 10 << 20, DiskFreePercent = 10, MemoryFreePercent = 8, StoreMilliseconds = 200 };

@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 
 namespace Holdfast.Cluster.Tests.OneOwner;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class OneOwnerTests
 {
     private const int Rounds = 250;
@@ -51,7 +52,7 @@ public sealed class OneOwnerTests
 
     [Theory]
     [MemberData(nameof(MissingGuards))]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public void The_model_notices_a_missing_guard(string guard)
     {
         var found = Enumerable.Range(1, 3000).FirstOrDefault(seed => Violation(ScriptOf(seed), Mutations[guard]) is not null);

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Roles that go together, and roles that are kept apart.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class AffinityTests
 {
     private static readonly Scene WebBesideDb = Of("a", "b", "c").Role("db").OnlineOn("db", "b").Role("web", s => s with { Affinity = [new(R("db"))] });

@@ -8,6 +8,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Members a, b and c with a role db on a, and a client machine, laptop, with a job of its own.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ClientTests
 {
     private static readonly Scene Site = Of("a", "b", "c").Role("db").OnlineOn("db", "a")

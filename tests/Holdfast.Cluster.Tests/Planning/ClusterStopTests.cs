@@ -3,6 +3,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ClusterStopTests
 {
     private static readonly Scene Running = Of("a", "b", "c").Role("db").OnlineOn("db", "c");

@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Roles that run on every node that may own them.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class EverywhereTests
 {
     private static readonly Scene Agents = Of("a", "b", "c").Role("agents", s => s with { Mode = RoleMode.Everywhere });

@@ -8,6 +8,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class LiveMigrationTests
 {
     private static readonly ResourceSpec Guest = new() { Name = new("guest"), Type = VirtualMachineRoles.ResourceType };

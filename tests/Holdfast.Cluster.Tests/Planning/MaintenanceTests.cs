@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Nothing is begun for what is in maintenance, and it ends by itself.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class MaintenanceTests
 {
     private static readonly Maintenance TwoHours = Maintenance.Begin(Noon, TimeSpan.FromHours(2), "new disk");

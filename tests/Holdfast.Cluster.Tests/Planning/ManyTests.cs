@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>What a large cluster asks of the planner.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ManyTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Drain, pause, failback, load spread, start tiers.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class MovingTests
 {
     private static readonly Failback AtOnce = new(FailbackPolicy.AtOnce);

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>A node on which something runs out gives its roles away while it can.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeHealthTests
 {
     private static readonly HealthLimits Limits = new() { Store = TimeSpan.FromMilliseconds(350) };

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class NodeLossTests
 {
     private static readonly Scene OrdersOnA = Of("a", "b", "c").Role("orders").OnlineOn("orders", "a");

@@ -11,6 +11,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>What holds for every view. A failing property prints the seed of its scene and the seed to replay it.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class PlannerProperties
 {
     private static readonly Config Thoroughly = Config.QuickThrowOnFailure.WithMaxTest(3000);

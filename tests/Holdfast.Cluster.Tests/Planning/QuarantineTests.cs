@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Nodes and roles that come and go.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class QuarantineTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>What people ask for: move, candidates, explain.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RequestTests
 {
     private static readonly Scene OrdersOnA = Of("a", "b", "c").Role("orders", s => s with { PreferredOwners = [N("a")] }).OnlineOn("orders", "a");

@@ -4,6 +4,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RetryTests
 {
     private static readonly Scene OlderCluster = Of("a", "b")

@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>First start, stop, deletion, failure budgets.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class RoleLifeTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

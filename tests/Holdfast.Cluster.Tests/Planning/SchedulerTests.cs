@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Planning;
 
 /// <summary>Jobs are spread over nodes, and leave those that take no schedules.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class SchedulerTests
 {
     [Fact]

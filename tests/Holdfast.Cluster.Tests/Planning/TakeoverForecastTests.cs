@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class TakeoverForecastTests
 {
     private static readonly TimeSpan Wait = Duration + Margin;

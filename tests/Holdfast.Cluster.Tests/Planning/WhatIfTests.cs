@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Planning;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class WhatIfTests
 {
     private static readonly Scene Three = Of("a", "b", "c")

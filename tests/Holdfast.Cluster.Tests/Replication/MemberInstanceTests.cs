@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 
 namespace Holdfast.Cluster.Tests.Replication;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberInstanceTests
 {
     private static readonly string[] Members = ["db@a", "db@b", "db@c"];

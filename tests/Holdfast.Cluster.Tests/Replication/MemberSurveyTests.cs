@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 
 namespace Holdfast.Cluster.Tests.Replication;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberSurveyTests
 {
     [Fact]

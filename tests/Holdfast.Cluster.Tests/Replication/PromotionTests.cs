@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 
 namespace Holdfast.Cluster.Tests.Replication;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class PromotionTests
 {
     [Fact] // Replication rule 1.

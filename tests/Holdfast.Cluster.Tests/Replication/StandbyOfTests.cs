@@ -5,6 +5,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 
 namespace Holdfast.Cluster.Tests.Replication;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class StandbyOfTests
 {
     private static readonly Scene Start = Running().Role("read", role => role with { StandbyOf = Db });

@@ -4,6 +4,7 @@ using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 
 namespace Holdfast.Cluster.Tests.Replication;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class SynchronousRulesTests
 {
     private static readonly ReplicationRecord WithB = Running().View.ReplicationOf(Db)!;

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Trust;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class AuthorityChangeTests
 {
     private static readonly Authority Old = new("OLD", "old");

@@ -6,6 +6,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 
 namespace Holdfast.Cluster.Tests.Upgrades;
 
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class UpgradeRulesTests
 {
     private static readonly Scene Three = Of("a", "b", "c")

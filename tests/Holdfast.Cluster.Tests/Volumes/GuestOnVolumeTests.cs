@@ -8,6 +8,7 @@ using static Holdfast.Cluster.Tests.Planning.Scene;
 namespace Holdfast.Cluster.Tests.Volumes;
 
 /// <summary>The volume data is attached to a. The role app is a guest on it, which runs on b and migrates to c.</summary>
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class GuestOnVolumeTests
 {
     private static readonly Scene Running = LiveMigrationTests.WithGuest(VolumeScene.Running(), "app", "b");

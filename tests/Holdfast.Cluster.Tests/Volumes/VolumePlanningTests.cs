@@ -7,6 +7,7 @@ using static Holdfast.Cluster.Tests.Volumes.VolumeScene;
 
 namespace Holdfast.Cluster.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class VolumePlanningTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Answers;
 
 /// <summary>The doctor finds what is wrong, on the node where it is wrong. How fast this machine is, is not asserted.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class DoctorTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;

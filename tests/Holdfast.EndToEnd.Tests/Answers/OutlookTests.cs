@@ -12,6 +12,7 @@ namespace Holdfast.EndToEnd.Tests.Answers;
 
 /// <summary>What the product says would happen, beside what then happens.</summary>
 [Collection(ShortLeases.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Known = 4;
@@ -68,7 +69,7 @@ public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IAs
 
     /// <summary>Each outage is foretold before it happens, and then seen by a client. No time is asserted on, only that the two agree.</summary>
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Nine_of_ten_outages_last_as_long_as_was_foretold_within_a_factor_of_two()
     {
         await Cluster.ApplyAsync(lab["a"], Declarations.Echo("told", "10.77.0.181", 7181));

@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Answers;
 
 /// <summary>A role is started for real on a node that does not own it, and nothing of that is seen outside or left behind.</summary>
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class RehearsalTests(ThreeNodesWithDiskAndStandbys lab) : IClassFixture<ThreeNodesWithDiskAndStandbys>, IAsyncLifetime
 {
     private const string Target = "/srv/orders";

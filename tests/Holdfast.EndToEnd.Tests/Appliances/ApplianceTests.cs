@@ -16,6 +16,7 @@ public sealed class NodeAndAppliance() : ClusterFixture(["a"], spares: ["s"], pr
     }
 }
 
+[Tier(Tier.Lab), Area(Area.Disaster)]
 public sealed class ApplianceTests(NodeAndAppliance lab) : IClassFixture<NodeAndAppliance>
 {
     private const string Secrets = "/srv/holdfast-appliance/secrets";

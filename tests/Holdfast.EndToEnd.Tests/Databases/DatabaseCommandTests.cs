@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Databases;
 
 /// <summary>The commands of the guide, in its order.</summary>
+[Tier(Tier.Lab), Area(Area.Postgres)]
 public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelper output)
     : IClassFixture<ThreeDatabaseNodes>
 {
@@ -103,7 +104,7 @@ public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelp
             var expected = host == primary ? "200 503 " : "503 200 ";
             var ask =
                 $"for path in primary 'replica?lag=16MB'; do curl --noproxy '*' -so /dev/null -w '%{{http_code}} ' http://{host.Address}:8008/$path; done";
-            await lab.UntilAsync(
+            await lab.UntilSafeAsync(
                 async () => (await ShellAsync(ask)).Output.Trim() == expected.Trim(),
                 $"{host.Name} answers {expected}"
             );
@@ -134,7 +135,7 @@ public sealed class DatabaseCommandTests(ThreeDatabaseNodes lab, ITestOutputHelp
     private async Task OnEveryMemberAsync(string sql, string expected)
     {
         foreach (var host in lab.Cluster.Hosts)
-            await lab.UntilAsync(
+            await lab.UntilSafeAsync(
                 async () => await SqlAsync(host.Address, sql, mustSucceed: false) == expected,
                 $"{host.Name}: {sql}"
             );

@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Databases;
 
 /// <summary>The backups of a replicated role whose primaries lose power with WAL in their spools.</summary>
+[Tier(Tier.Lab), Area(Area.Postgres)]
 public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDatabaseNodes>
 {
     private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";

@@ -127,7 +127,7 @@ public sealed class ReplicatedDatabase(ClusterFixture lab, string name, string a
         var expected = _written.ToString(CultureInfo.InvariantCulture);
         foreach (var host in members.Split(", ").Select(member => lab[member]).Where(host => host.IsOn))
         {
-            await lab.UntilAsync(
+            await lab.UntilSafeAsync(
                 async () =>
                     (await TrySqlAsync("SELECT count(*) FROM orders WHERE id > 0", host)).Output.Trim() == expected,
                 $"{host.Name} has all {expected} acknowledged rows"

@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Databases;
 
 /// <summary>One database on two members and a witness, where no standby can replace another.</summary>
+[Tier(Tier.Lab), Area(Area.Postgres)]
 public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
     : IClassFixture<TwoDatabaseNodesAndWitness>,
         IAsyncLifetime
@@ -39,7 +40,9 @@ public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
     {
         await ReplicatedDatabase.CutReplicationAsync(_standby);
         var commit = _database.TrySqlAsync("INSERT INTO orders VALUES (-1)");
-        await _database.UntilAsync(status => status.Flag("writesBlocked"), "writes are blocked");
+        await Safety.CheckAsync(() =>
+            _database.UntilAsync(status => status.Flag("writesBlocked"), "writes are blocked")
+        );
         await _database.UntilEventAsync(_primary, $"wait until standby {_standby.Name}");
 
         // Rule 7: a cancelled wait returns success with a warning, and its row is visible.
@@ -49,7 +52,7 @@ public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
 
         // Rule 8: after a restart nobody sees that row, and the role says why.
         _primary.Send(Assert.Single(_database.Postmaster(_primary)), Signal.Kill);
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () =>
                 (await lab.Cluster.RoleAsync(_primary, _database.Name))
                     .GetRawText()
@@ -64,7 +67,7 @@ public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
         await lab.OnlineAsync(_database.Name, _standby, _standby);
         Assert.Equal("0", await _database.SqlAsync("SELECT count(*) FROM orders WHERE id = -1", _standby));
         commit = _database.TrySqlAsync("INSERT INTO orders VALUES (-2)", _standby);
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () => await _database.SqlAsync($"SELECT count(*) {Waiting}") == "1",
             "the commit waits"
         );
@@ -80,11 +83,17 @@ public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
         await _database.ApplyAsync("on-standby-loss: continue");
         await ReplicatedDatabase.CutReplicationAsync(_standby);
         await _database.SqlAsync("INSERT INTO orders VALUES (-3)");
-        Assert.Empty((await _database.UntilAsync(status => !status.Flag("canFailOver"), "no failover")).Synchronous());
+        Assert.Empty(
+            (
+                await Safety.CheckAsync(() =>
+                    _database.UntilAsync(status => !status.Flag("canFailOver"), "no failover")
+                )
+            ).Synchronous()
+        );
 
         await _primary.PowerOffAsync();
         await ReplicatedDatabase.RestoreReplicationAsync(_standby);
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () =>
                 (await _database.CommandAsync("role", "explain", _database.Name)).Contains(
                     "would lose",
@@ -109,7 +118,7 @@ public sealed class ReplicationPairTests(TwoDatabaseNodesAndWitness lab)
     }
 
     [DatabaseFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task An_asynchronous_failover_reports_what_it_lost()
     {
         await _database.ApplyAsync("replication: asynchronous");

@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Databases;
 
 /// <summary>One database on three members, which each test finds healthy and leaves with all its rows.</summary>
+[Tier(Tier.Lab), Area(Area.Postgres)]
 public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDatabaseNodes>, IAsyncLifetime
 {
     private ReplicatedDatabase _database = null!;
@@ -27,6 +28,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
 
     // Replication rules 1 and 9 to 12.
     [DatabaseFact]
+    [Smoke]
     public async Task After_a_power_cut_a_standby_is_promoted_and_the_former_primary_is_rewound()
     {
         var standby = await _database.SynchronousAsync();
@@ -45,9 +47,11 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         await _database.HealthyAsync();
 
         // The new primary can report the connection before the member reports its directory.
-        await _database.UntilAsync(
-            status => status.Member(_primary).GetProperty("divergedWal").GetArrayLength() > 0,
-            "the diverged WAL is listed"
+        await Safety.CheckAsync(() =>
+            _database.UntilAsync(
+                status => status.Member(_primary).GetProperty("divergedWal").GetArrayLength() > 0,
+                "the diverged WAL is listed"
+            )
         );
         var kept = (await _database.StatusAsync()).Member(_primary).GetProperty("divergedWal")[0].Text("path");
         Assert.NotEmpty(await _primary.ShellAsync($"ls {kept}"));
@@ -63,6 +67,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
 
     // Replication rule 14.
     [DatabaseFact]
+    [Smoke]
     public async Task A_move_and_a_drain_are_lossless_switchovers()
     {
         var target = Third(await _database.SynchronousAsync());
@@ -204,7 +209,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
     }
 
     [DatabaseFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_primary_with_a_full_disk_fails_over_and_rejoins_when_there_is_space()
     {
         const string Filler = $"{DatabaseCluster.DataRoot}/filler";
@@ -229,7 +234,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
     }
 
     [DatabaseFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_hung_postmaster_is_noticed()
     {
         var postmaster = Assert.Single(_database.Postmaster(_primary));
@@ -241,7 +246,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
     }
 
     [DatabaseFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_primary_whose_data_directory_is_deleted_fails_over_and_is_cloned_again()
     {
         await _primary.ShellAsync($"rm -rf {_database.DataDirectory} || rm -rf {_database.DataDirectory}");

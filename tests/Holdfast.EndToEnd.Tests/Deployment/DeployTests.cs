@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Deployment;
 
 /// <summary>Deploys through a real sshd. Each test leaves b without Holdfast and outside the cluster.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab>
 {
     private const string WrongKey = "SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
@@ -99,7 +100,7 @@ public sealed class DeployTests(DeploymentLab lab) : IClassFixture<DeploymentLab
     }
 
     [SshFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Interruptions_are_rolled_back_and_keep_an_existing_installation()
     {
         var before = await lab.SnapshotAsync();

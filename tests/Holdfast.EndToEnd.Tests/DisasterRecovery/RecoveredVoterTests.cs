@@ -5,7 +5,8 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.DisasterRecovery;
 
 /// <summary>Voters that start as <c>recover node</c> leaves them: with their identity, and without store data.</summary>
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.Disaster)]
 public sealed class RecoveredVoterTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>
 {
     [ClusterFact]
@@ -30,7 +31,7 @@ public sealed class RecoveredVoterTests(ThreePatientNodes lab) : IClassFixture<T
         await a.PowerOnAsync();
         foreach (var host in new[] { a, b })
         {
-            await lab.UntilAsync(
+            await lab.UntilSafeAsync(
                 () => HasEventAsync(host, "node.copy-unproven"),
                 $"{host.Name} waits for another voter"
             );

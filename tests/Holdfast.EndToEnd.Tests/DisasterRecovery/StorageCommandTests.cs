@@ -14,6 +14,7 @@ public sealed class NodeWithDiskAndSpare() : ClusterFixture(["a"], spares: ["s"]
 /// The kernel's iSCSI initiator does not work in a lab, so the role stays stopped and qemu writes to the LUN. The
 /// kernel tests run roles.
 /// </summary>
+[Tier(Tier.Lab), Area(Area.Disaster)]
 public sealed class StorageCommandTests(NodeWithDiskAndSpare lab) : IClassFixture<NodeWithDiskAndSpare>
 {
     private const string Directory = "/opt/beats/appliance";

@@ -5,6 +5,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.DisasterRecovery;
 
 /// <summary>What the nodes of a recovered site do at their first boot, without the virtual machines.</summary>
+[Tier(Tier.Lab), Area(Area.Disaster)]
 public sealed class StoreFromBackupTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>
 {
     // Only the state directory survives a power cut, and clearing it spares hidden files.
@@ -58,7 +59,7 @@ public sealed class StoreFromBackupTests(ThreePatientNodes lab) : IClassFixture<
         await lab.AllUpAsync();
         await ReplaceStateAsync(b, "cd /var/lib/holdfast; rm -r *; cp -a .original/* .");
 
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () =>
                 (await cluster.TryCommandAsync(b, "cluster", "status")).Output.Contains(
                     "[node.left-behind]",

@@ -19,6 +19,7 @@ public sealed class ManagedNodesWithDiskAndSpare() : ClusterFixture(["a", "b", "
     }
 }
 
+[Tier(Tier.Lab), Area(Area.Disaster)]
 public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     : IClassFixture<ManagedNodesWithDiskAndSpare>,
         IAsyncLifetime
@@ -53,6 +54,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task A_role_stays_stopped_until_an_interrupted_recovery_of_its_files_is_resumed()
     {
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
@@ -99,7 +101,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Another_node_finishes_the_recovery_after_the_writer_and_its_journal_lose_power()
     {
         var (a, b) = (lab["a"], lab["b"]);

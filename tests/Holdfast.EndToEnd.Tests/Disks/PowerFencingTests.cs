@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Disks;
 
 /// <summary>A service with its data on a shared disk, whose lost owner is switched off from outside before another node takes the disk.</summary>
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class PowerFencingTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesWithDisk>, IAsyncLifetime
 {
     private const string Target = "/srv/orders";

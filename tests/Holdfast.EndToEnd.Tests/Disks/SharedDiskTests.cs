@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Disks;
 
 /// <summary>A service with its data on a shared disk and its address, as people have them.</summary>
 [Collection(SharedByDisks.Name)]
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 {
     private const string Target = "/srv/orders";
@@ -19,6 +20,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task What_was_synced_is_there_after_a_power_off_of_the_owner()
     {
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "lease", "preferred-owners: [b, c, a]"));
@@ -44,6 +46,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     }
 
     [ClusterFact]
+    [Smoke]
     public async Task A_moved_disk_was_unmounted_cleanly()
     {
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "operator", "preferred-owners: [a]"));
@@ -79,7 +82,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 
         await owner.PowerOffAsync();
 
-        await lab.UntilAsync(async () => (await asked.LookAsync("roles"))?[0] is { } role && role.Text("state") == "waiting" && role.Text("reason").Contains("confirm-down", StringComparison.Ordinal), "the role waits for an operator");
+        await lab.UntilSafeAsync(async () => (await asked.LookAsync("roles"))?[0] is { } role && role.Text("state") == "waiting" && role.Text("reason").Contains("confirm-down", StringComparison.Ordinal), "the role waits for an operator");
         var reason = (await Cluster.RoleAsync(asked, "orders")).Text("reason");
         Assert.Contains($"holdfast node confirm-down {owner.Name}", reason, StringComparison.Ordinal);
         foreach (var host in Cluster.Hosts.Where(host => host.IsOn)) Assert.Equal("", await MountsAsync(host));
@@ -97,7 +100,7 @@ public sealed class SharedDiskTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await Cluster.ApplyAsync(lab["a"], Orders("orders", "operator", "preferred-owners: [c]"));
         var (a, lost) = (lab["a"], await lab.OnlineAsync("orders", lab["c"]));
         await lost.PowerOffAsync();
-        await lab.UntilAsync(async () => (await Cluster.RoleAsync(a, "orders")).Text("reason").Contains("confirm-down", StringComparison.Ordinal), "the role waits for an operator");
+        await lab.UntilSafeAsync(async () => (await Cluster.RoleAsync(a, "orders")).Text("reason").Contains("confirm-down", StringComparison.Ordinal), "the role waits for an operator");
 
         await Cluster.CommandAsync(a, "node", "evict", "c", "--yes");
         await lost.PowerOnAsync(); // For the cluster it is another machine from here on.

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.EndToEnd.Tests.Labs;
@@ -8,31 +7,38 @@ namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Runs the scenarios of <c>./demo</c>. Each checks its own steps and exits with 1 if one fails.</summary>
 [Collection(Alone.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class DemoScenarioTests
 {
     [ClusterFact]
+    [Area(Area.Instant)]
     public Task An_instant_restore_keeps_every_commit_through_a_power_cut_and_drops_fuse_at_a_move() =>
         AssertLosesNothingAsync("instant-restore");
 
     [ClusterFact]
+    [Area(Area.Disaster)]
     public Task A_database_whose_disk_was_overwritten_is_recovered_with_the_same_rows_and_files() =>
         AssertLosesNothingAsync("volume-recovery");
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
+    [Area(Area.Sync)]
     public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
+    [Area(Area.Volumes)]
     public Task A_shared_volume_keeps_every_synced_write_through_a_move_and_a_power_cut() =>
         AssertLosesNothingAsync("shared-volume");
 
     [ClusterFact]
+    [Area(Area.Postgres)]
     public Task A_replicated_database_keeps_every_commit_through_a_power_cut_a_rejoin_and_a_switchover() =>
         AssertLosesNothingAsync("replicated-database");
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
+    [Area(Area.PostgresFaults)]
     public Task A_replicated_database_keeps_every_commit_and_one_primary_through_100_random_faults() =>
         AssertLosesNothingAsync("database-faults", profile: "standard");
 
@@ -42,19 +48,13 @@ public sealed class DemoScenarioTests
         var output = AppContext.BaseDirectory.Replace("Holdfast.EndToEnd.Tests", "Holdfast.Demo");
         string[] arguments = [Path.Join(output, "holdfast-demo.dll"), "--root", Repository.Root, "--json"];
         // The demo's own profile has leases of under a second, which a busy machine cannot keep.
-        using var demo = Process.Start(
-            new ProcessStartInfo(dotnet, [.. arguments, "--profile", profile, "--scenario", scenario])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
+        var demo = await TestProcess.RunAsync(
+            new(dotnet, [.. arguments, "--profile", profile, "--scenario", scenario]),
+            limit: TimeSpan.FromMinutes(40)
+        );
 
-        var printed = await Task.WhenAll(demo.StandardOutput.ReadToEndAsync(), demo.StandardError.ReadToEndAsync());
-        await demo.WaitForExitAsync();
-
-        Assert.True(demo.ExitCode == 0, string.Concat(printed));
-        var result = JsonSerializer.Deserialize<JsonElement>(printed[0].TrimEnd().Split('\n')[^1]);
+        Assert.True(demo.ExitCode == 0, demo.Output + demo.Errors);
+        var result = JsonSerializer.Deserialize<JsonElement>(demo.Output.TrimEnd().Split('\n')[^1]);
         Assert.Equal(scenario, result.GetProperty("scenario").GetString());
         Assert.True(result.GetProperty("recoveryMs").GetDouble() > 0);
         Assert.Equal(0, result.GetProperty("acknowledgedLost").GetInt32());

@@ -6,6 +6,7 @@ namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Common mistakes in the setup of a host are tolerated or explained.</summary>
 [Collection(SharedByServices.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class HostMistakeTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;

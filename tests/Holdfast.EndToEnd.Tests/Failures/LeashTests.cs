@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>The guard and the guarded: each killed or stopped, and never two owners.</summary>
 [Collection(ShortLeases.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
 {
     private const string Script = "/opt/services/beat.pl";
@@ -95,7 +96,7 @@ public sealed class LeashTests(ThreeNodes lab) : IAsyncLifetime
         foreach (var process in processes) owner.TrySend(process, Signal.Continue); // The first to thaw kill the others.
 
         await lab.AllUpAsync();
-        await lab.UntilAsync(() => owner.FindService(Script).Count == 0, "the thawed service is ended");
+        await lab.UntilSafeAsync(() => owner.FindService(Script).Count == 0, "the thawed service is ended");
         Assert.Same(taker, await lab.OnlineAsync("frozen"));
         Assert.False(await owner.HasAddressAsync("10.77.0.143"));
     }

@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>Nodes that cannot hear each other, and nodes that are gone: the old owner is silent before the new one speaks.</summary>
 [Collection(ShortLeases.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
@@ -75,7 +76,7 @@ public sealed class NetworkTests(ThreeNodes lab) : IAsyncLifetime
 
         foreach (var other in others) await other.PowerOffAsync();
 
-        await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("lease") == "suspended", "without a majority the role is suspended");
+        await lab.UntilSafeAsync(async () => (await owner.LookAsync("cluster"))?.Text("lease") == "suspended", "without a majority the role is suspended");
         await lab.UntilAsync(async () => (await owner.LookAsync("cluster"))?.Text("store") == "no-quorum", "the node says that it has no majority");
         Assert.False(await owner.HasAddressAsync("10.77.0.154"));
 

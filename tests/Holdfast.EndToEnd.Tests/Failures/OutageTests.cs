@@ -23,6 +23,7 @@ public sealed class TwoNetworks() : ClusterFixture(["a", "b", "w"], lastIsWitnes
 /// repeats them with the <c>lan</c> profile.
 /// </summary>
 [Collection(Alone.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : IClassFixture<TwoNetworks>, IAsyncLifetime
 {
     private const string Role = "outage";
@@ -132,7 +133,7 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     {
         await Owner.PullCableAsync();
         var suspendedAt = await StaysInAsync("suspended", seconds: 0);
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () => (await lab.Cluster.RoleAsync(lab["b"], Role)).Text("state") == "waiting",
             "the role waits for fencing"
         );
@@ -172,7 +173,7 @@ public sealed class OutageTests(TwoNetworks lab, ITestOutputHelper output) : ICl
     private async Task<TimeSpan> StaysInAsync(string state, int seconds)
     {
         var end = BootClock.Now + TimeSpan.FromSeconds(Tier.IsLong ? seconds : Math.Min(seconds, 6));
-        await lab.UntilAsync(async () => await LeaseAsync() == state, $"the lease is in state {state}");
+        await lab.UntilSafeAsync(async () => await LeaseAsync() == state, $"the lease is in state {state}");
         var since = BootClock.Now;
         await Waiting.UntilAsync(
             async () => await LeaseAsync() != state || BootClock.Now >= end,

@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Failures;
 
 /// <summary>A service that ends by itself, and the product's processes around it that do: nothing moves that need not.</summary>
 [Collection(SharedByServices.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class ServiceTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private const string Script = "/opt/services/beat.pl";

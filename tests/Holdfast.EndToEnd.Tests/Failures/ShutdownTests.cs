@@ -12,6 +12,7 @@ public sealed class ThreeStandardNodes() : ClusterFixture(["a", "b", "c"], profi
 }
 
 /// <summary>How nodes go down: in order, or by a reset.</summary>
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class ShutdownTests(ThreeStandardNodes lab) : IClassFixture<ThreeStandardNodes>, IAsyncLifetime
 {
     // Only a clean stop runs the offline command.

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>A backup of what is on a shared disk, by a job that follows the disk's role.</summary>
+[Tier(Tier.Lab), Area(Area.Jobs)]
 public sealed class BackupJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<ThreeNodesWithLargeDisk>, IAsyncLifetime
 {
     private const long MiB = 1024 * 1024;
@@ -41,6 +42,7 @@ public sealed class BackupJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task A_backup_whose_node_loses_power_in_a_large_file_goes_on_where_its_disk_goes_and_reads_little_again()
     {
         await Cluster.ApplyAsync(lab["a"], Films);

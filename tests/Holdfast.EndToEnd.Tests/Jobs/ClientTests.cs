@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>A client machine that is protected by a job of its own, and goes away.</summary>
+[Tier(Tier.Lab), Area(Area.Jobs)]
 public sealed class ClientTests(ThreePatientNodesAndSpare lab) : IClassFixture<ThreePatientNodesAndSpare>
 {
     private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";

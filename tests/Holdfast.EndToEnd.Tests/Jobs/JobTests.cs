@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>A job, its worker under the leash, and what takes both away.</summary>
 [Collection(SharedByServices.Name)]
+[Tier(Tier.Lab), Area(Area.Jobs)]
 public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
@@ -17,6 +18,7 @@ public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task A_job_whose_node_loses_power_goes_on_from_its_checkpoint_on_another_and_its_history_has_one_row()
     {
         var (a, b) = (lab["a"], lab["b"]);
@@ -100,6 +102,7 @@ public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
     }
 
     [ClusterFact]
+    [Smoke]
     public async Task A_scheduled_job_runs_when_it_is_due()
     {
         await ApplyAsync(lab["a"], "due", 1, "schedule: every 10s");

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Jobs;
 
 /// <summary>Jobs of every kind on one vault, whose server is a role and asks for a login.</summary>
+[Tier(Tier.Lab), Area(Area.Jobs)]
 public sealed class VaultJobTests(ThreeNodesWithLargeDisk lab) : IClassFixture<ThreeNodesWithLargeDisk>, IAsyncLifetime
 {
     private const string Address = "10.77.0.136";

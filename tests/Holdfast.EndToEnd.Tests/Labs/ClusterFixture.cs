@@ -18,6 +18,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     private static readonly string[] NoPublicAuthorities = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
 
     private readonly List<LabHost> _spares = [];
+    private readonly TempDirectory _beats = new("holdfast-beats-");
 
     /// <summary>Gets the lab.</summary>
     public LabNetwork Lab { get; private set; } = null!;
@@ -53,7 +54,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     protected virtual Holdfast.Lab.Disks.DataDisk? DataDisk => null;
 
     /// <summary>Gets the folder of the services' beats, <c>/opt/beats</c> on every host.</summary>
-    private string BeatFolder { get; } = Path.Combine(Path.GetTempPath(), $"holdfast-beats-{Guid.NewGuid():n}");
+    private string BeatFolder => _beats.Path;
 
     /// <summary>Finds a host by its name.</summary>
     public LabHost this[string name] => Lab.Hosts.First(host => host.Name == name);
@@ -63,7 +64,20 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     {
         if (ClusterFactAttribute.Problem is not null) return; // Every test of the class is skipped.
 
-        Directory.CreateDirectory(BeatFolder);
+        try
+        {
+            await CreateAsync();
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or IOException)
+        {
+            throw new LabSetupException(failure);
+        }
+
+        BeginTest();
+    }
+
+    private async Task CreateAsync()
+    {
         File.SetUnixFileMode(BeatFolder, (UnixFileMode)0b111_111_111); // The services run as nobody.
         Lab = await LabNetwork.CreateAsync(new LabOptions
         {
@@ -101,12 +115,13 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     public async Task DisposeAsync()
     {
         if (Lab is not null) await Lab.DisposeAsync();
-        if (Directory.Exists(BeatFolder)) Directory.Delete(BeatFolder, recursive: true);
+        _beats.Dispose();
     }
 
     /// <summary>Brings back what an earlier test took away: power, cables, nodes, roles.</summary>
     public async Task ReadyAsync()
     {
+        Cluster.Retries.RequiresFault = false;
         foreach (var host in Cluster.Hosts)
         {
             await host.HealAsync();
@@ -121,6 +136,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
         foreach (var host in Cluster.Hosts)
             await UntilAsync(async () => (await OwnRolesAsync(host)).Count == 0, "no role is left from an earlier test");
         foreach (var file in Directory.EnumerateFiles(BeatFolder)) File.Delete(file);
+        BeginTest();
     }
 
     /// <summary>Waits until every node is up in the eyes of every node.</summary>
@@ -149,6 +165,12 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
 
     /// <summary>Waits for a condition.</summary>
     public Task UntilAsync(Func<bool> condition, string what) => UntilAsync(() => Task.FromResult(condition()), what);
+
+    /// <summary>Waits for the right data, or for a former owner to stop. A test that fails here is never rerun.</summary>
+    public Task UntilSafeAsync(Func<Task<bool>> condition, string what) => Safety.CheckAsync(() => UntilAsync(condition, what));
+
+    /// <inheritdoc cref="UntilSafeAsync(Func{Task{bool}}, string)"/>
+    public Task UntilSafeAsync(Func<bool> condition, string what) => Safety.CheckAsync(() => UntilAsync(condition, what));
 
     /// <summary>Waits until a role is online, on the host given if one is.</summary>
     public async Task<LabHost> OnlineAsync(string role, LabHost? on = null, LabHost? asked = null)
@@ -259,6 +281,8 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
 
     /// <summary>Sets up what needs the cluster.</summary>
     protected virtual Task FinishAsync() => Task.CompletedTask;
+
+    private void BeginTest() => (Lab.HasFault, Cluster.Retries.RequiresFault) = (false, true);
 
     // The role that the cluster came with stays.
     private async Task<IReadOnlyList<System.Text.Json.JsonElement>> OwnRolesAsync(LabHost host) => [.. (await Cluster.RolesAsync(host)).Where(role => role.Text("name") != "management")];

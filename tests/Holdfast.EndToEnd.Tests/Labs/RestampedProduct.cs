@@ -16,9 +16,7 @@ internal static class RestampedProduct
         if (Directory.Exists(folder))
             Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
-        using var copy = Process.Start("cp", ["-RL", "--preserve=mode", $"{Repository.Product}/.", folder]);
-        copy.WaitForExit();
-        Assert.Equal(0, copy.ExitCode);
+        TestProcess.Run("cp", "-RL", "--preserve=mode", $"{Repository.Product}/.", folder).Succeeded();
         foreach (var file in VersionedFiles)
             Restamp(Path.Combine(folder, file));
         return folder;

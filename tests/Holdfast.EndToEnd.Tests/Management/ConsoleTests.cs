@@ -12,6 +12,7 @@ namespace Holdfast.EndToEnd.Tests.Management;
 
 /// <summary>The console in a real browser on a machine of the network, before a cluster of three real nodes.</summary>
 [Collection(ManagedCluster.Name)]
+[Tier(Tier.Lab), Area(Area.Management)]
 public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
 {
     private const string Password = "a quiet harbour at night";

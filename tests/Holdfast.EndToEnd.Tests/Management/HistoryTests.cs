@@ -17,6 +17,7 @@ public sealed class ThreeNodesWithLocalHistory() : DatabaseCluster(["a", "b", "c
     }
 }
 
+[Tier(Tier.Lab), Area(Area.Management)]
 public sealed class HistoryTests(ThreeNodesWithLocalHistory lab) : IClassFixture<ThreeNodesWithLocalHistory>
 {
     private const string Socket = "/run/holdfast/agent.sock";
@@ -46,7 +47,7 @@ public sealed class HistoryTests(ThreeNodesWithLocalHistory lab) : IClassFixture
             status => Missing(status).SequenceEqual([$"file {first.Name}", $"journal {first.Name}"]),
             "the loss is reported"
         );
-        await lab.UntilAsync(async () => (await ReadAsync(witness, "job-runs")).Count == 1, "the run is restored");
+        await lab.UntilSafeAsync(async () => (await ReadAsync(witness, "job-runs")).Count == 1, "the run is restored");
         Assert.Contains(
             "History is incomplete",
             (await Cluster.TryCommandAsync(witness, "doctor")).Output,
@@ -156,7 +157,7 @@ public sealed class HistoryTests(ThreeNodesWithLocalHistory lab) : IClassFixture
             """
         );
         await Cluster.CommandAsync(host, "job", "run", name, "--wait");
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () =>
                 (await ReadAsync(host, "job-runs")).Any(run =>
                     run.Text("job") == name && run.Text("state") == "completed"

@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Management;
 
 /// <summary>The management service: one of it, reached everywhere, that goes on when its node is lost.</summary>
 [Collection(ManagedCluster.Name)]
+[Tier(Tier.Lab), Area(Area.Management)]
 public sealed class ManagementTests(ThreeManagedNodes lab) : IAsyncLifetime
 {
     private const string Virtual = ThreeManagedNodes.Address;
@@ -23,6 +24,7 @@ public sealed class ManagementTests(ThreeManagedNodes lab) : IAsyncLifetime
     public Task DisposeAsync() => _people?.PartAsync() ?? Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task One_service_answers_through_every_node_and_the_virtual_address_and_goes_on_elsewhere_when_its_node_is_lost()
     {
         var owner = await lab.ServingAsync();

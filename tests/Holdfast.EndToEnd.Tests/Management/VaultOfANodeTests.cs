@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Management;
 
 /// <summary>A vault that only one node reaches, and which is not the service's: everything goes from node to node. Root does it, as on real hosts.</summary>
 [Collection(ManagedCluster.Name)]
+[Tier(Tier.Lab), Area(Area.Management)]
 public sealed class VaultOfANodeTests(ThreeManagedNodes lab) : IAsyncLifetime
 {
     private const string Folder = "/var/lib/holdfast/depot";

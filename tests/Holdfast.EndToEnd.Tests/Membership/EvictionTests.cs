@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>A node that is put out of the cluster.</summary>
 [Collection(SharedByRemovals.Name)]
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class EvictionTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
@@ -52,12 +53,12 @@ public sealed class EvictionTests(ThreePatientNodes lab) : IAsyncLifetime
     /// <summary>Neither its agent nor its keys get it anything from the cluster.</summary>
     private async Task RequireMuteAsync(LabHost evicted)
     {
-        await lab.UntilAsync(async () => (await Cluster.TryCommandAsync(evicted, "role", "move", "beat", "--to", "c")).ExitCode != 0, "the evicted node changes nothing any more");
+        await lab.UntilSafeAsync(async () => (await Cluster.TryCommandAsync(evicted, "role", "move", "beat", "--to", "c")).ExitCode != 0, "the evicted node changes nothing any more");
         Assert.Contains(" 403 ", await AskWithOwnKeysAsync(evicted), StringComparison.Ordinal);
         Assert.Contains(" 200 ", await AskWithOwnKeysAsync(lab["b"]), StringComparison.Ordinal);
         foreach (var port in (int[])[2379, 2380])
         {
-            await lab.UntilAsync(async () => !(await AskWithOwnKeysAsync(evicted, port, "/version")).Contains(" 200 ", StringComparison.Ordinal), $"etcd's port {port} refuses the evicted node");
+            await lab.UntilSafeAsync(async () => !(await AskWithOwnKeysAsync(evicted, port, "/version")).Contains(" 200 ", StringComparison.Ordinal), $"etcd's port {port} refuses the evicted node");
             Assert.Contains(" 200 ", await AskWithOwnKeysAsync(lab["b"], port, "/version"), StringComparison.Ordinal);
         }
     }

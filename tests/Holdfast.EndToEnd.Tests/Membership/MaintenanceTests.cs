@@ -6,6 +6,7 @@ namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>Pause, drain and resume.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class MaintenanceTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;

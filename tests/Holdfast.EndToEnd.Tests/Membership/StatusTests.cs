@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>No node is special: each says the same, and each does what it is asked.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class StatusTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;

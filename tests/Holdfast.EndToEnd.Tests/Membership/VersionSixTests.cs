@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>A cluster whose nodes, store and roles have addresses of IPv6 only.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class VersionSixTests(ThreeNodesOfVersion6 lab) : IClassFixture<ThreeNodesOfVersion6>
 {
     private const string Address = "fd77::100";

@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Roles;
 
 /// <summary>What people write down: applied whole, or refused with every mistake named and nothing changed.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class DeclarationTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabHost A => lab["a"];

@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Roles;
 
 /// <summary>What is done about a role when something happens, and what is not.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class PolicyTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabHost A => lab["a"];

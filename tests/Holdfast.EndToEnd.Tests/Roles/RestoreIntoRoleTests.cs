@@ -4,6 +4,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Roles;
 
 [Collection(SharedByDisks.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class RestoreIntoRoleTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 {
     private const string Shared = "/opt/beats/restore-into-role";
@@ -15,6 +16,7 @@ public sealed class RestoreIntoRoleTests(ThreeNodesWithDisk lab) : IAsyncLifetim
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task One_command_restores_a_directory_into_a_running_role_unless_that_could_break_the_role()
     {
         await lab["a"]

@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Roles;
 
 /// <summary>Roles as people work with them.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class RoleTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabHost A => lab["a"];
@@ -20,6 +21,7 @@ public sealed class RoleTests(ThreePatientNodes lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task A_role_made_in_short_form_answers_at_its_address()
     {
         await Cluster.CommandAsync(A, "role", "create", "short", "--process", "/usr/bin/perl /opt/samples/echo/echo.pl 7020", "--user", "nobody", "--address", "10.77.0.120/24",
@@ -31,6 +33,7 @@ public sealed class RoleTests(ThreePatientNodes lab) : IAsyncLifetime
     }
 
     [ClusterFact]
+    [Smoke]
     public async Task A_moved_role_has_left_before_it_arrives()
     {
         await Cluster.ApplyAsync(A, Declarations.Beating("mover", "10.77.0.121", 7121, "preferred-owners: [a]"));

@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Roles;
 
 /// <summary>What begins and ends by the clock, and by itself. Hours pass when a test says so.</summary>
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class TimedPolicyTests(ThreeNodesWithOwnClocks lab) : IClassFixture<ThreeNodesWithOwnClocks>, IAsyncLifetime
 {
     private LabHost A => lab["a"];

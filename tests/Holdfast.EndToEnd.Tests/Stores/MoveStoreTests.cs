@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Stores;
 
 /// <summary>A cluster of one machine grows.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class MoveStoreTests(OneNodeAndSpares lab) : IClassFixture<OneNodeAndSpares>
 {
     private LabCluster Cluster => lab.Cluster;

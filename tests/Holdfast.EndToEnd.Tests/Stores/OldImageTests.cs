@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Stores;
 
 /// <summary>A voter whose disk is put back from an old image has acknowledged what it does not have any more.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePatientNodes>, IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
@@ -37,7 +38,7 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
         await old.PowerOnAsync();
 
         // The two of them could elect a leader, and would not know of the role.
-        await lab.UntilAsync(() => TellsAsync(old, "node.copy-unproven"), "a says that nobody can tell whether its copy is old");
+        await lab.UntilSafeAsync(() => TellsAsync(old, "node.copy-unproven"), "a says that nobody can tell whether its copy is old");
         await lab.UntilAsync(() => away.Find(ProductProcess.Etcd).Count == 1, "c, which a followed to its end, votes");
         Assert.Empty(old.Find(ProductProcess.Etcd));
 
@@ -51,7 +52,7 @@ public sealed class OldImageTests(ThreePatientNodes lab) : IClassFixture<ThreePa
         Assert.Empty(old.Find(ProductProcess.Etcd));
 
         await old.ShellAsync("nft delete table inet unasked");
-        await lab.UntilAsync(() => TellsAsync(old, "node.copy-discarded"), "the old copy is discarded");
+        await lab.UntilSafeAsync(() => TellsAsync(old, "node.copy-discarded"), "the old copy is discarded");
         await lab.AllUpAsync();
         Assert.Equal("since", (await Cluster.RoleAsync(old, "since")).Text("name"));
         await lab.OnlineAsync("since");

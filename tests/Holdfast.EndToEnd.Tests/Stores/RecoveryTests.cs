@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Stores;
 
 /// <summary>The majority of the voters is gone for good: the last one goes on, and the others cannot go on beside it.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<ThreeNodesWithStandbys>, IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
@@ -35,8 +36,8 @@ public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<Th
         await Task.WhenAll(a.PowerOnAsync(), b.PowerOnAsync());
         foreach (var back in (LabHost[])[a, b])
         {
-            await lab.UntilAsync(async () => (await Cluster.TryCommandAsync(back, "cluster", "status")).Output.Contains("[node.left-behind]", StringComparison.Ordinal), $"{back.Name} knows that it was left behind");
-            await lab.UntilAsync(() => back.Find(ProductProcess.Etcd).Count == 0, $"{back.Name} has no vote in the old store");
+            await lab.UntilSafeAsync(async () => (await Cluster.TryCommandAsync(back, "cluster", "status")).Output.Contains("[node.left-behind]", StringComparison.Ordinal), $"{back.Name} knows that it was left behind");
+            await lab.UntilSafeAsync(() => back.Find(ProductProcess.Etcd).Count == 0, $"{back.Name} has no vote in the old store");
             Assert.False(await back.HasAddressAsync("10.77.0.101"));
         }
 
@@ -70,7 +71,7 @@ public sealed class RecoveryTests(ThreeNodesWithStandbys lab) : IClassFixture<Th
         await Cluster.CommandAsync(a, "cluster", "restore", "/tmp/office.backup", "--yes");
 
         await lab.OnlineAsync("kept");
-        await lab.UntilAsync(async () => !(await Cluster.RolesAsync(b)).Any(role => role.Text("name") == "later"), "what came after the backup is gone");
+        await lab.UntilSafeAsync(async () => !(await Cluster.RolesAsync(b)).Any(role => role.Text("name") == "later"), "what came after the backup is gone");
         Assert.Contains("The configuration already matches", await Cluster.CommandAsync(a, "cluster", "restore", "/tmp/office.backup", "--dry-run"), StringComparison.Ordinal);
         foreach (var host in Cluster.Hosts)
             await lab.UntilAsync(async () => (await host.ShellAsync("ls /var/lib/holdfast/backups 2>/dev/null || true")).Contains(".backup", StringComparison.Ordinal), $"{host.Name} keeps a daily backup");

@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Stores;
 
 /// <summary>Two nodes and one database are a cluster.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class SharedDatabaseTests(TwoNodesAndDatabase lab) : IClassFixture<TwoNodesAndDatabase>, IAsyncLifetime
 {
     private const string Address = "10.77.0.101";

@@ -58,7 +58,12 @@ internal sealed class LabSync(ClusterFixture lab, string name) : IAsyncDisposabl
         StatusAsync(sync => sync.Text("state") == state, $"the sync is {state}");
 
     public Task ArrivesAsync(LabHost host, string path, string? content) =>
-        UntilAsync(() => Task.FromResult(Read(host, path) == content), $"{path} on {host.Name} is {content ?? "gone"}");
+        Safety.CheckAsync(() =>
+            UntilAsync(
+                () => Task.FromResult(Read(host, path) == content),
+                $"{path} on {host.Name} is {content ?? "gone"}"
+            )
+        );
 
     /// <summary>Waits for a condition. A failure shows the sync's status and logs.</summary>
     public async Task UntilAsync(Func<Task<bool>> condition, string what)

@@ -4,7 +4,8 @@ using static Holdfast.EndToEnd.Tests.Syncs.LabSync;
 
 namespace Holdfast.EndToEnd.Tests.Syncs;
 
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.Sync)]
 public sealed class SyncClientTests(OneNodeAndSpares lab) : IClassFixture<OneNodeAndSpares>
 {
     [ClusterFact]

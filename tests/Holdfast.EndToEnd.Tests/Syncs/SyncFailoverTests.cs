@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Syncs;
 
 /// <summary>Syncs whose endpoints and sessions move between nodes.</summary>
 [Collection(SharedByDisks.Name)]
+[Tier(Tier.Lab), Area(Area.Sync)]
 public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 {
     private const string Share = "/srv/files/synced";
@@ -27,6 +28,7 @@ public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task A_mirror_follows_its_role_through_a_move_and_a_power_off_and_resumes_mid_file()
     {
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
@@ -61,7 +63,9 @@ public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
         await sync.UntilAsync(() => Task.FromResult(a.ReceivedBytes > before + (LargeBytes / 2)), "half has arrived");
         await c.PowerOffAsync();
 
-        await sync.UntilAsync(() => Task.FromResult(File.Exists(Outside(a, $"{copy}/large"))), "the rest has arrived");
+        await Safety.CheckAsync(() =>
+            sync.UntilAsync(() => Task.FromResult(File.Exists(Outside(a, $"{copy}/large"))), "the rest has arrived")
+        );
         var idle = await sync.StatusAsync(
             status =>
                 status.Text("state") == "idle"
@@ -77,7 +81,7 @@ public sealed class SyncFailoverTests(ThreeNodesWithDisk lab) : IAsyncLifetime
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_session_fails_over_with_a_higher_epoch_keeps_its_totals_and_fails_back()
     {
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);

@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Syncs;
 
 /// <summary>What administrators do with the syncs of a healthy cluster.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Sync)]
 public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     public Task InitializeAsync() => lab.ReadyAsync();
@@ -16,6 +17,7 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task Three_endpoints_keep_both_sides_of_a_conflict_and_undo_a_confirmed_mass_deletion()
     {
         var (a, b, c) = (lab["a"], lab["b"], lab["c"]);
@@ -47,9 +49,11 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
         );
         var conflict = (await sync.QueryAsync("conflicts")).GetProperty("conflicts")[0];
         string?[] Versions() => [Read(c, $"{z}/plan"), Read(c, $"{z}/{conflict.Text("copy")}")];
-        await sync.UntilAsync(
-            () => Task.FromResult(Versions() is ["from-x", "from-y"] or ["from-y", "from-x"]),
-            "z has both versions"
+        await Safety.CheckAsync(() =>
+            sync.UntilAsync(
+                () => Task.FromResult(Versions() is ["from-x", "from-y"] or ["from-y", "from-x"]),
+                "z has both versions"
+            )
         );
         Assert.Null(Read(c, $"{z}/skip.tmp"));
 
@@ -63,9 +67,11 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
         await sync.StateAsync("idle");
 
         string[] undo = ["sync", "undo", "--sync", "offices", "z", "old"];
-        await sync.UntilAsync(
-            async () => (await lab.Cluster.QueryAsync(a, [.. undo, "--list"])).Number("total") == 20,
-            "z has kept all deleted files"
+        await Safety.CheckAsync(() =>
+            sync.UntilAsync(
+                async () => (await lab.Cluster.QueryAsync(a, [.. undo, "--list"])).Number("total") == 20,
+                "z has kept all deleted files"
+            )
         );
         Assert.Equal(20, (await lab.Cluster.QueryAsync(a, undo)).Number("total"));
         await sync.ArrivesAsync(b, $"{y}/old/7", "7");

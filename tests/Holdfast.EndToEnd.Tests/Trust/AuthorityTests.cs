@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Trust;
 
 /// <summary>The certificate authority of a cluster is replaced while roles run.</summary>
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class AuthorityTests(ThreePatientNodesAndSpare lab, ITestOutputHelper output) : IClassFixture<ThreePatientNodesAndSpare>, IAsyncLifetime
 {
     private const string Trust = "/var/lib/holdfast/trust";

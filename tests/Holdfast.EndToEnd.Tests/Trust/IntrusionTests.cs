@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Trust;
 
 /// <summary>People and programs that try to get in. That a join token cannot be used twice, and that an evicted node's keys get it nothing, is tested with joining and eviction.</summary>
 [Collection(SharedByRoles.Name)]
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class IntrusionTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private const string Look = "/v1/roles";

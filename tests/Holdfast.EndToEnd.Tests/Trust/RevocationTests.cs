@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Trust;
 
 /// <summary>Certificates and keys are replaced while everything goes on.</summary>
 [Collection(SharedByRemovals.Name)]
+[Tier(Tier.Lab), Area(Area.Membership)]
 public sealed class RevocationTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private const string Trust = "/var/lib/holdfast/trust";

@@ -11,6 +11,7 @@ namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>A folder of a shared disk for clients of NFS and SMB, by Debian's NFS-Ganesha and Samba.</summary>
 [Collection(SharedByDisks.Name)]
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Address = "10.77.0.190";
@@ -63,7 +64,7 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
     }
 
     [ShareFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_client_whose_request_was_received_before_the_power_went_is_woken()
     {
         await Cluster.ApplyAsync(lab["a"], Files());
@@ -179,7 +180,7 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
     private async Task<string> ReadAsync(string command)
     {
         var read = "";
-        await lab.UntilAsync(async () => await lab.Lab.Client.RunAsync(["sh", "-c", command], ClusterFixture.Limit) is { ExitCode: 0 } result && (read = result.Output.Trim()).Length > 0, command);
+        await lab.UntilSafeAsync(async () => await lab.Lab.Client.RunAsync(["sh", "-c", command], ClusterFixture.Limit) is { ExitCode: 0 } result && (read = result.Output.Trim()).Length > 0, command);
         return read;
     }
 }

@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>Configuration that follows a role, and what is said of a service that runs but is not ready.</summary>
 [Collection(SharedByServices.Name)]
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class FilesTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private const string Path = "/etc/orders.conf";
@@ -27,7 +28,7 @@ public sealed class FilesTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
         await Cluster.MoveAsync(lab["a"], "orders", "b");
         await HasAsync("limit=1", lab["b"]);
         await Cluster.ApplyAsync(lab["a"], Orders("limit=2", "preferred-owners: [a, b, c]"));
-        await lab.UntilAsync(async () => await ReadAsync(lab["b"]) == "limit=2", "the change has arrived");
+        await lab.UntilSafeAsync(async () => await ReadAsync(lab["b"]) == "limit=2", "the change has arrived");
 
         await lab["b"].PullCableAsync();
         var asked = lab["c"];

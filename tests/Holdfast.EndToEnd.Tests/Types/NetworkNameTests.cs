@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>A name for a role: in Debian's BIND by dynamic update, in the hosts files of the nodes, and as the computer name of its processes.</summary>
 [Collection(SharedByServices.Name)]
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class NetworkNameTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
 {
     private const string Address = "10.77.0.185";

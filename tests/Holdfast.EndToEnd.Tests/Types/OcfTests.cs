@@ -6,6 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>Agents of Debian's resource-agents, unchanged: IPaddr2, Filesystem, nginx, pgsql, Dummy.</summary>
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class OcfTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesWithDisk>, IAsyncLifetime
 {
     private const string Address = "10.77.0.180";
@@ -58,7 +59,7 @@ public sealed class OcfTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeNodesW
     }
 
     [TypeFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_database_on_a_disk_of_agents_keeps_what_it_acknowledged_through_a_power_off()
     {
         await Cluster.ApplyAsync(lab["a"], Database());

@@ -8,6 +8,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Types;
 
 [Collection(SharedByDisks.Name)]
+[Tier(Tier.Lab), Area(Area.Instant)]
 public sealed partial class RecoveryResourceTests(ThreeNodesWithDisk lab) : IAsyncLifetime
 {
     private const string Shared = "/opt/beats/recovery";
@@ -44,6 +45,7 @@ public sealed partial class RecoveryResourceTests(ThreeNodesWithDisk lab) : IAsy
     public Task DisposeAsync() => StopVaultServerAsync();
 
     [ClusterFact]
+    [Smoke]
     public async Task An_iSCSI_target_keeps_writes_and_reservations_when_its_owner_loses_power()
     {
         const string Address = "10.77.0.171";

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Holdfast.EndToEnd.Tests.Types;
 
 /// <summary>Services of a real systemd: Debian's nginx.service, and one that takes its time to start.</summary>
+[Tier(Tier.Lab), Area(Area.Resources)]
 public sealed class ServiceTests(ThreeNodesWithSystemd lab, ITestOutputHelper output) : IClassFixture<ThreeNodesWithSystemd>, IAsyncLifetime
 {
     private const string Address = "10.77.0.187";
@@ -49,7 +50,7 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab, ITestOutputHelper ou
         // When nobody takes over, the same processes continue.
         var workers = Workers(taker);
         await lab.Lab.SilenceAsync();
-        await lab.UntilAsync(async () => (await taker.LookAsync("cluster"))?.Text("lease") == "suspended", "the service is suspended");
+        await lab.UntilSafeAsync(async () => (await taker.LookAsync("cluster"))?.Text("lease") == "suspended", "the service is suspended");
         await lab.Lab.EndSilenceAsync();
         await lab.UntilAsync(async () => !await IsFrozenAsync(taker, "nginx"), "the service resumes");
         foreach (var host in Cluster.Hosts) await lab.UntilAsync(async () => (await host.LookAsync("cluster"))?.Text("lease") == "held", $"{host.Name} renews again");

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Holdfast.Blocks.Tests.VirtualMachines;
 using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.EndToEnd.Tests.Volumes;
@@ -30,7 +29,8 @@ public sealed class ThreeNodesWithBridge() : ClusterFixture(["a", "b", "c"], pro
     }
 }
 
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClassFixture<ThreeNodesWithBridge>
 {
     private const string Address = "10.78.0.100";
@@ -51,9 +51,8 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
             service: $"busybox ip addr add {Address}/24 dev eth0; busybox ip link set eth0 up; exec busybox nc -ll -p 7 -e /bin/busybox cat"
         );
         var script = $"PATH=$PATH:/usr/sbin; cd \"$0\"\n{image}\nqemu-img convert -O qcow2 disk.img disk.qcow2";
-        using var builder = Process.Start("sh", ["-ec", script, lab.PathOfShared("")]); // Hosts cannot see the kernel.
-        await builder.WaitForExitAsync();
-        Assert.Equal(0, builder.ExitCode);
+        // Hosts cannot see the kernel.
+        (await TestProcess.RunAsync("sh", "-ec", script, lab.PathOfShared(""))).Succeeded();
         var volume = new LabVolume(lab);
         await volume.CreateAsync();
         await a.ShellAsync($"cp /opt/beats/disk.qcow2 {LabVolume.Path}");

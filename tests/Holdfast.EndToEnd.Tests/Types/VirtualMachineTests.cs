@@ -7,6 +7,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Types;
 
 [Collection(SharedByVolumes.Name)]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private const string Shared = "/opt/beats";
@@ -123,7 +124,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_guest_loses_no_write_when_another_node_loses_power_with_the_attachment()
     {
         await StartAsync();
@@ -139,7 +140,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_source_that_is_cut_off_but_keeps_its_locks_delays_the_restart_without_failing_it()
     {
         _isOnVolume = false; // A node with a volume would stop its guest instead of suspending it.
@@ -160,7 +161,7 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_target_that_loses_power_during_a_migration_leaves_the_guest_on_its_source()
     {
         await StartAsync(Crawling);
@@ -272,13 +273,16 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
 
     private async Task RunsOnlyOnAsync(LabHost owner, int boots)
     {
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             () => Cluster.Hosts.Where(RunsQemu).SequenceEqual([owner]),
             $"only {owner.Name} runs qemu"
         );
         var guest = await ReadGuestAsync(owner);
         var before = guest.Count;
-        await lab.UntilAsync(async () => (guest = await ReadGuestAsync(owner)).Count >= before + 3, "the guest counts");
+        await lab.UntilSafeAsync(
+            async () => (guest = await ReadGuestAsync(owner)).Count >= before + 3,
+            "the guest counts"
+        );
         Assert.Equal((boots, 0), (guest.Boots, guest.Conflicts));
     }
 

@@ -6,7 +6,8 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 
 /// <summary>The upgrade guide's steps, on a cluster that a release created.</summary>
 [Collection(Alone.Name)]
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.Upgrade)]
 public sealed class ReleaseUpgradeTests
 {
     private const int Released = 1;

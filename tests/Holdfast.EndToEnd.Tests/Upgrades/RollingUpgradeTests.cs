@@ -12,6 +12,7 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 
 /// <summary>From one build to another. In the long tier the other has a newer record format, with one more key. A writer and a service that beats run all the time.</summary>
 [Collection(Alone.Name)]
+[Tier(Tier.Lab), Area(Area.Upgrade)]
 public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputHelper output) : IClassFixture<ThreeNodesAndNextBuild>, IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;

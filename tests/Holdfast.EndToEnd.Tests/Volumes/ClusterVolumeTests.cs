@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Volumes;
 
 /// <summary>Three nodes use one disk at once.</summary>
 [Collection(SharedByVolumes.Name)]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private const string Data = LabVolume.Path;
@@ -22,6 +23,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
+    [Smoke]
     public async Task Writers_on_three_nodes_keep_their_files_and_locks_through_a_move_and_a_power_cut()
     {
         await _volume.CreateAsync();
@@ -207,7 +209,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
         );
         await _volume.UntilAsync("a=online b=online c=online");
         await Cluster.CommandAsync(lab["b"], "resource", "online", LabVolume.Name, "volume");
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () => (await lab["c"].RunAsync(["cat", $"{Data}/old"], ClusterFixture.Limit)).ExitCode == 0,
             "a read works"
         );
@@ -276,7 +278,7 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
     }
 
     [ClusterFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task Mounts_reconnect_with_renewed_certificates()
     {
         await _volume.CreateAsync();

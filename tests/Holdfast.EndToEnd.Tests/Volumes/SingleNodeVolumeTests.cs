@@ -12,6 +12,7 @@ public sealed class SpareWithDisk() : ClusterFixture(["a"], spares: ["s"], profi
     protected override Task PrepareAsync() => Lab.AddSharedDiskAsync("orders", 320 << 20);
 }
 
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class SingleNodeVolumeTests(SpareWithDisk lab) : IClassFixture<SpareWithDisk>
 {
     [XfsFact]

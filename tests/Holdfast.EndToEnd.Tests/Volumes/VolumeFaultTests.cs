@@ -6,6 +6,7 @@ namespace Holdfast.EndToEnd.Tests.Volumes;
 
 /// <summary>Faults of a volume's own processes and connections, while every node keeps its lease.</summary>
 [Collection(SharedByVolumes.Name)]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class VolumeFaultTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private const string Data = LabVolume.Path;

@@ -15,7 +15,8 @@ public sealed class ThreeManagedNodesWithDisk() : ClusterFixture(["a", "b", "c"]
     }
 }
 
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class VolumePolicyTests(ThreeManagedNodesWithDisk lab) : IClassFixture<ThreeManagedNodesWithDisk>
 {
     private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";

@@ -25,7 +25,8 @@ public sealed class ThreeNodesWithRefereeDisk() : ClusterFixture(["a", "b", "c"]
 
 /// <summary>HOLDFAST_FAULTS sets the number of moves and power cuts, and HOLDFAST_SEED repeats their order.</summary>
 [Collection(Alone.Name)]
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Lab), Area(Area.VolumeCampaigns)]
 public sealed class VolumeRefereeTests(ThreeNodesWithRefereeDisk lab, ITestOutputHelper output)
     : IClassFixture<ThreeNodesWithRefereeDisk>
 {

@@ -16,6 +16,7 @@ public sealed class DhcpFactAttribute()
 
 /// <summary>The samples that use a shared volume, with only their addresses and names changed for the lab.</summary>
 [Collection(SharedByVolumes.Name)]
+[Tier(Tier.Lab), Area(Area.Volumes)]
 public sealed class VolumeSampleTests(ThreeNodesWithDiskAndStandbys lab) : IAsyncLifetime
 {
     private readonly LabVolume _volume = new(lab);
@@ -40,13 +41,16 @@ public sealed class VolumeSampleTests(ThreeNodesWithDiskAndStandbys lab) : IAsyn
         await lab.RenewedAsync(lab["a"]);
         await lab["a"].PowerOffAsync();
 
-        await lab.UntilAsync(async () => await ResolveAsync("laptop") == address, "the next server knows the lease");
+        await lab.UntilSafeAsync(
+            async () => await ResolveAsync("laptop") == address,
+            "the next server knows the lease"
+        );
         Assert.NotEqual(address, await LeaseAsync("printer", $"-r {address}"));
         Assert.Equal(address, await LeaseAsync("laptop"));
     }
 
     [ShareFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task The_file_server_its_backup_and_its_mirror_go_on_after_the_loss_of_their_node()
     {
         const string vault = "--vault /opt/beats/files-vault --password-file /opt/beats/key";
@@ -67,7 +71,7 @@ public sealed class VolumeSampleTests(ThreeNodesWithDiskAndStandbys lab) : IAsyn
         await lab["a"].PowerOffAsync();
         await SaveAsync("after");
 
-        await lab.UntilAsync(
+        await lab.UntilSafeAsync(
             async () =>
                 await lab["c"].ShellAsync("cat /srv/mirror/before /srv/mirror/after 2>&1 || true") == "before\nafter\n",
             "the mirror has both files"

@@ -6,6 +6,7 @@ namespace Holdfast.Kernel.Tests.Disks;
 
 /// <summary>The kernel's initiator and the resource <c>disk</c> on <c>holdfast iscsi serve</c>.</summary>
 [Collection(MachineCollection.Name)]
+[Tier(Tier.Machine), Area(Area.Resources)]
 public sealed class HoldfastTargetTests(VirtualMachine machine)
 {
     private const string Name = "iqn.2026-01.test.holdfast:own";

@@ -10,6 +10,7 @@ namespace Holdfast.Kernel.Tests.Disks;
 
 /// <summary>A <c>disk</c> that names its LUN, on a target whose two LUNs have file systems with the same UUID.</summary>
 [Collection(OwnMachineGroup.Name)]
+[Tier(Tier.Machine), Area(Area.Resources)]
 public sealed class IscsiLoginTests : IAsyncLifetime
 {
     private const string Name = "iqn.2026-01.test.holdfast:named";

@@ -6,6 +6,7 @@ using Node = Holdfast.Kernel.Tests.Disks.ReservationTests.Node;
 namespace Holdfast.Kernel.Tests.Disks;
 
 [Collection(MachineCollection.Name)]
+[Tier(Tier.Machine), Area(Area.Resources)]
 public sealed class MultipathReservationTests(VirtualMachine machine)
 {
     private const string Tracing = "/sys/kernel/tracing";

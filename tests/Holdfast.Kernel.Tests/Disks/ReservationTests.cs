@@ -9,6 +9,7 @@ namespace Holdfast.Kernel.Tests.Disks;
 
 /// <summary>The resource <c>disk</c> on a real SCSI disk that two nodes see, each with its own leash.</summary>
 [Collection(MachineCollection.Name)]
+[Tier(Tier.Machine), Area(Area.Resources)]
 public sealed class ReservationTests(VirtualMachine machine)
 {
     [MachineFact]

@@ -7,6 +7,7 @@ namespace Holdfast.Kernel.Tests.Disks;
 
 /// <summary>tgt lists reservation keys, but refuses the registration that Linux sends.</summary>
 [Collection(MachineCollection.Name)]
+[Tier(Tier.Machine), Area(Area.Resources)]
 public sealed class TgtReservationTests(VirtualMachine machine)
 {
     private const string Name = "iqn.2026-01.test.holdfast:tgt";

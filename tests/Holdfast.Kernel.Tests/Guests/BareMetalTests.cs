@@ -6,7 +6,8 @@ using Xunit.Abstractions;
 namespace Holdfast.Kernel.Tests.Guests;
 
 /// <summary>A Debian node is backed up by a policy, lost, and brought back as a VM and on a blank disk.</summary>
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Machine), Area(Area.DisasterMachine)]
 public sealed class BareMetalTests(ITestOutputHelper log) : IDisposable
 {
     private const string SharedUuid = "7d6a9c1e-0000-4000-8000-000000000001";

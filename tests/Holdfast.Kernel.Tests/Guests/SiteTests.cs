@@ -4,7 +4,8 @@ using Xunit.Abstractions;
 namespace Holdfast.Kernel.Tests.Guests;
 
 /// <summary>The stages in <c>Holdfast.Lab/Sites/stages.sh</c> compare the rows and file checksums.</summary>
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Machine), Area(Area.DisasterSite)]
 public sealed class SiteTests(ITestOutputHelper log)
 {
     private static readonly string[] NodeStages = ["replace_node", "lose_node", "fail_back_node", "lose_site"];
@@ -35,6 +36,7 @@ public sealed class SiteTests(ITestOutputHelper log)
         Assert.Equal("", await RunAsync(["--containers", "recover_as_guest"]));
 
     [RootFact]
+    [Area(Area.DisasterGuests)]
     public async Task Emulated_guests_keep_their_rows_through_each_loss_and_failback() =>
         Assert.Contains(
             "owners=1\nrowsLost=0\n",
@@ -44,6 +46,7 @@ public sealed class SiteTests(ITestOutputHelper log)
 
     // One node, because a drill doubles the number of guests.
     [RootFact]
+    [Area(Area.DisasterGuests)]
     public async Task A_drill_starts_the_database_beside_production() =>
         Assert.Equal("", await RunAsync(["run_drill"], "a"));
 

@@ -8,6 +8,7 @@ namespace Holdfast.Kernel.Tests.Recovery;
 /// Role db has a device path and an image snapshot. Role files has an iSCSI URL and a file snapshot. See site.sh.
 /// </summary>
 [Collection(OwnMachineGroup.Name)]
+[Tier(Tier.Machine), Area(Area.DisasterStorage)]
 public sealed class StorageRecoveryTests : IAsyncLifetime
 {
     // While $site/writing exists, it adds files and notes the checksum of each that is on the disk.

@@ -6,6 +6,7 @@ namespace Holdfast.Kernel.Tests.Volumes;
 
 /// <summary>Snapshots of logical volumes, by LVM and the kernel's device-mapper as they are.</summary>
 [Collection(MachineCollection.Name)]
+[Tier(Tier.Machine), Area(Area.Backup)]
 public sealed class LvmSnapshotTests(VirtualMachine machine)
 {
     [MachineFact]

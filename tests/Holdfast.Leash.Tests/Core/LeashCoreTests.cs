@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Leash.Tests.Core;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class LeashCoreTests
 {
     private static readonly RoleEpoch Five = new(1, 5);

@@ -4,6 +4,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Leash.Tests.Core;
 
 /// <summary>The deadline is at 100 ms, K is 40 ms and the suspension limit is 1 s.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class SuspensionTests
 {
     private readonly LeashCore _core = new(0, new Dictionary<string, RoleEpoch>())

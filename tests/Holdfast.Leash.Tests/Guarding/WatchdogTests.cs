@@ -3,6 +3,7 @@ using Holdfast.Leash.Native;
 
 namespace Holdfast.Leash.Tests.Guarding;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class WatchdogTests
 {
     private const long Millisecond = 1_000_000;

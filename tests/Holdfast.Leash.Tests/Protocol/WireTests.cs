@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Leash.Tests.Protocol;
 
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class WireTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Holdfast.Leash.Tests.Running;
 namespace Holdfast.Leash.Tests.Reservations;
 
 /// <summary>What can be known without a disk that has reservations; the rest is in Holdfast.Kernel.Tests.</summary>
+[Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class ReservableDiskTests
 {
     private const uint Write = 1, Read = 2;

@@ -2,6 +2,7 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Leash.Tests.Reservations;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class ReservationKeyTests
 {
     [Theory]

@@ -3,6 +3,7 @@ using Holdfast.Leash.Reservations;
 
 namespace Holdfast.Leash.Tests.Reservations;
 
+[Tier(Tier.Quick), Area(Area.Resources)]
 public sealed class ReservationPlanTests
 {
     private static readonly ReservationKey Own = Key(7);

@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Leash.Tests.Running;
 
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class AddressTests
 {
     private const int SigStop = 19, SigContinue = 18;

@@ -4,6 +4,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>A file system that is held still ends nothing, stops nobody for longer than was said, and outlives nothing.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class FreezeTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(30);

@@ -4,6 +4,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>Other programs write to the machine's /run too, and can fill it.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class FullRunFolderTests
 {
     [RootFact]

@@ -7,6 +7,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>The FUSE server here never answers, so a leash that touched its mount would hang.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class FuseMountTests
 {
     private const string Server = "orders/restore";

@@ -5,6 +5,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>What does not answer holds up neither the lease nor the end of anything else.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class HangingDiskTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -2,6 +2,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>The host's own address, in the same subnet as a role's, with <c>promote_secondaries=0</c>.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class HostAddressTests
 {
     private const int SigStop = 19;

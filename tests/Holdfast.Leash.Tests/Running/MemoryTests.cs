@@ -2,6 +2,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>By what the kernel chooses whom it ends when memory runs out.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class MemoryTests
 {
     /// <summary>Stands for the -900 of the service, which in a container root may not set.</summary>

@@ -4,6 +4,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>What commands of a unit do outside of its namespace is taken back with it.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class RevocationTests
 {
     private const string Address = "ip address add 10.9.8.7/24 dev test0";

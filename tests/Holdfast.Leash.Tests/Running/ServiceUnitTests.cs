@@ -1,6 +1,7 @@
 namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>What everything on a node inherits from the service, or suffers by it. That systemd acts upon it is systemd's.</summary>
+[Tier(Tier.Quick), Area(Area.Cluster)]
 public sealed class ServiceUnitTests
 {
     private static readonly ILookup<string, string> Settings = File.ReadLines(Path.Combine(Root(), "packaging", "systemd", "holdfast.service"))

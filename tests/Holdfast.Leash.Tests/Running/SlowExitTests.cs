@@ -6,6 +6,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>These leashes never get the reset flag. The log line "stuck" marks where they would reset.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class SlowExitTests
 {
     [RootFact]

@@ -6,6 +6,7 @@ namespace Holdfast.Leash.Tests.Running;
 
 /// <summary>Two agents, of which one controls. These agents only say hello, and write down what becomes of them.</summary>
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class StandbyTests : IDisposable
 {
     private const int SigUser1 = 10, SigUser2 = 12;

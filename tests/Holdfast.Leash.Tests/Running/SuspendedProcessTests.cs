@@ -7,6 +7,7 @@ using Holdfast.Leash.Suspension;
 namespace Holdfast.Leash.Tests.Running;
 
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class SuspendedProcessTests
 {
     [RootFact]

@@ -3,6 +3,7 @@ using Holdfast.Leash.Protocol;
 namespace Holdfast.Leash.Tests.Running;
 
 [Collection("leash")]
+[Tier(Tier.Integration), Area(Area.Cluster)]
 public sealed class UnprivilegedTests
 {
     [RootFact]

@@ -5,6 +5,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AlertEngineTests
 {
     private readonly AlertWorld _world = new();

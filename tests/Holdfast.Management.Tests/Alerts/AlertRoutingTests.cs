@@ -4,6 +4,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AlertRoutingTests
 {
     private readonly AlertWorld _world = new() { Settings = new(DefaultAlertRules.All, ["ops", "chat"], []) };

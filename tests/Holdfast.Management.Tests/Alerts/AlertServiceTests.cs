@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AlertServiceTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -2,6 +2,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AlertTextTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AlertValidatorTests
 {
     [Fact]

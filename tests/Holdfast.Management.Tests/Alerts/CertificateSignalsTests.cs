@@ -5,6 +5,7 @@ using Holdfast.Management.Alerts.Sources;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class CertificateSignalsTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);

@@ -4,6 +4,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class CommandSenderTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-command-");
@@ -22,6 +23,7 @@ public sealed class CommandSenderTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_command_runs_as_its_user_and_sees_nothing_of_the_service_s_environment()
     {
         var file = Path.Combine(_folder.Path, "who");

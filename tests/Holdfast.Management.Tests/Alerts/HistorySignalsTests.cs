@@ -4,6 +4,7 @@ using Holdfast.Management.Alerts.Sources;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class HistorySignalsTests
 {
     [Theory]

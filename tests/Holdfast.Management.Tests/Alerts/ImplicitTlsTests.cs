@@ -4,6 +4,7 @@ using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class ImplicitTlsTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Management.Alerts;
 namespace Holdfast.Management.Tests.Alerts;
 
 /// <summary>Against a real SMTP server, which nobody here wrote.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class MailSenderTests
 {
     private readonly MailSender _sender = new("lab", TimeProvider.System);

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Tests.Alerts;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class WebhookSenderTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new("holdfast-webhook-");

@@ -4,6 +4,7 @@ using Holdfast.Management.Tests.Service;
 namespace Holdfast.Management.Tests.Api;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class AgentForwarderTests(DevService dev)
 {
     [Theory]

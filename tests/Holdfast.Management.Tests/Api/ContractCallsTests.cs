@@ -4,6 +4,7 @@ using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Tests.Api;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ContractCallsTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Holdfast.Contracts.Users;
 
 namespace Holdfast.Management.Tests.Api;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ContractCatalogTests
 {
     private static IReadOnlyList<Contract> All => ContractCatalog.All;

@@ -5,6 +5,7 @@ using Holdfast.Management.People;
 namespace Holdfast.Management.Tests.Approvals;
 
 /// <summary>Nobody becomes both of two people.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class AdminRulesTests
 {
     private static readonly Person Anna = new("anna", AccessLevel.Admin, "");

@@ -6,6 +6,7 @@ using static Holdfast.Management.Tests.Approvals.ApprovalWorld;
 
 namespace Holdfast.Management.Tests.Approvals;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ApprovalDeskTests : IDisposable
 {
     private readonly ApprovalWorld _world = new();

@@ -10,6 +10,7 @@ using Holdfast.Management.People;
 
 namespace Holdfast.Management.Tests.Approvals;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ApprovalRunTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);

@@ -4,6 +4,7 @@ using Holdfast.Management.Approvals;
 
 namespace Holdfast.Management.Tests.Approvals;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class DatabaseApprovalTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Holdfast.Store.Tests.Postgres;
 namespace Holdfast.Management.Tests.Collecting;
 
 /// <summary>A PostgreSQL of its own, because it is killed.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class DatabaseOutageTests : CollectorWorld
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using Holdfast.Store.Tests.Postgres;
 namespace Holdfast.Management.Tests.Collecting;
 
 [Collection(PostgresCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class PostgresCollectorTests(PostgresServer server) : CollectorContract
 {
     private readonly string _schema = $"test_{Guid.NewGuid():n}";

@@ -8,6 +8,7 @@ using Holdfast.Management.Tests.Policies;
 
 namespace Holdfast.Management.Tests.Compliance;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ComplianceReportTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);

@@ -2,6 +2,7 @@ using Holdfast.Management.Compliance;
 
 namespace Holdfast.Management.Tests.Compliance;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ExposureTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -8,6 +8,7 @@ using static Holdfast.Management.Tests.Databases.SampleDatabase;
 
 namespace Holdfast.Management.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class DatabaseSignalsTests
 {
     private static readonly ReplicatedDatabase Alone = Healthy with

@@ -9,6 +9,7 @@ using Holdfast.Management.Repository.Tables;
 
 namespace Holdfast.Management.Tests.History;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class HistoryReportTests
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 1, 12, 0, 0, TimeSpan.Zero);

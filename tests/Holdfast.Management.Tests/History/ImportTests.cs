@@ -16,12 +16,14 @@ using Holdfast.Store.Tests.Postgres;
 namespace Holdfast.Management.Tests.History;
 
 [Collection(PostgresCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class PostgresImportTests(PostgresServer server) : ImportTests
 {
     protected override RepositoryOptions Options { get; } =
         new() { Address = server.Options().Address.Text, Schema = $"test_{Guid.NewGuid():n}" };
 }
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SqliteImportTests : ImportTests
 {
     protected override RepositoryOptions Options => new() { Address = $"sqlite:{Folder.Path}/target.db" };

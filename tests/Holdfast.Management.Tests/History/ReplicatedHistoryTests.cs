@@ -12,6 +12,7 @@ using Npgsql;
 namespace Holdfast.Management.Tests.History;
 
 /// <summary>A server of its own, with TLS and the history account, because it is killed.</summary>
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class ReplicatedHistoryTests : CollectorWorld, IDisposable
 {
     private readonly PostgresServer _primary = new();

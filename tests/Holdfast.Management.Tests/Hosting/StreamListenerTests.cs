@@ -2,6 +2,7 @@ using Holdfast.Management.Hosting;
 
 namespace Holdfast.Management.Tests.Hosting;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class StreamListenerTests
 {
     private readonly StreamListener _listener = new(_ => { });

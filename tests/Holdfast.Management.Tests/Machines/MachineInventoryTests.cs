@@ -4,6 +4,7 @@ using Holdfast.Management.Machines;
 
 namespace Holdfast.Management.Tests.Machines;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class MachineInventoryTests
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 1, 2, 0, 0, TimeSpan.Zero);

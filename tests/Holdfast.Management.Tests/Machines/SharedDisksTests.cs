@@ -4,6 +4,7 @@ using Holdfast.Management.Machines;
 
 namespace Holdfast.Management.Tests.Machines;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SharedDisksTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Management.Tests.Machines;
 
 /// <summary>What machines told, from one owner of the service to the next.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SightKeeperTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();

@@ -2,6 +2,7 @@ using Holdfast.Management.People;
 
 namespace Holdfast.Management.Tests.People;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class ThrottleTests
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 21, 16, 0, 0, TimeSpan.Zero);

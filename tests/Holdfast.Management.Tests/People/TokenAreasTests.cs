@@ -9,6 +9,7 @@ using Holdfast.Management.People;
 
 namespace Holdfast.Management.Tests.People;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class TokenAreasTests
 {
     private static readonly Person Anna = new("anna", AccessLevel.Admin, "10.0.0.1");

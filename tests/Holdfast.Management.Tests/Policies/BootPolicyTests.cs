@@ -3,6 +3,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class BootPolicyTests
 {
     private const string Header = "kind: Policy\nname: gold\nvaults: [main]\nschedule: every 1h\n";

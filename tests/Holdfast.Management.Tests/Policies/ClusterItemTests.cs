@@ -6,6 +6,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class ClusterItemTests
 {
     private static readonly PolicyThing Item = new() { Kind = ThingKind.Cluster, Name = "*" };

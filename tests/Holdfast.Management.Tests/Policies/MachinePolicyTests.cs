@@ -3,6 +3,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class MachinePolicyTests
 {
     private const string Header = "kind: Policy\nname: gold\nvaults: [office]\nschedule: every 1h\n";

@@ -2,6 +2,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyAliasTests
 {
     private const string Header = "kind: Policy\nname: gold\nvaults: [main]\nschedule: every 1h\n";

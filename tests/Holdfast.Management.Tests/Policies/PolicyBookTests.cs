@@ -3,6 +3,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyBookTests
 {
     private readonly PolicyBook _book = new(PolicySamples.Schema);

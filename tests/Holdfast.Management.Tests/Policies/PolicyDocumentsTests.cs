@@ -6,6 +6,7 @@ using PolicyText = Holdfast.Management.Policies.PolicyText;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyDocumentsTests
 {
     private const string Mixed = """

@@ -4,6 +4,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicySpellingTests
 {
     private const string Released = """

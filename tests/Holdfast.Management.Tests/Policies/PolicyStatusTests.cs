@@ -6,6 +6,7 @@ using static Holdfast.Management.Tests.Policies.PolicySamples;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyStatusTests
 {
     [Theory]

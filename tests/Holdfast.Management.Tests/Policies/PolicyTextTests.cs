@@ -5,6 +5,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class PolicyTextTests
 {
     private static readonly Policy Everything = PolicySamples.Gold with

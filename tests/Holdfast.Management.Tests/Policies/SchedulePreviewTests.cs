@@ -2,6 +2,7 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Tests.Policies;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SchedulePreviewTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 27, 12, 0, 0, TimeSpan.Zero);

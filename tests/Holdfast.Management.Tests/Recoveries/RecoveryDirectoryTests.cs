@@ -8,6 +8,7 @@ using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Recoveries;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class RecoveryDirectoryTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-users-");

@@ -9,6 +9,7 @@ using Holdfast.Management.Recoveries;
 namespace Holdfast.Management.Tests.Recoveries;
 
 /// <summary>The list of recoveries, and the alerts and refusals that follow from it.</summary>
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class RecoveryListTests
 {
     private static readonly ResourceSpec Vm = new()

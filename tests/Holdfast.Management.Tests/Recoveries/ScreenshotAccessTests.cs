@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Tests.Recoveries;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public sealed class ScreenshotAccessTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using Holdfast.Store.Tests.Postgres;
 namespace Holdfast.Management.Tests.Repository;
 
 [Collection(PostgresCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class PostgresRepositoryTests(PostgresServer server) : RepositoryContract
 {
     private readonly string _schema = $"test_{Guid.NewGuid():n}";

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Management.Tests.Repository;
 
 /// <summary>That each list is read from an index in its order: what keeps a page of a million rows as cheap as one of a hundred (measured in bench/management).</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class QueryPlanTests : IAsyncLifetime
 {
     private const string After = "1793500000000.10000";

@@ -3,6 +3,7 @@ using Holdfast.Store.Tests;
 
 namespace Holdfast.Management.Tests.Repository;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SqliteRepositoryTests : RepositoryContract
 {
     private readonly TempDirectory _folder = new();

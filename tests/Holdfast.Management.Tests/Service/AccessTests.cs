@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>Who may do what over the API, and how they prove who they are.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class AccessTests(DevService dev)
 {
     private static readonly string[] Levels = ["none", "viewer", "operator", "admin"];

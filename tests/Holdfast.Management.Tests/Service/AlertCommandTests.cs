@@ -6,6 +6,7 @@ using Holdfast.Management.Tests.Alerts;
 namespace Holdfast.Management.Tests.Service;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class AlertCommandTests(DevService dev)
 {
     [Fact]

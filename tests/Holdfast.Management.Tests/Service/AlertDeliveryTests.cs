@@ -10,6 +10,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>Channels of the running service, against a receiver that requires <c>text</c> as Slack does.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class AlertDeliveryTests(DevService dev) : IAsyncLifetime
 {
     private readonly Channel<string> _received = Channel.CreateUnbounded<string>();

@@ -4,12 +4,14 @@ using System.Text.Json;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>Has its own cluster, because it leaves jobs and alerts behind.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class BootVerificationTests(DevService dev) : IClassFixture<DevService>
 {
     // mov dx, 0x3f8; mov al, 'u'; out dx, al; mov al, 'p'; out dx, al; hlt; jmp $-1
     private static readonly byte[] PrintUp = [0xBA, 0xF8, 0x03, 0xB0, 0x75, 0xEE, 0xB0, 0x70, 0xEE, 0xF4, 0xEB, 0xFD];
 
     [Fact]
+    [Slow]
     public async Task A_policy_boots_its_image_keeps_the_screenshot_and_alerts_when_it_stops_booting()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "booted");

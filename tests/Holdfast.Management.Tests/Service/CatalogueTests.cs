@@ -4,6 +4,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>The catalogue, made of a vault that restic made.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class CatalogueTests(DevService dev) : IDisposable
 {
     private readonly TempDirectory _folder = new("hfm-vault");

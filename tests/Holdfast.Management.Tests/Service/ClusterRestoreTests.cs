@@ -7,6 +7,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>The configuration of a cluster goes into another one, which was just created as anybody creates one.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class ClusterRestoreTests(DevService dev) : IAsyncLifetime
 {
     private const string Declared = """

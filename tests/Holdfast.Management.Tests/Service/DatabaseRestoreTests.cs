@@ -6,9 +6,11 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>A database is brought back over the API, from a real server's backup.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class DatabaseRestoreTests(DevService dev)
 {
     [Fact]
+    [Slow]
     public async Task A_database_is_found_in_a_vault_and_brought_back_whole_or_as_a_dump()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "orders");

@@ -16,6 +16,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>That a stream goes on after the event that somebody had last.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class EventStreamTests : IAsyncLifetime
 {
     private static readonly Person Reader = new("ann", Holdfast.Cluster.Access.AccessLevel.Viewer, "192.0.2.1");

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>A change that is sent again with its key: to the same service, and to the next owner of the role.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class IdempotencyTests : IAsyncLifetime
 {
     private static readonly Person Anna = new("anna", AccessLevel.Admin, "192.0.2.1");

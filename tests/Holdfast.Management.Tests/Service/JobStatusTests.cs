@@ -6,6 +6,7 @@ using Holdfast.Management.Api;
 namespace Holdfast.Management.Tests.Service;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class JobStatusTests(DevService dev)
 {
     [Fact]

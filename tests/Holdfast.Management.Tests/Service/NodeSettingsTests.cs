@@ -4,6 +4,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What a node is set to, over the API.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class NodeSettingsTests(DevService dev)
 {
     [Fact]

@@ -7,6 +7,7 @@ using Holdfast.Management.Api;
 
 namespace Holdfast.Management.Tests.Service;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class OpenApiSchemasTests
 {
     private static readonly JsonSerializerOptions WritingNulls = new()

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace Holdfast.Management.Tests.Service;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class OpenApiTests(DevService dev)
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>Declarations with policies in them, from the API to the jobs of the cluster.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
 {
     private const string Job = "kind: Job\nname: sweep\nrun: command\ncommand: [/bin/true]\n";

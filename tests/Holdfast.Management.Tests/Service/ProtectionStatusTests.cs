@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Holdfast.Management.Tests.Service;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class ProtectionStatusTests(DevService dev)
 {
     private const string Alerts = "alerts?subject=vault:watched&rule=vault-unreachable";

@@ -5,6 +5,7 @@ using System.Text.Json;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>Has its own cluster, because it leaves jobs and alerts behind.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
 {
     private ApiClient Api => dev.Admin;
@@ -70,6 +71,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     }
 
     [RootFact]
+    [Slow]
     public async Task An_image_is_exported_and_its_files_are_listed_downloaded_and_planned_for_a_restore()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "images");

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What is set whole and by several people: the second of two is told, and takes nothing back from the first.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class RevisionTests(DevService dev) : IAsyncLifetime
 {
     public static TheoryData<string, string, string, string> Things => new()

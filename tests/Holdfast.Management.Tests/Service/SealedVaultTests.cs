@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>A vault with a sealed password, from its creation to its removal. It has its own cluster.</summary>
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>, IDisposable
 {
     private readonly TempDirectory _folder = new("hfm-sealed");

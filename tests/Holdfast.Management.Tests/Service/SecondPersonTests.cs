@@ -7,6 +7,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What destroys something, where it needs a second person; over the API, as people and programs come.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class SecondPersonTests(DevService dev) : IAsyncLifetime
 {
     private const string Password = "a long enough one";

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>The service as its users meet it.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class ServiceTests(DevService dev)
 {
     [Fact]

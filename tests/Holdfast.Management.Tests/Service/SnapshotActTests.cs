@@ -5,6 +5,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What is done to snapshots over the API, with a real vault.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class SnapshotActTests(DevService dev)
 {
     [Fact]

@@ -6,6 +6,7 @@ using System.Text.Json;
 namespace Holdfast.Management.Tests.Service;
 
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class StrictRequestTests(DevService dev)
 {
     private const string Job = "kind: Job\nname: strict\nrun: command\ncommand: [/bin/true]\n";

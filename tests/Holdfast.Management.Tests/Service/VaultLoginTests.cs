@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>A vault on a server that asks who is there: jobs, copies, restores and looks have its login, and nobody else sees it.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
 {
     private const string Secret = "anna-alone-knows-this";
@@ -38,6 +39,7 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Everything_that_the_service_does_with_the_vault_has_its_login_and_nothing_that_is_shown_or_kept_has()
     {
         Assert.Equal((HttpStatusCode.BadRequest, "vault.invalid"), await dev.Admin.RefusedAsync(HttpMethod.Put, "vaults/guarded", new { location = "/srv/vault", passwordFile = In("key"), login = new { user = "anna", password = Secret } }));

@@ -4,6 +4,7 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What is looked up in a vault over the API, with a real one.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class VaultLookTests(DevService dev)
 {
     [Fact]

@@ -5,12 +5,14 @@ namespace Holdfast.Management.Tests.Service;
 
 /// <summary>What keeps vaults in order, over the API alone: made, checked, pruned, copied, repaired, read, their passwords and locks.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class VaultWorkTests(DevService dev) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly TempDirectory _folder = new("hfm-work");
 
     [Fact]
+    [Slow]
     public async Task A_vault_is_made_copied_to_and_forgets_by_rules_that_were_looked_at_before()
     {
         await using var source = await WithSnapshotsAsync("workshop", 3);

@@ -4,6 +4,7 @@ using Holdfast.Management.Settings;
 
 namespace Holdfast.Management.Tests.Settings;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SettingsRulesTests
 {
     [Fact]

@@ -5,11 +5,13 @@ using Holdfast.Management.Tests.Service;
 namespace Holdfast.Management.Tests.Syncs;
 
 /// <summary>Has its own cluster, because it leaves alerts and approval settings behind.</summary>
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
 {
     private ApiClient Api => dev.Admin;
 
     [Fact]
+    [Slow]
     public async Task A_sync_is_operated_with_commands_and_guarded_by_alerts_and_approvals()
     {
         using var folders = new SyncFolders();

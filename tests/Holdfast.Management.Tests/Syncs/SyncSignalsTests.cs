@@ -8,6 +8,7 @@ using Holdfast.Management.Tests.Alerts;
 
 namespace Holdfast.Management.Tests.Syncs;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncSignalsTests
 {
     private static readonly SyncEndpointInfo Branch = new()

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Tracing;
 
 /// <summary>Spans from the request to what it leads to, over all processes that take part.</summary>
 [Collection(DevCollection.Name)]
+[Tier(Tier.Integration), Area(Area.Management)]
 public sealed class TraceTests(DevService untraced) : IAsyncLifetime
 {
     private const string Trace = "4bf92f3577b34da6a3ce929d0e0e4736";

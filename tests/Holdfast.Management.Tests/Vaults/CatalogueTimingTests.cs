@@ -2,6 +2,7 @@ using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Tests.Vaults;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class CatalogueTimingTests
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 1, 2, 0, 0, TimeSpan.Zero);

@@ -6,6 +6,7 @@ using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Tests.Vaults;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class DatabasePreviewTextTests
 {
     private const string FirstReleasePlan = """

@@ -6,6 +6,7 @@ using Holdfast.Management.Jobs;
 
 namespace Holdfast.Management.Tests.Vaults;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class OneTimeJobTests
 {
     private const string Access = "--vault /v --password-file /p";

@@ -7,6 +7,7 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Tests.Vaults;
 
 /// <summary>What may be brought back, and where to.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class RestorePlaceTests
 {
     private static readonly DatabaseWanted Shop = new("shop");

@@ -7,6 +7,7 @@ using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Tests.Vaults;
 
+[Tier(Tier.Quick), Area(Area.Management)]
 public sealed class VaultProbeTests
 {
     private readonly AlertWorld _world = new() { Settings = new(DefaultAlertRules.All, ["admins"], []) };

@@ -8,6 +8,7 @@ using Holdfast.Management.Tests.Machines;
 
 namespace Holdfast.Management.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class ClusterVolumeTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Management.Alerts.Sources;
 
 namespace Holdfast.Management.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class WriteBackAlertTests
 {
     [Theory]

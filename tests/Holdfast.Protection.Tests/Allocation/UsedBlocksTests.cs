@@ -7,6 +7,7 @@ using Holdfast.Protection.Tests.Machines;
 
 namespace Holdfast.Protection.Tests.Allocation;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class UsedBlocksTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-used-");

@@ -6,6 +6,7 @@ namespace Holdfast.Protection.Tests.Archives;
 
 /// <summary>A directory of a snapshot as an archive, unpacked by GNU tar: nothing that tar knows may be lost.</summary>
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class TarRefereeTests(ResticVault vault)
 {
     [Fact]

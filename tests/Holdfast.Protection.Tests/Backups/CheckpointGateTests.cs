@@ -2,6 +2,7 @@ using Holdfast.Protection.Backups;
 
 namespace Holdfast.Protection.Tests.Backups;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class CheckpointGateTests
 {
     [Fact]

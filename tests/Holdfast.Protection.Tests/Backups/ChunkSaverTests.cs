@@ -6,6 +6,7 @@ using Holdfast.Vault.Chunking;
 namespace Holdfast.Protection.Tests.Backups;
 
 /// <summary>Nothing that was read and will not be saved may keep others from reading: no checkpoint ever tells of it.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ChunkSaverTests
 {
     private const int Limit = 3 * Chunker.MaxBytes;

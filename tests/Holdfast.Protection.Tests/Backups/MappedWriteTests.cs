@@ -7,6 +7,7 @@ using Holdfast.Vault.Chunking;
 namespace Holdfast.Protection.Tests.Backups;
 
 /// <summary>Linux sets a file's times when a page of a mapping becomes dirty, and not again until it was written to the disk.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class MappedWriteTests : IDisposable
 {
     private readonly LoopVolume _disk = LoopVolume.Ext4();

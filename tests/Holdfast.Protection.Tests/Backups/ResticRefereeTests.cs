@@ -5,6 +5,7 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Protection.Tests.Backups;
 
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ResticRefereeTests(ResticVault vault)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Tests.Backups;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ResumeTests : IDisposable
 {
     private const long Limit = 64L * 1024 * 1024;

@@ -10,6 +10,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Tests.Backups;
 
 /// <summary>What a backup does not do again because nothing changed, and when it must.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class UnchangedTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-unchanged-");

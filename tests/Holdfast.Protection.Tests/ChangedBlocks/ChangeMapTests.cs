@@ -8,6 +8,7 @@ using Holdfast.Protection.VolumeSnapshots;
 namespace Holdfast.Protection.Tests.ChangedBlocks;
 
 /// <summary>On a real XFS with shared blocks.</summary>
+[Tier(Tier.Integration), Area(Area.Instant)]
 public sealed class ChangeMapTests : IDisposable
 {
     private const int Length = 40 << 20;

@@ -5,6 +5,7 @@ using Holdfast.Protection.Ranges;
 
 namespace Holdfast.Protection.Tests.ChangedBlocks;
 
+[Tier(Tier.Quick), Area(Area.Instant)]
 public class ExtentComparisonTests
 {
     private const ExtentFlags Shared = ExtentFlags.Shared;

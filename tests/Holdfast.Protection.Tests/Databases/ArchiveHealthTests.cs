@@ -4,6 +4,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ArchiveHealthTests
 {
     private const long SegmentBytes = 1 << 20;

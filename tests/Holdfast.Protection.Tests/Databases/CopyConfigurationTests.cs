@@ -2,6 +2,7 @@ using Holdfast.Protection.Databases;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class CopyConfigurationTests(DatabaseLab lab) : IClassFixture<DatabaseLab>
 {
     [Fact]

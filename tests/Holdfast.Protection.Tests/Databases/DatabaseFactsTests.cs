@@ -5,6 +5,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DatabaseFactsTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>Segments of 1 MiB: number 5 holds the bytes from 0/500000 to 0/5FFFFF.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DatabaseForgetTests
 {
     private const long SegmentBytes = 1 << 20;

@@ -3,6 +3,7 @@ using Holdfast.Protection.Databases;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>To whom files can be given.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class FileOwnerTests
 {
     private const string Whole = "         0          0 4294967295\n";

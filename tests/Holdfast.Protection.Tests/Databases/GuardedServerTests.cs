@@ -2,6 +2,7 @@ using Holdfast.Protection.Databases;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class GuardedServerTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Holdfast.Vault.Tests.Backends;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>The seam, with another engine's server and tool.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class MariaDbTests : IDisposable
 {
     private readonly string _folder = PostgresServer.MakeFolder("holdfast-mariadb-test-");

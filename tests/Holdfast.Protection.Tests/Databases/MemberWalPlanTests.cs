@@ -7,6 +7,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>The member is on timeline 3, which left timeline 1 inside segment 5. Segments are written TIMELINE:NUMBER.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class MemberWalPlanTests
 {
     private const long Bytes = 1 << 20;

@@ -8,6 +8,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>With a real server. Each test has a server and a vault of its own: what it does to the chain is its own.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class PostgresBackupTests : IAsyncLifetime
 {
     private readonly DatabaseLab _lab = new();

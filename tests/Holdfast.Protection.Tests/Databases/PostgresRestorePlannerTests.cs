@@ -7,6 +7,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>Segments of 1 MiB; segment n was last written at minute n.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class PostgresRestorePlannerTests
 {
     private const long Bytes = 1 << 20;

@@ -4,6 +4,7 @@ using Holdfast.Protection.Tests.Machines;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>A server whose machine lost power after pages were on the disk and before the new times of their files were.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class PowerLossTests : IAsyncLifetime
 {
     private static readonly DateTime LongAgo = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);

@@ -5,6 +5,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class QuietFilesTests
 {
     private static readonly DateTimeOffset ReadFrom = new(2026, 11, 21, 12, 0, 0, TimeSpan.Zero);

@@ -6,6 +6,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>Chains that only the first release could write, rebuilt here on a real server.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed class ReleasedChainTests(DatabaseLab lab) : IClassFixture<DatabaseLab>
 {
     [Fact]

@@ -6,6 +6,7 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Protection.Tests.Databases;
 
 /// <summary>Who may write to a vault may put any tree there, and proofs restore what is in it without being asked.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class StoredFilesTests : IDisposable
 {
     private readonly MemoryBlobs _vault = new();

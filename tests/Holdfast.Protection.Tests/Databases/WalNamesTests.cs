@@ -4,6 +4,7 @@ using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class WalNamesTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Protection.Tests.Databases;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class WalSpoolTests : IDisposable
 {
     private const int SegmentBytes = 1 << 20;

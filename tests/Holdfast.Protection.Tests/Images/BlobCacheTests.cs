@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Protection.Images;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
@@ -8,6 +9,8 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class BlobCacheTests : IAsyncLifetime
 {
     private const int BlobSize = 4096;

@@ -6,6 +6,7 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class ImageBackupTests
 {
     private const int Blob = 64 << 10;

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Fuzzing;
 namespace Holdfast.Protection.Tests.Images;
 
 /// <summary>What anybody wrote into a vault beside an image is read, or refused as damaged: then the next backup reads everything, and does not fail.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ImageFuzzTests
 {
     private const int Texts = 10_000;

@@ -3,6 +3,7 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ImageReaderTests : IBlobSource
 {
     private const int Blob = 64 << 10;

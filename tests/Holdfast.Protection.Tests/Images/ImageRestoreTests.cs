@@ -3,6 +3,7 @@ using Holdfast.Protection.Ranges;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ImageRestoreTests : IDisposable
 {
     private readonly MemoryBlobs _vault = new();

@@ -4,6 +4,7 @@ using Holdfast.Protection.Ranges;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class ImageResumeTests
 {
     private const long Limit = 8 << 20;

@@ -5,6 +5,7 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Tests.Images;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class SegmentContentTests
 {
     private const int Blob = 64 << 10;

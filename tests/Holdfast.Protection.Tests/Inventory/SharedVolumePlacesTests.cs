@@ -2,6 +2,7 @@ using Holdfast.Protection.Inventory;
 
 namespace Holdfast.Protection.Tests.Inventory;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class SharedVolumePlacesTests
 {
     private static readonly BlockDevice[] Devices =

@@ -2,6 +2,7 @@ using Holdfast.Protection.Inventory;
 
 namespace Holdfast.Protection.Tests.Inventory;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class VolumeInventoryTests
 {
     private const long GiB = 1L << 30;

@@ -4,6 +4,7 @@ using Holdfast.Protection.Patterns;
 
 namespace Holdfast.Protection.Tests.Machines;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VolumeSelectionTests
 {
     private static readonly BlockDevice[] Devices =

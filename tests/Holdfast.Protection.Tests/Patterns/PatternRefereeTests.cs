@@ -8,6 +8,7 @@ namespace Holdfast.Protection.Tests.Patterns;
 
 /// <summary>A table of patterns: what is left must be what restic leaves of the same tree.</summary>
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class PatternRefereeTests(ResticVault vault)
 {
     private const string Tree = """

@@ -4,6 +4,7 @@ using Holdfast.Protection.Tests.Trees;
 namespace Holdfast.Protection.Tests.Proofs;
 
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class SnapshotProofTests(ResticVault vault)
 {
     [Fact]

@@ -4,6 +4,7 @@ using Holdfast.Protection.Ranges;
 
 namespace Holdfast.Protection.Tests.Ranges;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class RangeSetTests
 {
     private const int Length = 64;

@@ -6,6 +6,7 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Protection.Tests.Restores;
 
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class InterruptedRestoreTests(ResticVault vault)
 {
     private static readonly string[] Names = ["a", "b", "c"];

@@ -8,6 +8,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Tests.Restores;
 
 [Collection(nameof(ResticCollection))]
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RestoreTests(ResticVault vault)
 {
     // Everything that find can print of a tree but inodes and times of change; times of access are those of modification.

@@ -5,6 +5,7 @@ using Holdfast.Protection.Scanning;
 namespace Holdfast.Protection.Tests.Restores;
 
 /// <summary>Nothing below a target is reached through a symbolic link, whoever put it there and when: a name was looked at before, and may be another thing now.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class TargetRootTests : IDisposable
 {
     private readonly TempDirectory _folder = new("holdfast-target-");

@@ -4,6 +4,7 @@ using Holdfast.Protection.VolumeSnapshots;
 namespace Holdfast.Protection.Tests.VolumeSnapshots;
 
 /// <summary>On a real btrfs.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class BtrfsSnapshotTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Btrfs();

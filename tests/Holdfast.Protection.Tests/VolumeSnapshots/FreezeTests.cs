@@ -4,6 +4,7 @@ using Holdfast.Protection.VolumeSnapshots;
 namespace Holdfast.Protection.Tests.VolumeSnapshots;
 
 /// <summary>On a real ext4. A writer that waits for the thaw is what shows that it was frozen.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class FreezeTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Ext4();

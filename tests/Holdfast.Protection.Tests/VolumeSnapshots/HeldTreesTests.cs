@@ -4,6 +4,7 @@ using Holdfast.Protection.VolumeSnapshots;
 namespace Holdfast.Protection.Tests.VolumeSnapshots;
 
 /// <summary>Trees on a real btrfs.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class HeldTreesTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Btrfs();

@@ -4,6 +4,7 @@ using Holdfast.Protection.VolumeSnapshots;
 
 namespace Holdfast.Protection.Tests.VolumeSnapshots;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class SnapshotNameTests
 {
     [Fact]

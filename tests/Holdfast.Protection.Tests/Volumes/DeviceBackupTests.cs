@@ -8,6 +8,7 @@ using Holdfast.Protection.VolumeSnapshots;
 namespace Holdfast.Protection.Tests.Volumes;
 
 /// <summary>A real block device with a mounted ext4.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class DeviceBackupTests : IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Ext4();

@@ -4,6 +4,7 @@ using Holdfast.Protection.Volumes;
 
 namespace Holdfast.Protection.Tests.Volumes;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class OtherVolumesTests
 {
     // The root is a btrfs, with a subvolume on /home; a disk was mounted over a folder on which another was.

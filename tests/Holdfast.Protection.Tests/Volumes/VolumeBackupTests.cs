@@ -12,6 +12,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Protection.Tests.Volumes;
 
 /// <summary>An image file on a real XFS, into a real vault, judged by restic.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Xfs();

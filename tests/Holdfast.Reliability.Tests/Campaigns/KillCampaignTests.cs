@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Holdfast.Reliability.Tests.Campaigns;
 
 /// <summary>HOLDFAST_LONG=1 kills 200 times; HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
+[Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class KillCampaignTests(ITestOutputHelper output)
 {
     private static readonly int Moments = Tier.IsLong ? 200 : 4;

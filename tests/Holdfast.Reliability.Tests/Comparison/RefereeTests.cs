@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Holdfast.Reliability.Tests.Comparison;
 
 /// <summary>HOLDFAST_LONG=1 goes on for 500 rounds with choices that nobody has tried yet; HOLDFAST_SEED makes those of an earlier run again.</summary>
+[Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class RefereeTests(ITestOutputHelper output)
 {
     private static readonly int Rounds = Tier.IsLong ? 500 : 4;

@@ -3,6 +3,7 @@ using Holdfast.Reliability.Tests.Programs;
 namespace Holdfast.Reliability.Tests.Damage;
 
 /// <summary>A flipped bit in each kind of file: found, named, and nothing else harmed.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<HealthyVault>, IDisposable
 {
     private readonly TempDirectory _scratch = new();

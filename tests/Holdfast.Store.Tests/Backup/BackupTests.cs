@@ -10,6 +10,7 @@ using Holdfast.Store.Tests.Memory;
 
 namespace Holdfast.Store.Tests.Backup;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class BackupTests
 {
     private static readonly DateTimeOffset Now = new(2026, 5, 4, 3, 2, 1, TimeSpan.Zero);

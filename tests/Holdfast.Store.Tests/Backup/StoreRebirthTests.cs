@@ -9,6 +9,7 @@ using Holdfast.Store.Tests.Memory;
 
 namespace Holdfast.Store.Tests.Backup;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class StoreRebirthTests
 {
     private static readonly NodeName A = new("a"), B = new("b"), C = new("c");

@@ -7,6 +7,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Holdfast.Store.Tests.Embedded;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class SqliteClusterStoreTests : ClusterStoreContract
 {
     private readonly TempDirectory _folder = new();

@@ -4,6 +4,7 @@ using Holdfast.Store.Embedded;
 
 namespace Holdfast.Store.Tests.Embedded;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class SqliteCrashTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Store.Etcd;
 namespace Holdfast.Store.Tests.Etcd;
 
 /// <summary>A commit whose answer gets lost: unknown, made once, and provable by its condition.</summary>
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class EtcdAcknowledgementTests : IAsyncLifetime
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -3,6 +3,7 @@ using Holdfast.Store.Tests.Contract;
 
 namespace Holdfast.Store.Tests.Etcd;
 
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class EtcdClusterStoreTests(OneMember fixture) : ClusterStoreContract, IClassFixture<OneMember>
 {
     protected override Task<IClusterStore> OpenAsync() => Task.FromResult<IClusterStore>(new EtcdClusterStore(fixture.Cluster.Patient));

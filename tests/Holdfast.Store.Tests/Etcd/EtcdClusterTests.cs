@@ -4,6 +4,7 @@ using Holdfast.Store.Etcd;
 
 namespace Holdfast.Store.Tests.Etcd;
 
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class EtcdClusterTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -5,6 +5,7 @@ using Holdfast.Store.Etcd;
 namespace Holdfast.Store.Tests.Etcd;
 
 /// <summary>Three members, and what happens to calls and watches when some of them go.</summary>
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class EtcdFailoverTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -2,6 +2,7 @@ using Holdfast.Store.Etcd;
 
 namespace Holdfast.Store.Tests.Etcd;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class EtcdUpkeepTests
 {
     private const ulong Leader = 2;

@@ -2,6 +2,7 @@ using Holdfast.Store.Etcd;
 
 namespace Holdfast.Store.Tests.Etcd;
 
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class PendingCommitTests(OneMember fixture) : IClassFixture<OneMember>
 {
     [Fact]

@@ -3,6 +3,7 @@ using Holdfast.Store.Etcd.Protos;
 
 namespace Holdfast.Store.Tests.Etcd;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class UnaryContentTests
 {
     [Fact]

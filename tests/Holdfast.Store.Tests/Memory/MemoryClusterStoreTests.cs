@@ -2,6 +2,7 @@ using Holdfast.Store.Tests.Contract;
 
 namespace Holdfast.Store.Tests.Memory;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class MemoryClusterStoreTests : ClusterStoreContract
 {
     protected override Task<IClusterStore> OpenAsync() => Task.FromResult<IClusterStore>(new MemoryClusterStore());

@@ -3,6 +3,7 @@ using Holdfast.Store.Postgres;
 
 namespace Holdfast.Store.Tests.Postgres;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class PostgresAddressTests
 {
     [Fact]

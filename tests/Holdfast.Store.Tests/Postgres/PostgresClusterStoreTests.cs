@@ -3,6 +3,7 @@ using Holdfast.Store.Tests.Contract;
 
 namespace Holdfast.Store.Tests.Postgres;
 
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class PostgresClusterStoreTests(PostgresServer server) : ClusterStoreContract, IClassFixture<PostgresServer>
 {
     protected override async Task<IClusterStore> OpenAsync()

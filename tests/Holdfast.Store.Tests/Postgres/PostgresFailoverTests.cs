@@ -8,6 +8,7 @@ using Npgsql;
 namespace Holdfast.Store.Tests.Postgres;
 
 /// <summary>A database that restarts is the same store; one that was promoted, or that does not wait for its standby, is none (leases rule 18).</summary>
+[Tier(Tier.Integration), Area(Area.Membership)]
 public sealed class PostgresFailoverTests : IAsyncLifetime
 {
     private static readonly CancellationToken None = CancellationToken.None;

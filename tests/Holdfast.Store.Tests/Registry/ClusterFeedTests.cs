@@ -7,6 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Store.Tests.Registry;
 
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class ClusterFeedTests : IAsyncLifetime
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -8,6 +8,7 @@ using Holdfast.Store.Tests.Memory;
 namespace Holdfast.Store.Tests.Registry;
 
 /// <summary>What many roles want written at once is more than a store takes as one: it goes there in parts, and who wrote it is told which.</summary>
+[Tier(Tier.Quick), Area(Area.Membership)]
 public sealed class ClusterRegistryTests
 {
     private static readonly NodeName A = new("a");

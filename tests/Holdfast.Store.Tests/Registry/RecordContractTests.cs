@@ -15,6 +15,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Store.Tests.Registry;
 
 /// <summary>What one build writes, another reads: every record type that the store knows, found by reflection, so that a new one is covered the day it is added.</summary>
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class RecordContractTests
 {
     private static readonly Type[] Records =

@@ -6,6 +6,7 @@ using Holdfast.Sync.Tests.Support;
 
 namespace Holdfast.Sync.Tests.Deltas;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class DeltaTests : IDisposable
 {
     private readonly SyncFixture _sync = new();

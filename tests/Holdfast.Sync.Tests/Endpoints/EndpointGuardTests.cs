@@ -8,6 +8,7 @@ using static Holdfast.Sync.Tests.Endpoints.EndpointDriver;
 
 namespace Holdfast.Sync.Tests.Endpoints;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class EndpointGuardTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
@@ -184,6 +185,7 @@ public sealed class EndpointGuardTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_resident_endpoint_journals_while_disconnected_and_leaves_a_bare_mount_point_alone()
     {
         using var disk = new TestMount(A.Root);
@@ -259,6 +261,7 @@ public sealed class EndpointGuardTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task Another_disk_at_a_mount_point_deletes_nothing_and_the_same_disk_does()
     {
         using var first = new TestMount(Directory.CreateDirectory(A["disk"]).FullName);

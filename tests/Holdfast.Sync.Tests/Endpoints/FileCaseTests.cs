@@ -3,6 +3,7 @@ using Holdfast.Sync.Tests.Support;
 
 namespace Holdfast.Sync.Tests.Endpoints;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class FileCaseTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
@@ -14,6 +15,7 @@ public sealed class FileCaseTests : IDisposable
     public void Dispose() => _sync.Dispose();
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task Case04_A_full_destination_keeps_its_originals_and_copying_resumes_when_there_is_space()
     {
         using var disk = new TestMount(B.Root, "32m");
@@ -129,6 +131,7 @@ public sealed class FileCaseTests : IDisposable
 
     /// <summary>Like many shares, exFAT through FUSE also lacks rename flags, links, owners, xattrs and exact times.</summary>
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task Case17_A_destination_that_ignores_case_reports_collisions_and_sends_no_loss_back()
     {
         await Shell.RunAsync(
@@ -242,6 +245,7 @@ public sealed class FileCaseTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_nested_mount_is_synced_and_its_files_survive_when_it_disappears()
     {
         Directory.CreateDirectory(B["disk"]);
@@ -271,6 +275,7 @@ public sealed class FileCaseTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_mount_that_hides_files_deletes_none_and_is_accepted_once_it_has_them()
     {
         A.Write("disk/folder/file", "hidden");
@@ -312,6 +317,7 @@ public sealed class FileCaseTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_read_only_source_is_synced_and_a_special_file_is_reported()
     {
         using var disk = new TestMount(A.Root);

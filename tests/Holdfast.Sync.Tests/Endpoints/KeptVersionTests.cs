@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Sync.Tests.Endpoints;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class KeptVersionTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Endpoints;
 
 /// <summary>Edits that arrive while the endpoint moves or replaces their file.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class LateEditTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
@@ -15,6 +16,7 @@ public sealed class LateEditTests : IDisposable
 
     // The endpoint does not know ramfs, so it treats it like a share, where it cannot detect writers.
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_file_that_is_moved_off_a_share_by_copying_is_kept_with_its_later_writes()
     {
         var (a, b) = (_sync.A, _sync.B);

@@ -7,6 +7,7 @@ using static Holdfast.Sync.Tests.Endpoints.EndpointDriver;
 namespace Holdfast.Sync.Tests.Endpoints;
 
 /// <summary>Who can read synced data, and what root trusts in a tree that another account owns.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class PermissionTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
@@ -77,6 +78,7 @@ public sealed class PermissionTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task Root_uses_no_index_version_or_symlink_of_another_account()
     {
         A.Write("file", "new");
@@ -107,6 +109,7 @@ public sealed class PermissionTests : IDisposable
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_new_owner_or_privilege_goes_to_a_new_file_and_not_to_one_that_a_user_may_have_open()
     {
         await A.ShellAsync(

@@ -8,6 +8,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Holdfast.Sync.Tests.Endpoints;
 
 /// <summary>The receiver is on an ext4 that is shut down without flushing, which drops all unsynced data.</summary>
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class PowerCutTests : IDisposable
 {
     private const string Mount = "mount -o loop,noinit_itable,commit=600,noauto_da_alloc disk.img b";

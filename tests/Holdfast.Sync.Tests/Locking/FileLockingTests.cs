@@ -2,6 +2,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Tests.Locking;
 
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class FileLockingTests
 {
     [LockingFact]

@@ -3,6 +3,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Tests.Locking;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class LockTableTests
 {
     private readonly List<(string To, MessageKind Kind, long Id)> _sent = [];

@@ -2,6 +2,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Tests.Model;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class ModelTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Sync.Tests.Reconciling;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class ReconcilerTests
 {
     private static readonly string[] States =

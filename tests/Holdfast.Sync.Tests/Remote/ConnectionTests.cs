@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Sync.Tests.Remote;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class ConnectionTests : IDisposable
 {
     private const int MiB = 1 << 20;

@@ -2,6 +2,7 @@ using Holdfast.Sync.Remote;
 
 namespace Holdfast.Sync.Tests.Remote;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SyncLocationTests
 {
     [Theory]

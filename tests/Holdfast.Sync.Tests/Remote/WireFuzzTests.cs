@@ -9,6 +9,7 @@ using Wire = Holdfast.Sync.Remote.Wire;
 
 namespace Holdfast.Sync.Tests.Remote;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class WireFuzzTests
 {
     private static readonly int Scale = Tier.IsLong ? 20 : 1;

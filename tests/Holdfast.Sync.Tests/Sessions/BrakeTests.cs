@@ -5,6 +5,7 @@ using Holdfast.Sync.Tests.Simulation;
 
 namespace Holdfast.Sync.Tests.Sessions;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class BrakeTests
 {
     [Theory]

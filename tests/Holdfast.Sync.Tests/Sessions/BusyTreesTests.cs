@@ -5,6 +5,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>The simulation's kind of edits, against real endpoints and watchers.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class BusyTreesTests
 {
     private static readonly string[] Names = ["x", "x.y", "z"];

@@ -5,6 +5,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>Sessions between real folders.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class FolderSyncTests : IDisposable
 {
     private readonly SyncFixture _sync = new();

@@ -4,6 +4,7 @@ using Holdfast.Sync.Tests.Simulation;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>Runs in which every batch is followed by another change.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class RunLimitTests
 {
     [Theory]

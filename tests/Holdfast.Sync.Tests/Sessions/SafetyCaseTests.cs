@@ -6,6 +6,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>Situations in which other sync tools have been reported to lose data, on real file systems.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SafetyCaseTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
@@ -19,6 +20,7 @@ public sealed class SafetyCaseTests : IDisposable
     [RootTheory]
     [InlineData(SyncRule.Mirror)]
     [InlineData(SyncRule.MultiWay)]
+    [Tier(Tier.Integration)]
     public async Task Case01_A_source_that_is_unmounted_during_a_scan_deletes_nothing(SyncRule rule)
     {
         using var disk = new TestMount(A.Root);
@@ -210,6 +212,7 @@ public sealed class SafetyCaseTests : IDisposable
     [RootTheory]
     [InlineData(SyncRule.Copy)]
     [InlineData(SyncRule.MultiWay)]
+    [Tier(Tier.Integration)]
     public async Task Every_run_is_held_while_the_destination_s_disk_is_missing_and_the_next_resumes(SyncRule rule)
     {
         using var disk = new TestMount(C.Root);

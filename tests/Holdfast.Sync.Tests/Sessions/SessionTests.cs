@@ -5,6 +5,7 @@ using Holdfast.Sync.Tests.Simulation;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>Sessions between simulated trees, in virtual time.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SessionTests
 {
     [Fact]

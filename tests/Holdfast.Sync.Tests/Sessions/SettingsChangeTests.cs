@@ -5,6 +5,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Sessions;
 
 /// <summary>Real folders whose rule, direction or filter changes between runs.</summary>
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class SettingsChangeTests : IDisposable
 {
     private readonly SyncFixture _sync = new();

@@ -4,6 +4,7 @@ using Holdfast.Sync.Sessions;
 namespace Holdfast.Sync.Tests.Simulation;
 
 /// <summary>Three endpoints under random edits, renames, deletions, partitions, crashes and lost indexes.</summary>
+[Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class SimulationTests
 {
     private static readonly long[] Sizes = [10, 10, 5000, 9 << 20];

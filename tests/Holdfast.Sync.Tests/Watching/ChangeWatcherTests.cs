@@ -7,6 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Sync.Tests.Watching;
 
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class ChangeWatcherTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -4,6 +4,7 @@ using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Sync.Tests.Watching;
 
+[Tier(Tier.Quick), Area(Area.Sync)]
 public sealed class WatchingSessionTests : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -2,6 +2,7 @@ using Holdfast.Vault.Backends;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class CachingBackendTests : BackendContract
 {
     private const string Vault = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";

@@ -2,6 +2,7 @@ using Holdfast.Vault.Backends;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DirectoryBackendTests : BackendContract
 {
     private readonly TempDirectory _scratch = new();
@@ -131,6 +132,7 @@ public sealed class DirectoryBackendTests : BackendContract
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_full_disk_is_said_and_leaves_nothing_half_written()
     {
         using var mounts = new MountNamespace();
@@ -147,6 +149,7 @@ public sealed class DirectoryBackendTests : BackendContract
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public async Task A_disk_mounted_read_only_is_said()
     {
         using var mounts = new MountNamespace();

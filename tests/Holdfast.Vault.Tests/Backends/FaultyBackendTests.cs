@@ -3,6 +3,7 @@ using Holdfast.Vault.Backends;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>A faulty back end without faults is a back end like any other; and each fault is what it says.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class FaultyBackendTests : BackendContract
 {
     private readonly MemoryBackend _memory = new();

@@ -3,6 +3,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class LimitedBackendTests
 {
     private readonly ManualTime _time = new();

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class MissingDirectoryTests
 {
     [Theory]

@@ -3,7 +3,8 @@ using Holdfast.Vault.Backends;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>rclone's SFTP server, which has no fsync and whose rename overwrites.</summary>
-[Trait(Tier.Name, Tier.Long)]
+[Slow]
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class OtherSftpServerTests : BackendContract, IDisposable
 {
     private readonly TempDirectory _scratch = new();

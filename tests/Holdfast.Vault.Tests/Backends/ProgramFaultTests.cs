@@ -5,6 +5,7 @@ using static Holdfast.Vault.Tests.Backends.BackendContract;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>Faults that SFTP and rclone vaults must handle alike.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ProgramFaultTests
 {
     public static TheoryData<string> Schemes => ["sftp", "rclone"];

@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RcloneBackendTests : BackendContract, IDisposable
 {
     private readonly ProgramVault _vault = new("rclone");

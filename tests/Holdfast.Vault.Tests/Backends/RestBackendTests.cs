@@ -4,6 +4,7 @@ using Holdfast.Vault.Serving;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RestBackendTests : BackendContract
 {
     private readonly TempDirectory _scratch = new();

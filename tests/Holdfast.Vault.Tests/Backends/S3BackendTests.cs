@@ -3,6 +3,7 @@ using Holdfast.Vault.Backends;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>What needs no server.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class S3BackendTests
 {
     private static readonly VaultUrl.S3 Url = new(new Uri("http://127.0.0.1:1"), "bucket", "");

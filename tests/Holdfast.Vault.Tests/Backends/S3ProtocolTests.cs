@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class S3ProtocolTests
 {
     private static readonly VaultFile Pack = new(VaultFileKind.Pack, new string('a', 64));

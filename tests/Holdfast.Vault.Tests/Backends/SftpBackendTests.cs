@@ -2,6 +2,7 @@ using Holdfast.Vault.Backends;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class SftpBackendTests(SshServer server) : BackendContract, IClassFixture<SshServer>, IDisposable
 {
     private readonly TempDirectory _scratch = new();

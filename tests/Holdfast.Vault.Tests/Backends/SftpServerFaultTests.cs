@@ -4,6 +4,7 @@ using static Holdfast.Vault.Tests.Backends.ProgramFaultTests;
 
 namespace Holdfast.Vault.Tests.Backends;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class SftpServerFaultTests : IDisposable
 {
     private readonly ProgramVault _vault = new("sftp");

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Linux.Processes;
@@ -5,6 +6,7 @@ using Holdfast.Linux.Processes;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>OpenSSH's sshd on loopback. Neither it nor its clients use any key or setting of the account.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 public sealed class SshServer : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new("holdfast-sshd-");

@@ -3,6 +3,8 @@ using Holdfast.Vault.Backends;
 namespace Holdfast.Vault.Tests.Backends;
 
 /// <summary>The contract against a real S3 server. Where there is none, its one test says so and is skipped.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
+[Slow]
 public sealed class SwiftBackendTests(SwiftServer server) : IClassFixture<SwiftServer>
 {
     [SwiftFact]

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Browsing;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class BrowsingTests
 {
     [Fact]

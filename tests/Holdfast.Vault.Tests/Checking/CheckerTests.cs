@@ -9,6 +9,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Checking;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class CheckerTests : IAsyncLifetime
 {
     private static readonly CheckOptions ReadAll = new() { Read = ReadSubset.All };

@@ -4,6 +4,7 @@ using Holdfast.Vault.Chunking;
 
 namespace Holdfast.Vault.Tests.Chunking;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ChunkerTests
 {
     // From restic's own description of the chunker.

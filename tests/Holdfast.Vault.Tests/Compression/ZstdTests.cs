@@ -5,6 +5,7 @@ using Holdfast.Vault.Compression;
 
 namespace Holdfast.Vault.Tests.Compression;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ZstdTests : IDisposable
 {
     private readonly Zstd _zstd = new(CompressionMode.Auto);

@@ -9,6 +9,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Copying;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class CopierTests
 {
     private readonly StillClock _clock = new(Some.Noon);
@@ -62,6 +63,7 @@ public class CopierTests
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task Restic_takes_our_copy_for_its_own_and_we_take_its_copy_for_ours()
     {
         await using var here = await Restic.StartAsync();

@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Snapshots;
 namespace Holdfast.Vault.Tests.Copying;
 
 /// <summary>Three nodes and two shared volumes, which were all on node 1 at first.</summary>
+[Tier(Tier.Quick), Area(Area.Disaster)]
 public class SeedPlannerTests
 {
     private static readonly string[] Nodes = ["node1", "node2", "node3"];

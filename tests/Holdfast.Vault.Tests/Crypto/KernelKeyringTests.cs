@@ -2,6 +2,7 @@ using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class KernelKeyringTests
 {
     private readonly KernelKeyring _keyring = new();

@@ -7,6 +7,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class KeyCacheTests : IDisposable
 {
     private readonly TempDirectory _scratch = new();

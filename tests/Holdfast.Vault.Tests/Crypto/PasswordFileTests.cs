@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class PasswordFileTests
 {
     private static readonly ScryptParameters Quick = new(1024, 8, 1);

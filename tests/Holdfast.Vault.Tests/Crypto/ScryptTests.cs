@@ -2,6 +2,7 @@ using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ScryptTests
 {
     [Theory] // RFC 7914, section 12.

@@ -4,6 +4,7 @@ using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class SealerTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Vault.Tests.Crypto;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultPasswordTests
 {
     [Theory]
@@ -58,6 +59,7 @@ public sealed class VaultPasswordTests
     }
 
     [RootFact]
+    [Tier(Tier.Integration)]
     public void A_file_of_another_account_is_not_its_own_file()
     {
         using var scratch = new TempDirectory();

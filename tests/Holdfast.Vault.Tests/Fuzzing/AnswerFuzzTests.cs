@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Vault.Tests.Fuzzing;
 
 /// <summary>Answers that no honest server gives: each is read, or refused with a code.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class AnswerFuzzTests
 {
     private static readonly int Answers = Tier.IsLong ? 3000 : 600;

@@ -16,6 +16,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Vault.Tests.Fuzzing;
 
 /// <summary>What anybody wrote into a vault is read, or refused with a code: no other exception, however it is damaged.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ParserFuzzTests
 {
     private const string Id = "5ac2f6b3a9d4c07f8e1b2d3c4f5a69788796a5b4c3d2e1f00f1e2d3c4b5a6978";

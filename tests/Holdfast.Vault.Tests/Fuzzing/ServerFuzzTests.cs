@@ -12,6 +12,7 @@ namespace Holdfast.Vault.Tests.Fuzzing;
 /// <summary>Requests that no honest client sends: the server answers each, keeps its memory, and its vault.</summary>
 [Collection(Name)]
 [CollectionDefinition(Name, DisableParallelization = true)] // The memory that it measures is the whole process's.
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ServerFuzzTests
 {
     private const string Name = "server fuzz";

@@ -3,6 +3,7 @@ using Holdfast.Vault.Indexes;
 
 namespace Holdfast.Vault.Tests.Indexes;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class BlobTableTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Holdfast.Vault.Indexes;
 
 namespace Holdfast.Vault.Tests.Indexes;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class IndexJsonTests
 {
     private static readonly BlobId PackA = BlobId.Of("pack a"u8);

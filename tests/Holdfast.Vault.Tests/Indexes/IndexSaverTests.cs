@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Indexes;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class IndexSaverTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);

@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Keeping;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class ForgetPlannerTests
 {
     private static readonly KeepRules LastOne = new() { Last = 1 };

@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Keeping;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class KeepPlannerTests
 {
     private static readonly DateTimeOffset Now = Some.Noon.AddHours(1);

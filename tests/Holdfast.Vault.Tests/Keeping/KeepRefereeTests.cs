@@ -8,6 +8,7 @@ using Holdfast.Vault.Tests.Vaults;
 namespace Holdfast.Vault.Tests.Keeping;
 
 /// <summary>The installed restic decides alike, apart from the oldest-snapshot rule (<see cref="RecordedResticTests"/>).</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public class KeepRefereeTests
 {
     private const int Histories = 12;

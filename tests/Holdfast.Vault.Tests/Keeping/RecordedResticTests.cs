@@ -7,6 +7,7 @@ using Policy = (Holdfast.Vault.Keeping.KeepRules Rules, string[] Options);
 namespace Holdfast.Vault.Tests.Keeping;
 
 /// <summary>Compares with recorded decisions of a newer restic than Debian ships. See Golden/README.md.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RecordedResticTests
 {
     private const string Refused = "refused";

@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Keeping;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RetentionSafeguardTests
 {
     [Fact]

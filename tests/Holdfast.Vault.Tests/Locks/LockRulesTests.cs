@@ -3,6 +3,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Locks;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class LockRulesTests
 {
     private static readonly LockRecord Shared = new() { Time = Some.Noon, Hostname = "web1", Pid = 42 };

@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Locks;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ResticReadsLocksTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Locks;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class UnreadableLockTests
 {
     private readonly StillClock _clock = new(Some.Noon);

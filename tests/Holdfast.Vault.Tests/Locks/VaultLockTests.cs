@@ -7,6 +7,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Locks;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultLockTests : IAsyncLifetime
 {
     private const int NoProcess = int.MaxValue;

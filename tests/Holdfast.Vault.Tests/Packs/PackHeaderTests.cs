@@ -5,6 +5,7 @@ using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Tests.Packs;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class PackHeaderTests
 {
     private static readonly PackEntry[] Entries =

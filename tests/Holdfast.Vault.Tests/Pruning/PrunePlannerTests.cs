@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Pruning;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class PrunePlannerTests
 {
     private const int Header = 36;

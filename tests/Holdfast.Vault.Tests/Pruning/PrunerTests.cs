@@ -11,6 +11,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Pruning;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class PrunerTests
 {
     private static readonly PruneOptions Everything = new PruneOptions().WithMaxUnused("0");

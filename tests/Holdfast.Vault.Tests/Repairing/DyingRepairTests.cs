@@ -13,6 +13,7 @@ using Holdfast.Vault.Walking;
 namespace Holdfast.Vault.Tests.Repairing;
 
 /// <summary>A repair of everything (index, packs, snapshots) whose process dies after every single change.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class DyingRepairTests
 {
     private const int ChangesPerReferee = 6;

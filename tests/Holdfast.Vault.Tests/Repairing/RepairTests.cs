@@ -11,6 +11,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Repairing;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RepairTests : IAsyncLifetime
 {
     private readonly StillClock _clock = new(Some.Noon);
@@ -29,6 +30,7 @@ public sealed class RepairTests : IAsyncLifetime
     public async Task DisposeAsync() => await _restic.DisposeAsync();
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task An_index_is_made_anew_from_the_packs()
     {
         foreach (var file in await TestVault.FilesAsync(_restic.Backend, VaultFileKind.Index)) await _restic.Backend.RemoveAsync(file, default);
@@ -59,6 +61,7 @@ public sealed class RepairTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Integration)]
     public async Task What_can_be_read_of_a_damaged_pack_is_kept_and_what_is_left_of_a_snapshot_restores()
     {
         await Vault.LoadIndexAsync(default);

@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Vault.Tests.Repository;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ConfigFileTests
 {
     private const string Good = """{"version":2,"id":"4a56f55ffcb1f813cdd178e5a75eb87ccf96683cf24ab970fafc002fb64954fb","chunker_polynomial":"3da3358b4dc173"}""";

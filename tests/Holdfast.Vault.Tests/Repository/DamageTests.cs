@@ -7,6 +7,7 @@ using Holdfast.Vault.Tests.Vaults;
 namespace Holdfast.Vault.Tests.Repository;
 
 /// <summary>A flipped bit in each kind of file, and files that are gone: told by name, and nothing else harmed.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class DamageTests
 {
     [Theory]

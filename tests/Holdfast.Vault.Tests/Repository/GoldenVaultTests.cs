@@ -8,6 +8,7 @@ using Holdfast.Vault.Repository;
 namespace Holdfast.Vault.Tests.Repository;
 
 /// <summary>Vaults that restic wrote; see Golden/README.md.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class GoldenVaultTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Snapshots;
 
 namespace Holdfast.Vault.Tests.Repository;
 
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed partial class HostNameTests
 {
     private const int NewHostName = 0x04000000; // CLONE_NEWUTS

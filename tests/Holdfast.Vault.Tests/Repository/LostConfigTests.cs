@@ -4,6 +4,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Repository;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class LostConfigTests
 {
     [Theory]

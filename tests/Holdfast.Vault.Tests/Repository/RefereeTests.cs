@@ -7,6 +7,7 @@ using Holdfast.Vault.Tests.Vaults;
 namespace Holdfast.Vault.Tests.Repository;
 
 /// <summary>restic judges what we write, and we what it writes.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class RefereeTests
 {
     [Theory]

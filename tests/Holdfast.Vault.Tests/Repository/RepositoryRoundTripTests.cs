@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Vault.Tests.Repository;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class RepositoryRoundTripTests
 {
     private static readonly ScryptParameters Quick = new(1024, 8, 1);

@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Repository;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultKeysTests
 {
     private static readonly ScryptParameters Quick = new(1024, 8, 1);

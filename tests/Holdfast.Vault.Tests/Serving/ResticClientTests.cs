@@ -6,6 +6,7 @@ using Holdfast.Vault.Tests.Backends;
 namespace Holdfast.Vault.Tests.Serving;
 
 /// <summary>restic itself as the client of our server.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class ResticClientTests
 {
     [Fact]

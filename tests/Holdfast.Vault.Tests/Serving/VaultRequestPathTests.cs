@@ -5,6 +5,7 @@ using Holdfast.Vault.Serving;
 
 namespace Holdfast.Vault.Tests.Serving;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultRequestPathTests
 {
     private const string Name = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";

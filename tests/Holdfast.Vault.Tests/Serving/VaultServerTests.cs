@@ -10,6 +10,7 @@ using Holdfast.Vault.Tests.Backends;
 
 namespace Holdfast.Vault.Tests.Serving;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultServerTests : IAsyncLifetime
 {
     private readonly TempDirectory _scratch = new();

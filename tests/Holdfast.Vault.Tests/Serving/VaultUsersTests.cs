@@ -2,6 +2,7 @@ using Holdfast.Vault.Serving;
 
 namespace Holdfast.Vault.Tests.Serving;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultUsersTests
 {
     private static readonly string Anna = VaultUsers.Line("anna", "pass:word");

@@ -2,6 +2,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Tests.Snapshots;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class SnapshotChoiceTests
 {
     private static readonly Snapshot Old = Some.Snapshot(1, Some.Noon.AddDays(-2), "web1", "a");

@@ -5,6 +5,7 @@ using Holdfast.Vault.Tests.Vaults;
 
 namespace Holdfast.Vault.Tests.Snapshots;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class SnapshotInventoryTests
 {
     [Fact]

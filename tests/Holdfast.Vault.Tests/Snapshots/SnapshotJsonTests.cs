@@ -3,6 +3,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Tests.Snapshots;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class SnapshotJsonTests
 {
     private const string Id = "5ac2f6b3a9d4c07f8e1b2d3c4f5a69788796a5b4c3d2e1f00f1e2d3c4b5a6978";

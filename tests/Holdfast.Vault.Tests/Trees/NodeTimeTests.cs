@@ -6,6 +6,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Vault.Tests.Trees;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class NodeTimeTests
 {
     [Theory]

@@ -10,6 +10,7 @@ using Holdfast.Vault.Tests.Snapshots;
 namespace Holdfast.Vault.Tests.Vaults;
 
 /// <summary>restic and we on one vault.</summary>
+[Tier(Tier.Integration), Area(Area.Backup)]
 public class ResticSideBySideTests
 {
     private static readonly SnapshotFacts Facts = new() { Type = SnapshotType.Full, DeltaBytes = 17, UsedBytes = 1L << 40, Node = "node1", Volumes = ["vol,1"], Rest = SnapshotRest.None, SharedVolumes = ["s1", "s2"] };

@@ -7,6 +7,7 @@ using Holdfast.Vault.Walking;
 
 namespace Holdfast.Vault.Tests.Walking;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public class TreeReferencesTests
 {
     private static readonly string Tree = $$"""

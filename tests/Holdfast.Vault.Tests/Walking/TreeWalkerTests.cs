@@ -9,6 +9,7 @@ using Holdfast.Vault.Walking;
 
 namespace Holdfast.Vault.Tests.Walking;
 
+[Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class TreeWalkerTests : IAsyncDisposable
 {
     private const int Trees = 600;

@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Postgres;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class PasswordMatchTests
 {
     [Fact]

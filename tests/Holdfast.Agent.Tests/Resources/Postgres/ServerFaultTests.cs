@@ -3,6 +3,7 @@ using Npgsql;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class ServerFaultTests
 {
     [Theory]

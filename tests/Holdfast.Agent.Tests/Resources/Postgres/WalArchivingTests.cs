@@ -14,6 +14,7 @@ using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class WalArchivingTests
 {
     private const long System = 7;

@@ -4,6 +4,7 @@ using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Agent.Tests.Resources.VirtualMachines;
 
+[Tier(Tier.Quick), Area(Area.Volumes)]
 public sealed class VirtualMachineDeclarationTests
 {
     private const string Vm = "type: virtual-machine, accel: tcg";

@@ -1,6 +1,7 @@
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
 /// <summary>Compares the build with the snapshot of each release. README.md describes the snapshots.</summary>
+[Tier(Tier.Quick), Area(Area.Upgrade)]
 public sealed class ReleasedInterfaceTests
 {
     private static readonly Lazy<IReadOnlyList<InterfaceEntry>> Current = new(DescribeAndSave);

@@ -7,6 +7,7 @@ using Holdfast.Cli.DisasterRecovery.Drills;
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 
 /// <summary>Uses what the build of c1d8ed89 stored outside a cluster. README.md describes the archive.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed class StoredFilesTests(ArchiveSandbox sandbox) : IClassFixture<ArchiveSandbox>
 {
     [RootFact]

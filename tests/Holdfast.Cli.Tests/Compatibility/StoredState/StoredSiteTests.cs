@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 
 /// <summary>Runs the cluster and the appliance that the build of c1d8ed89 created. README.md describes them.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed class StoredSiteTests(SiteSandbox site) : IClassFixture<SiteSandbox>
 {
     [Postgres15Fact]

@@ -5,6 +5,7 @@ using Holdfast.Cli.Tests.Files;
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 
 /// <summary>Opens what the build of fe3fad6b stored. README.md describes the fixture.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed partial class StoredStateTests : IDisposable
 {
     /// <summary>The log job for a policy's second vault, which is deleted on purpose.</summary>

@@ -7,6 +7,7 @@ using Npgsql;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class ConfigurationTests
 {
     [RootFact]

@@ -4,6 +4,7 @@ using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class DataDirectoryTests
 {
     [RootFact]
@@ -34,6 +35,7 @@ public sealed class DataDirectoryTests
     }
 
     [RootFact]
+    [Slow]
     public async Task A_standby_whose_WAL_was_removed_is_cloned_again_and_keeps_its_old_copy_until_then()
     {
         await using var lab = await MemberLab.StartAsync();
@@ -236,7 +238,7 @@ public sealed class DataDirectoryTests
     }
 
     [RootFact]
-    [Trait(Tier.Name, Tier.Long)]
+    [Slow]
     public async Task A_mount_point_without_room_for_two_copies_is_emptied_first_and_is_not_filled_while_unmounted()
     {
         await using var lab = await MemberLab.StartAsync();

@@ -5,9 +5,11 @@ using Holdfast.Testing;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class FailoverTests
 {
     [RootFact]
+    [Slow]
     public async Task Members_fail_over_across_skipped_timelines_rejoin_and_switch_back()
     {
         await using var lab = await MemberLab.StartAsync();

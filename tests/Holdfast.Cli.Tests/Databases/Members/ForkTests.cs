@@ -5,6 +5,7 @@ using Holdfast.Protection.Databases.Postgres;
 namespace Holdfast.Cli.Tests.Databases.Members;
 
 /// <summary>Replication rule 13: positions are compared only within a shared history.</summary>
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class ForkTests
 {
     [Theory]

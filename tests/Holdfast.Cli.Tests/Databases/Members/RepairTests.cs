@@ -4,6 +4,7 @@ using static Holdfast.Cli.Tests.Databases.Members.DataDirectoryTests;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 
+[Tier(Tier.Integration), Area(Area.Postgres)]
 public sealed class RepairTests
 {
     [RootFact]

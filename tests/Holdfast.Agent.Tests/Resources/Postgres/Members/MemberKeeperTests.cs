@@ -8,6 +8,7 @@ using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberKeeperTests
 {
     private const long Lsn = FakePostgresServer.Lsn;

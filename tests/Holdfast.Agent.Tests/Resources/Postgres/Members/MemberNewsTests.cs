@@ -4,6 +4,7 @@ using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberNewsTests
 {
     [Fact]

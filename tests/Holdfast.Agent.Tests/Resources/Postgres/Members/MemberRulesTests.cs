@@ -6,6 +6,7 @@ using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;
 
+[Tier(Tier.Quick), Area(Area.Postgres)]
 public sealed class MemberRulesTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly MemberFacts Empty = new(new() { State = DataDirectoryState.Empty });

@@ -1,0 +1,74 @@
+using System.Reflection;
+
+namespace Holdfast.Testing;
+
+/// <summary>The names that <c>./test --area</c> accepts. That script reads them from this file.</summary>
+public static class Area
+{
+    /// <summary>Planner, leases, leash, roles, and the failures of nodes and networks.</summary>
+    public const string Cluster = "cluster";
+
+    /// <summary>Joining, eviction, certificates, deployment and the cluster stores.</summary>
+    public const string Membership = "membership";
+
+    /// <summary>Resource types, shared disks, fencing and SCSI reservations.</summary>
+    public const string Resources = "resources";
+
+    /// <summary>Schedules, job workers and client machines.</summary>
+    public const string Jobs = "jobs";
+
+    /// <summary>Seeded cluster simulations.</summary>
+    public const string Simulation = "simulation";
+
+    /// <summary>Vaults, backups and restores of files, images and databases.</summary>
+    public const string Backup = "backup";
+
+    /// <summary>Random kills of vault commands, and comparisons with restic.</summary>
+    public const string BackupCampaigns = "backup-campaigns";
+
+    /// <summary>Replicated PostgreSQL.</summary>
+    public const string Postgres = "postgres";
+
+    /// <summary>A replicated database under random faults.</summary>
+    public const string PostgresFaults = "postgres-faults";
+
+    /// <summary>File sync.</summary>
+    public const string Sync = "sync";
+
+    /// <summary>Instant restore, mounts, exports, iSCSI and VMs that start from a snapshot.</summary>
+    public const string Instant = "instant";
+
+    /// <summary>Cluster shared volumes and the VMs on them.</summary>
+    public const string Volumes = "volumes";
+
+    /// <summary>File system stress tools on a shared volume under faults.</summary>
+    public const string VolumeCampaigns = "volume-campaigns";
+
+    /// <summary>Disaster recovery plans, volume recovery and the appliance.</summary>
+    public const string Disaster = "disaster";
+
+    /// <summary>Lost storage and its failback, in a test VM.</summary>
+    public const string DisasterStorage = "disaster-storage";
+
+    /// <summary>Bare-metal recovery, in a test VM.</summary>
+    public const string DisasterMachine = "disaster-machine";
+
+    /// <summary>Lost nodes, lost sites and drills, with containers as nodes.</summary>
+    public const string DisasterSite = "disaster-site";
+
+    /// <summary>The same with emulated guests as nodes.</summary>
+    public const string DisasterGuests = "disaster-guests";
+
+    /// <summary>The management service, REST API, console, and the command line as a whole.</summary>
+    public const string Management = "management";
+
+    /// <summary>Compatibility with releases, rolling upgrades and packages.</summary>
+    public const string Upgrade = "upgrade";
+
+    /// <summary>The lab, the test runner and the test library. It also builds the benchmarks.</summary>
+    public const string Tooling = "tooling";
+
+    /// <summary>Gets every area's name.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [.. typeof(Area).GetFields(BindingFlags.Public | BindingFlags.Static).Select(one => (string)one.GetValue(null)!)];
+}
