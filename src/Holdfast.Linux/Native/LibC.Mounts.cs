@@ -63,6 +63,9 @@ public static unsafe partial class LibC
     [LibraryImport("libc", SetLastError = true)]
     internal static partial nint recvmsg(int fd, MessageHeader* message, int flags);
 
+    [LibraryImport("libc", SetLastError = true)]
+    internal static partial nint sendmsg(int fd, MessageHeader* message, int flags);
+
     [StructLayout(LayoutKind.Sequential)]
     internal struct IoVector(void* start, int length)
     {

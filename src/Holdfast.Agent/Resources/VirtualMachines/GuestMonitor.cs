@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Holdfast.Cluster.Naming;
+using Holdfast.Linux.Network;
 using Holdfast.Linux.Qemu;
 using Holdfast.Store;
 
@@ -24,6 +25,7 @@ internal sealed class GuestMonitor : IDisposable
     private const int FirstPort = 7800;
     private const int LastPort = 7899;
     private const string Credentials = "migration-tls";
+    private const string Connection = "migration-connection";
     private const string AllowedSource = "migration-source";
 
     private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(100);
@@ -151,8 +153,7 @@ internal sealed class GuestMonitor : IDisposable
 
     /// <summary>Sends the guest, and leaves it paused. If that fails, qemu resumes it and the cause is returned.</summary>
     public async Task<string?> SendAsync(
-        string address,
-        int port,
+        MigrationConnection connection,
         NodeName target,
         string credentials,
         long bytesPerSecond,
@@ -168,7 +169,13 @@ internal sealed class GuestMonitor : IDisposable
         };
         await ExecuteAsync("migrate-set-parameters", parameters, cancellationToken);
         await EnableAsync("auto-converge", cancellationToken);
-        await ExecuteAsync("migrate", new() { ["uri"] = UriOf(address, port) }, cancellationToken);
+        if (!SocketTransfer.TrySend(_stream.Socket, connection.Socket))
+            return "it did not accept the connection to the target";
+        await ExecuteAsync("getfd", new() { ["fdname"] = Connection }, cancellationToken);
+
+        // qemu has made the socket blocking. Its handshake must not be, and it switches back for the transfer.
+        SocketTransfer.SetNonBlocking(connection.Socket);
+        await ExecuteAsync("migrate", new() { ["uri"] = $"fd:{Connection}" }, cancellationToken);
         while (true)
         {
             var next = _event.Next;

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Holdfast.Cluster.Migration;
 using Holdfast.Linux.Processes;
 
@@ -19,10 +20,11 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        using var connection = new MigrationConnection();
         try
         {
             var error = await attempt.RunAsync(
-                [SendAsync, LimitTransferAsync, LimitSwitchoverAsync],
+                [token => SendAsync(connection, token), LimitTransferAsync, LimitSwitchoverAsync],
                 cancellationToken
             );
             var recording = attempt.FailAsync(error, cancellationToken);
@@ -34,7 +36,11 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
                     : recording.CompletesWithinAsync(RetryPause, services.Time, cancellationToken)
             );
             if (!_mayHaveHandedOver || MigrationRules.MayResume(attempt.Placement, attempt.SourceEpoch, attempt.Id))
+            {
+                connection.Cut();
                 await TakeBackAsync(cancellationToken);
+            }
+
             await recording;
         }
         finally
@@ -45,20 +51,13 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
 
     private static HoldfastException Failure(string cause) => ResourceFailure.Of("start-failed", cause);
 
-    private async Task SendAsync(CancellationToken cancellationToken)
+    private async Task SendAsync(MigrationConnection connection, CancellationToken cancellationToken)
     {
         var qemu = _qemu = await _unit.ConnectAsync(_unit.MigrationSocket, cancellationToken);
         _connected.SetResult(qemu);
         await attempt.WaitUntilAsync(() => attempt.Current?.Stage == MigrationStage.Listening, cancellationToken);
         await RequireDeclaredGuestAsync(qemu, cancellationToken);
-        var cause = await qemu.SendAsync(
-            attempt.TargetAddress,
-            attempt.Current?.Port ?? throw Failure("the migration has ended"),
-            attempt.Target,
-            MigrationCredentials.Prepare(services.Keys, _unit),
-            GuestSettings.BytesPerSecondOf(context.Resource),
-            cancellationToken
-        );
+        var cause = await TransferAsync(qemu, connection, cancellationToken);
         if (cause is not null)
         {
             // The guest runs again. If the target broke the connection, it knows the better reason for the record.
@@ -75,6 +74,32 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         _mayHaveHandedOver = true;
         await attempt.CommitAsync(
             placement => MigrationRules.HandOver(placement, attempt.Id, services.Time.GetUtcNow()),
+            cancellationToken
+        );
+    }
+
+    /// <summary>Returns why the transfer failed; null if the guest was sent.</summary>
+    private async Task<string?> TransferAsync(
+        GuestMonitor qemu,
+        MigrationConnection connection,
+        CancellationToken cancellationToken
+    )
+    {
+        var port = attempt.Current?.Port ?? throw Failure("the migration has ended");
+        try
+        {
+            await connection.OpenAsync(attempt.TargetAddress, port, cancellationToken);
+        }
+        catch (SocketException error)
+        {
+            return $"port {port} of {attempt.TargetAddress} cannot be reached: {error.Message}";
+        }
+
+        return await qemu.SendAsync(
+            connection,
+            attempt.Target,
+            MigrationCredentials.Prepare(services.Keys, _unit),
+            GuestSettings.BytesPerSecondOf(context.Resource),
             cancellationToken
         );
     }

@@ -309,18 +309,10 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
             "migration.x-downtime-limit=2000000",
         ];
         await _cluster.StartAsync("memory: 64M, migration-bandwidth: 1M");
-        await B.StopAgentAsync();
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
 
-        await _cluster.RequestAsync(B);
-        await _cluster.PlaceAsync(
-            MigrationRules.Listen(
-                _cluster.Placement,
-                _cluster.Placement.Migration!.Id,
-                ((IPEndPoint)listener.LocalEndpoint).Port
-            )!
-        );
+        await RequestToAsync(listener.LocalEndpoint);
         using var connection = await listener.AcceptTcpClientAsync(_cluster.Token);
         await using var tls = new SslStream(connection.GetStream());
         await tls.AuthenticateAsServerAsync(
@@ -333,6 +325,49 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal("QEVM"u8, start.AsSpan(0, 4));
         await StaysAsync("the switchover did not finish");
+    }
+
+    [Fact]
+    public async Task A_target_that_never_answers_the_handshake_does_not_stop_the_guest_or_the_next_migration()
+    {
+        await _cluster.StartAsync();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+
+        await RequestToAsync(listener.LocalEndpoint);
+        using var connection = await listener.AcceptTcpClientAsync(_cluster.Token);
+        await connection.GetStream().ReadExactlyAsync(new byte[1], _cluster.Token);
+        await RunsUndisturbedAsync();
+
+        var (placement, now) = (_cluster.Placement, TimeProvider.System.GetUtcNow());
+        await _cluster.PlaceAsync(MigrationRules.Fail(placement, placement.Migration!.Id, "b is lost", now)!);
+        await connection.GetStream().CopyToAsync(Stream.Null, _cluster.Token);
+        await B.RestartAgentAsync();
+        await _cluster.RequestAsync(B);
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+        await ResumesOnAsync(A, B);
+    }
+
+    [Fact]
+    public async Task A_target_that_refuses_the_connection_is_reported()
+    {
+        await _cluster.StartAsync();
+        using var unused = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        unused.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+
+        await RequestToAsync(unused.LocalEndPoint!);
+
+        await StaysAsync("of 127.0.0.1 cannot be reached");
+    }
+
+    /// <summary>Requests a migration in which the test plays the target's qemu.</summary>
+    private async Task RequestToAsync(EndPoint target)
+    {
+        await B.StopAgentAsync();
+        await _cluster.RequestAsync(B);
+        await _cluster.PlaceAsync(
+            MigrationRules.Listen(_cluster.Placement, _cluster.Placement.Migration!.Id, ((IPEndPoint)target).Port)!
+        );
     }
 
     private async Task<StoreTransaction> RequestUntilAsync(params MigrationStage[] heldBack)
