@@ -40,7 +40,8 @@ internal sealed record Contents(string Machine, string Job, string Papers, strin
 
         await api.SetAsync(HttpMethod.Post, $"jobs/{Broken}/run");
         await Wait.ForValueAsync(() => api.GetAsync("alerts"), alerts => Items(alerts).Any(alert => alert.GetRawText().Contains(Broken, StringComparison.Ordinal)));
-        var snapshots = await Wait.ForValueAsync(() => api.GetAsync("snapshots"), rows => Items(rows).Count(row => row.GetProperty("vault").GetString() == vault) >= 2);
+        await Wait.ForDataAsync(async () => Items(await api.GetAsync("snapshots")).Count(row => row.GetProperty("vault").GetString() == vault) >= 2, "both backups are in the catalog");
+        var snapshots = await api.GetAsync("snapshots");
         return new(machine, job, papers, vault, Items(snapshots).First(row => row.GetProperty("vault").GetString() == vault).GetProperty("id").GetString()!);
 
         static string? JobOf(JsonElement jobs) => jobs.EnumerateArray().Select(job => job.GetProperty("name").GetString()!).FirstOrDefault(name => name.StartsWith("library", StringComparison.Ordinal));

@@ -133,14 +133,9 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         _outdated.TryRemove(vault.Name, out _); // Before the look: what changes meanwhile is listed again.
         try
         {
-            var snapshots = JsonSerializer.Deserialize(await LookAsync(vault, null, new LookRequest(LookKind.Snapshots), cancellationToken), MachineJson.Default.ListedSnapshotArray) ?? [];
-            await repository.Snapshots.ReplaceCatalogueAsync(vault.Location, [.. snapshots.Select(snapshot => new CatalogueEntry
-            {
-                Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,
-                Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : snapshot.Incomplete ? "partial" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
-            })], listed, cancellationToken);
+            var entries = await repository.Snapshots.RefreshAsync(vault.Location, () => ListEntriesAsync(vault, cancellationToken), listed, cancellationToken);
             _trouble.TryRemove(vault.Name, out _);
-            return snapshots.Count(snapshot => snapshot.DeleteAfter is null);
+            return entries.Count(entry => entry.Status != "forgotten");
         }
         catch (HoldfastException wrong) when (!wrong.Code.StartsWith("repository.", StringComparison.Ordinal)) // That is no trouble of the vault's.
         {
@@ -170,6 +165,16 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member && node.Name == follower.Status.AnsweredBy)?.Name
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member)?.Name
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
+
+    private async Task<IReadOnlyList<CatalogueEntry>> ListEntriesAsync(VaultRecord vault, CancellationToken cancellationToken)
+    {
+        var snapshots = JsonSerializer.Deserialize(await LookAsync(vault, null, new LookRequest(LookKind.Snapshots), cancellationToken), MachineJson.Default.ListedSnapshotArray) ?? [];
+        return [.. snapshots.Select(snapshot => new CatalogueEntry
+        {
+            Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,
+            Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : snapshot.Incomplete ? "partial" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
+        })];
+    }
 
     // A new sealed password is tried on the vault before it replaces the old one. A file can change at any time, and another node may have another vault at that path.
     private static void RequirePasswordKept(VaultRecord? present, VaultPut put)

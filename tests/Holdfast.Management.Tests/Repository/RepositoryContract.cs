@@ -270,6 +270,35 @@ public abstract class RepositoryContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_snapshot_that_is_recorded_while_its_vault_is_listed_stays_in_the_catalog()
+    {
+        static CatalogueEntry Entry(string id) => new() { Id = id, Taken = Start, Host = "a" };
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", [Entry("kept"), Entry("removed")], Start, default);
+
+        await _database.Snapshots.RefreshAsync("v1", async () =>
+        {
+            await WriteAsync(transaction => SnapshotsTable.PutAsync(transaction, "v1", Entry("new"), null, null));
+            return [Entry("kept")];
+        }, Start, default);
+
+        Assert.Equal(["kept", "new"], (await _database.Snapshots.ListAsync(new SnapshotsQuery("v1"), default)).Items.Select(row => row.Id).Order());
+    }
+
+    [Fact]
+    public async Task A_slow_listing_does_not_bring_back_a_snapshot_that_a_later_one_missed()
+    {
+        var slow = new TaskCompletionSource<IReadOnlyList<CatalogueEntry>>();
+        var first = _database.Snapshots.RefreshAsync("v1", () => slow.Task, Start, default);
+        var second = _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start, default);
+        await _database.Snapshots.ReplaceCatalogueAsync("v2", [], Start, default); // Another vault does not wait.
+
+        slow.SetResult([new() { Id = "removed", Taken = Start, Host = "a" }]);
+        await Task.WhenAll(first, second);
+
+        Assert.Empty((await _database.Snapshots.ListAsync(new SnapshotsQuery("v1"), default)).Items);
+    }
+
+    [Fact]
     public async Task What_was_forgotten_is_listed_and_not_counted()
     {
         static CatalogueEntry Entry(string id, string status) => new() { Id = id, Status = status, Taken = Start, Host = "a" };

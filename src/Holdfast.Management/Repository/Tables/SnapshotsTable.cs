@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
@@ -23,6 +24,7 @@ public sealed class SnapshotsTable
         """);
 
     private readonly RepositoryDatabase _database;
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _refreshes = new(StringComparer.Ordinal);
 
     internal SnapshotsTable(RepositoryDatabase database) => _database = database;
 
@@ -37,18 +39,40 @@ public sealed class SnapshotsTable
         (await connection.QuerySingleOrDefaultAsync<Stored>(new CommandDefinition(
             $"SELECT {List.Columns} FROM snapshots AS seen WHERE vault = @vault AND id = @id", new { vault, id }, cancellationToken: cancellationToken)))?.Show(), cancellationToken);
 
+    /// <summary>Lists a vault and replaces its catalog. Snapshots that are recorded during the listing are kept, because it may have missed them.</summary>
+    /// <param name="listed">When the listing begins.</param>
+    /// <returns>What the vault listed.</returns>
+    /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>, or the error of the listing.</exception>
+    public async Task<IReadOnlyList<CatalogueEntry>> RefreshAsync(string vault, Func<Task<IReadOnlyList<CatalogueEntry>>> list, DateTimeOffset listed, CancellationToken cancellationToken)
+    {
+        // One at a time: an older listing that ended later would bring back a snapshot that was forgotten.
+        var turn = _refreshes.GetOrAdd(vault, _ => new(1, 1));
+        await turn.WaitAsync(cancellationToken);
+        try
+        {
+            var earlier = await _database.ReadAsync(connection => connection.QueryAsync<string>(new CommandDefinition("SELECT id FROM snapshots WHERE vault = @vault", new { vault }, cancellationToken: cancellationToken)), cancellationToken);
+            var entries = await list();
+            await ReplaceAsync(vault, entries, earlier.Except(entries.Select(entry => entry.Id)).ToHashSet(), listed, cancellationToken);
+            return entries;
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
     /// <summary>
-    /// Makes the catalogue of a vault what the vault lists, in one transaction: what is not listed is gone, what is new is there, and what only results knew of the others
+    /// Makes the catalogue of a vault what the vault lists, in one transaction: what was removed is gone, what is new is there, and what only results knew of the others
     /// (operation, proof, counts) stays. Nothing is written of those that are as they were.
     /// </summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>.</exception>
-    public Task ReplaceCatalogueAsync(string vault, IReadOnlyList<CatalogueEntry> entries, DateTimeOffset listed, CancellationToken cancellationToken) => _database.WriteAsync(async transaction =>
+    private Task ReplaceAsync(string vault, IReadOnlyList<CatalogueEntry> entries, HashSet<string> removed, DateTimeOffset listed, CancellationToken cancellationToken) => _database.WriteAsync(async transaction =>
     {
         var connection = transaction.Connection!;
         var present = (await connection.QueryAsync<Stored>(
             "SELECT key, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing FROM snapshots WHERE vault = @vault", new { vault }, transaction)).ToDictionary(row => row.Id, StringComparer.Ordinal);
         var known = present.Values.Where(row => row.Operation is not null || row.Thing is not null).ToLookup(row => row.Original ?? row.Id, StringComparer.Ordinal);
-        foreach (var gone in present.Values.ExceptBy(entries.Select(entry => entry.Id), row => row.Id, StringComparer.Ordinal)) await connection.ExecuteAsync("DELETE FROM snapshots WHERE key = @Key", new { gone.Key }, transaction);
+        foreach (var gone in present.Values.Where(row => removed.Contains(row.Id))) await connection.ExecuteAsync("DELETE FROM snapshots WHERE key = @Key", new { gone.Key }, transaction);
         foreach (var entry in entries.Where(entry => present.GetValueOrDefault(entry.Id)?.Says(entry) != true))
         {
             // One whose tags were changed has another id, and is still what that run made of that thing.

@@ -1,0 +1,16 @@
+using Holdfast.Management.Repository.Rows;
+using Holdfast.Management.Repository.Tables;
+
+namespace Holdfast.Management.Tests;
+
+internal static class CatalogExtensions
+{
+    /// <summary>Refreshes a catalog from a vault that lists these entries.</summary>
+    public static Task ReplaceCatalogueAsync(
+        this SnapshotsTable table,
+        string vault,
+        IReadOnlyList<CatalogueEntry> entries,
+        DateTimeOffset listed,
+        CancellationToken cancellationToken
+    ) => table.RefreshAsync(vault, () => Task.FromResult(entries), listed, cancellationToken);
+}
