@@ -26,6 +26,15 @@ internal sealed class RunReport
             Count(Outcome.Flaky)
         );
 
+    /// <summary>Fails the run if it skipped a test. An area is the only place where most of its tests run.</summary>
+    public void RequireNoSkips()
+    {
+        if (Count(Outcome.Skipped) > 0)
+            Problems.Add(
+                "The area is incomplete, because tests were skipped. Provide what they need, and run it again."
+            );
+    }
+
     /// <summary>Writes the summary. What needs attention comes last.</summary>
     public void WriteTo(TextWriter output)
     {

@@ -34,6 +34,9 @@ internal sealed class TestRun(string name, RunOptions options, bool isLong)
         if (RerunPolicy.Choose(_report.Results) is [_, ..] reruns)
             await StepAsync("reruns", () => RerunAsync(reruns, cancellationToken));
 
+        if (isLong && Environment.IsPrivilegedProcess)
+            _report.RequireNoSkips();
+
         var retries = File.Exists(Host.RetryLog) ? File.ReadAllLines(Host.RetryLog) : [];
         _report.Notes.AddRange(retries.CountBy(line => line).Select(one => $"Retried {one.Value} times: {one.Key}"));
         _report.WriteTo(Console.Out);

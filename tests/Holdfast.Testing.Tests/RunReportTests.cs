@@ -28,6 +28,21 @@ public sealed class RunReportTests
     private static readonly TestMethod[] Expected = [Method("Theory"), Method("Mounts"), Method("NeverRan")];
 
     [Fact]
+    public void An_area_with_a_skipped_test_is_not_green()
+    {
+        var method = new TestMethod("Project", "Class.Method", Tier.Machine, Area.Resources);
+        var report = new RunReport();
+        report.Results.Add(new(method, "first", Outcome.Passed, TimeSpan.Zero, ""));
+        report.RequireNoSkips();
+        Assert.True(report.Totals.IsGreen);
+
+        report.Results.Add(new(method, "second", Outcome.Skipped, TimeSpan.Zero, "No kernel."));
+        report.RequireNoSkips();
+
+        Assert.False(report.Totals.IsGreen);
+    }
+
+    [Fact]
     public void Each_row_counts_and_a_test_without_a_result_has_failed()
     {
         var report = new RunReport();
