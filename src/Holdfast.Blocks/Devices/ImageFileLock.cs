@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -27,8 +28,8 @@ internal static class ImageFileLock
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
         try
         {
-            if (LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) != 0)
-                throw LastError(path);
+            if (!AdvisoryLock.TryAcquire(file, path))
+                throw InUse(path);
             if (LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var locked) != 0)
                 throw LastError(path);
             if (locked.Inode != status.Inode) // An export replaced it, so writes would go to the unlinked file.
@@ -37,6 +38,11 @@ internal static class ImageFileLock
             if (length <= 0 || length % SectorBytes != 0)
                 throw Unusable(path, $"Its size, {length} bytes, is not a positive multiple of {SectorBytes}");
             return (file, length);
+        }
+        catch (IOException error)
+        {
+            file.Dispose();
+            throw Unusable(path, error.Message);
         }
         catch
         {
@@ -57,7 +63,7 @@ internal static class ImageFileLock
         if (descriptor < 0)
             throw new IOException($"{path} cannot be checked for use: {Marshal.GetLastPInvokeErrorMessage()}");
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
-        if (!IsRefused(LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting)) && !IsOpenElsewhere(file, path))
+        if (TryLockIfSupported(file, path, shared: false) && !IsOpenElsewhere(file, path))
             return file;
         file.Dispose();
         throw InUse(path);
@@ -66,7 +72,7 @@ internal static class ImageFileLock
     /// <summary>Excludes the other writers of a file that QEMU writes. A backup can still read it.</summary>
     /// <remarks>On NFS and SMB a flock is a byte-range lock. It would block QEMU, whose own locks do the job.</remarks>
     public static bool TryLockForQemu(SafeFileHandle file, string path) =>
-        IsOnNetwork(path) || !IsRefused(LibC.flock((int)file.DangerousGetHandle(), LibC.LockSharedWithoutWaiting));
+        IsOnNetwork(path) || TryLockIfSupported(file, path, shared: true);
 
     /// <summary>The kernel grants a write lease only on a file that no other program or loop device has open.</summary>
     public static bool IsOpenElsewhere(SafeFileHandle file, string path)
@@ -87,6 +93,18 @@ internal static class ImageFileLock
     }
 
     private static bool IsRefused(int result) => result != 0 && Marshal.GetLastPInvokeError() == Errno.WouldBlock;
+
+    private static bool TryLockIfSupported(SafeFileHandle file, string path, bool shared)
+    {
+        try
+        {
+            return AdvisoryLock.TryAcquire(file, path, shared);
+        }
+        catch (IOException)
+        {
+            return true; // Open refuses a file that cannot be locked, so no server has it.
+        }
+    }
 
     private static bool IsOnNetwork(string path) => new DriveInfo(path).DriveType == DriveType.Network;
 

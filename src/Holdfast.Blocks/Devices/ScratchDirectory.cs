@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -29,7 +30,16 @@ internal sealed class ScratchDirectory : IDisposable
     public static ScratchDirectory CreateUnique(string parent, string prefix)
     {
         foreach (var other in Directory.GetDirectories(parent, prefix + "*"))
-            TryLock(other)?.Dispose();
+        {
+            try
+            {
+                TryLock(other)?.Dispose();
+            }
+            catch (IOException)
+            {
+                // It cannot be locked, so it may be in use.
+            }
+        }
 
         // Another process may take a new directory for an abandoned one before it is locked.
         return TryNext() ?? TryNext() ?? TryNext() ?? throw new IOException("A new directory cannot be locked.");
@@ -67,7 +77,7 @@ internal sealed class ScratchDirectory : IDisposable
         if (
             LibC.statx(handle, "", LibC.AtEmptyPath, LibC.BasicStats, out var status) == 0
             && (status.User == LibC.geteuid() || !IsInSharedDirectory(path))
-            && LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) == 0
+            && AdvisoryLock.TryAcquire(handle, path)
             && Directory.Exists(path)
         )
             return new(path, handle);

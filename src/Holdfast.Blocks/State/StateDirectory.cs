@@ -1,7 +1,5 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.Linux.Files;
-using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.State;
@@ -95,26 +93,14 @@ public sealed class StateDirectory : IDisposable
 
     public void Dispose() => _handle.Dispose();
 
-    private static SafeFileHandle Lock(string path)
-    {
-        var descriptor = LibC.open(path, LibC.Directory | LibC.CloseOnExec);
-        if (descriptor < 0)
-            throw new IOException(Marshal.GetLastPInvokeErrorMessage());
-        var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        if (LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) == 0)
-            return handle;
-
-        var (errno, message) = (Marshal.GetLastPInvokeError(), Marshal.GetLastPInvokeErrorMessage());
-        handle.Dispose();
-        if (errno != Errno.WouldBlock)
-            throw new IOException(message);
-        throw new HoldfastException(
+    private static SafeFileHandle Lock(string path) =>
+        AdvisoryLock.TryAcquireDirectory(path)
+        ?? throw new HoldfastException(
             ErrorKind.Conflict,
             "recovery.running",
             $"The state directory {path} is in use by a running recovery.",
             "Stop it first. 'holdfast recovery list' shows its name."
         );
-    }
 
     private void Load()
     {

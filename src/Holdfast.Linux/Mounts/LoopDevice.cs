@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -41,11 +42,11 @@ public sealed class LoopDevice : IDisposable
             var device = Open(path, LibC.ReadWrite);
 
             // udev skips a locked device. It would otherwise point /dev/disk/by-uuid of a live disk at its copy.
-            var isLocked = LibC.flock((int)device.DangerousGetHandle(), LibC.LockExclusiveWithoutWaiting) == 0;
+            var isLocked = AdvisoryLock.TryAcquire(device, path);
             if (isLocked && LibC.ioctl(device, Configure, &configuration) == 0)
                 return new(path, device);
 
-            var error = Errno.Failure(path);
+            var error = isLocked ? Errno.Failure(path) : new(Errno.WouldBlock, $"{path} is locked");
             device.Dispose();
             if (error.NativeErrorCode is not (Errno.Busy or Errno.WouldBlock) || attempt == Attempts)
                 throw error;

@@ -8,9 +8,6 @@ namespace Holdfast.Linux.Native;
 public static unsafe partial class LibC
 {
     public const int SeekEnd = 2;
-    public const int LockSharedWithoutWaiting = 1 | 4; // LOCK_SH | LOCK_NB
-    public const int LockExclusiveWaiting = 2; // LOCK_EX
-    public const int LockExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
 
     public const int DropCachedPages = 4; // POSIX_FADV_DONTNEED
 

@@ -62,7 +62,7 @@ public static unsafe partial class LibC
     public static partial int fsync(int fd);
 
     [LibraryImport("libc", SetLastError = true)]
-    public static partial int flock(int fd, int operation);
+    internal static partial int flock(SafeHandle file, int operation);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int fcntl(int fd, int command, int argument);

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
-using Holdfast.Linux.Native;
+using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Machines.Rear;
-using Holdfast.Protection.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
@@ -170,26 +169,24 @@ public sealed class HeldMachine : IAsyncDisposable
             WorkDirectory,
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
         );
-        var descriptor = LibC.open(WorkDirectory, LibC.Directory | LibC.CloseOnExec);
-        var handle =
-            descriptor >= 0
-                ? new SafeFileHandle(descriptor, ownsHandle: true)
-                : throw VolumeCalls.Failed($"open {WorkDirectory}");
         try
         {
-            for (var isFirst = true; LibC.flock(descriptor, LibC.LockExclusiveWithoutWaiting) != 0; isFirst = false)
-            {
-                if (isFirst)
-                    warn("waiting for another backup of this machine");
-                await Task.Delay(TimeSpan.FromSeconds(1), time, token);
-            }
-
-            return handle;
+            return await AdvisoryLock.AcquireDirectoryAsync(
+                WorkDirectory,
+                () => warn("waiting for another backup of this machine"),
+                time,
+                token
+            );
         }
-        catch
+        catch (IOException error)
         {
-            handle.Dispose();
-            throw;
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "machine.lock-failed",
+                $"{error.Message}.",
+                "Check that its file system is writable and supports locks.",
+                error
+            );
         }
     }
 }

@@ -1,7 +1,6 @@
-using System.ComponentModel;
-using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Cluster;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -12,9 +11,7 @@ namespace Holdfast.Store.Embedded;
 /// </summary>
 internal sealed class StateFolderLock : IDisposable
 {
-    private const int ExclusiveNonBlocking = 2 | 4; // LOCK_EX | LOCK_NB
     private const int ReadWriteCreateCloseOnExec = 0x80042;
-    private const int WouldBlock = 11;
 
     private readonly SafeFileHandle _file;
 
@@ -36,12 +33,9 @@ internal sealed class StateFolderLock : IDisposable
         var file = new SafeFileHandle(fd, ownsHandle: true);
         try
         {
-            if (LibC.flock(fd, ExclusiveNonBlocking) != 0)
+            if (!AdvisoryLock.TryAcquire(file, path))
             {
-                var error = Marshal.GetLastPInvokeError();
-                throw error == WouldBlock
-                    ? new HoldfastException(ErrorKind.Conflict, "store.locked", $"The state directory {folder} is in use by {Holder(file)}.", "Stop that process, or use a different state directory.")
-                    : new Win32Exception(error, $"Cannot lock {path}: {Marshal.GetLastPInvokeErrorMessage()}");
+                throw new HoldfastException(ErrorKind.Conflict, "store.locked", $"The state directory {folder} is in use by {Holder(file)}.", "Stop that process, or use a different state directory.");
             }
 
             RandomAccess.SetLength(file, 0);

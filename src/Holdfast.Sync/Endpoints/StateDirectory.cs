@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
@@ -17,8 +18,6 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     private const string LockName = "lock";
     private const string EpochName = "epoch";
     private const int EpochFormat = 1;
-    private const int LockExclusiveNow = 2 | 4;
-    private const int Unlock = 8;
 
     private Descriptor? _lock;
     private DiskStat _lockStat;
@@ -153,9 +152,8 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
 
     public void Dispose()
     {
-        // A child process between fork and exec shares the lock, so closing alone may not release it.
         if (_lock is { IsClosed: false })
-            _ = LibC.flock(_lock.Number, Unlock);
+            AdvisoryLock.Release(_lock);
         _lock?.Dispose();
         directory.Dispose();
     }
@@ -221,13 +219,23 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         _lockStat = DiskStat.Of(_lock);
 
         // The process of the previous connection may still be exiting.
-        for (var attempt = 0; LibC.flock(_lock.Number, LockExclusiveNow) != 0; attempt++)
+        for (var attempt = 0; !TryLock(_lock); attempt++)
         {
-            if (Marshal.GetLastPInvokeError() != Errno.WouldBlock)
-                throw LinuxError.Last("flock");
             if (attempt == 50)
                 throw EndpointErrors.Busy(root.Name);
             Thread.Sleep(20);
+        }
+    }
+
+    private static bool TryLock(Descriptor file)
+    {
+        try
+        {
+            return AdvisoryLock.TryAcquire(file, LockName);
+        }
+        catch (IOException error)
+        {
+            throw new LinuxError(error.HResult, "flock");
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
@@ -21,7 +22,7 @@ internal sealed class StateFile(BackingHandle file, DiskHealth health) : IDispos
         return new(directory.Find(terminated, LibC.ReadOnly) ?? throw new FuseException(Errno.NoSuchFile), health);
     }
 
-    public bool TryLock() => LibC.flock(file.Number, LibC.LockExclusiveWithoutWaiting) == 0;
+    public bool TryLock() => AdvisoryLock.TryAcquire(file, "the volume's state");
 
     public T? Read<T>(string name)
         where T : unmanaged => file.GetXattr(Key(name)) is { } value ? Wire.Read<T>(value) : null;

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -54,11 +53,21 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
     /// Makes <see cref="IsRunning"/> true until disposed. It is a second lock, because a probe of the first one could
     /// keep a recovery from starting.
     /// </summary>
-    public IDisposable? MarkRunning() => Access(() => TryLockDirectory(LibC.LockExclusiveWaiting));
+    public async Task<IDisposable> MarkRunningAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AdvisoryLock.AcquireDirectoryAsync(directory, onWait: null, time, cancellationToken);
+        }
+        catch (IOException error)
+        {
+            throw Unusable(error);
+        }
+    }
 
     public bool IsRunning()
     {
-        using var probe = Access(() => TryLockDirectory(LibC.LockSharedWithoutWaiting));
+        using var probe = Access(() => AdvisoryLock.TryAcquireDirectory(directory, shared: true));
         return probe is null;
     }
 
@@ -96,18 +105,6 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
         });
     }
 
-    private SafeFileHandle? TryLockDirectory(int operation)
-    {
-        var descriptor = LibC.open(directory, LibC.Directory | LibC.CloseOnExec);
-        if (descriptor < 0)
-            throw new IOException(Marshal.GetLastPInvokeErrorMessage());
-        var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        if (LibC.flock(descriptor, operation) == 0)
-            return handle;
-        handle.Dispose();
-        return null;
-    }
-
     private string PastFile(string id) => Path.Join(directory, $"{id}.json");
 
     private RecoveryJournal? Read(string file) =>
@@ -135,13 +132,9 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recover.journal",
+            throw Unusable(error); } }
+
+ private HoldfastException Unusable(Exception error) => new(ErrorKind.Conflict, "recover.journal",
                 $"The recovery journal in {directory} cannot be used: {error.Message}",
-                "Run the command as root, or choose another directory with --journal-dir.",
-                error
-            );
-        }
-    }
+                "Run the command as root, or choose another directory with --journal-dir.", error);
 }

@@ -65,7 +65,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
             {
                 VaultName = context.VaultName,
             };
-        using var running = journals.MarkRunning();
+        using var running = await journals.MarkRunningAsync(context.Time, cancellationToken);
         journals.Save(journal);
         try
         {

@@ -5,7 +5,7 @@ using Holdfast.Linux.Fuse;
 namespace Holdfast.Volumes.Tests.Support;
 
 /// <summary>An open file without the locks and buffers of .NET. A failure is a <see cref="FuseException"/>.</summary>
-internal sealed unsafe class PosixFile(string path, int flags = LibC.ReadWrite | LibC.Create) : IDisposable
+internal sealed unsafe partial class PosixFile(string path, int flags = LibC.ReadWrite | LibC.Create) : IDisposable
 {
     public const int Append = 0x400;
     public const int DataSync = 0x1000;
@@ -48,7 +48,7 @@ internal sealed unsafe class PosixFile(string path, int flags = LibC.ReadWrite |
 
     public void Sync() => Handle.Sync(dataOnly: false);
 
-    public bool Flock(int type, bool wait = false) => Succeeded(LibC.flock(Handle.Number, type | (wait ? 0 : 4)));
+    public bool Flock(int type, bool wait = false) => Succeeded(flock(Handle.Number, type | (wait ? 0 : 4)));
 
     /// <summary>Sets a lock of the open file description, or of the process. A length of 0 means to the end.</summary>
     public bool Lock(int type, long start = 0, long length = 0, bool wait = false, bool ofProcess = false)
@@ -70,4 +70,7 @@ internal sealed unsafe class PosixFile(string path, int flags = LibC.ReadWrite |
 
     private static bool Succeeded(int result) =>
         result == 0 || (Marshal.GetLastPInvokeError() == Errno.WouldBlock ? false : throw FuseException.Last());
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int flock(int descriptor, int operation);
 }

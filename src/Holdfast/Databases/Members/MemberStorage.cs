@@ -13,9 +13,6 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
     public const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     public const UnixFileMode PrivateDirectory = PrivateFile | UnixFileMode.UserExecute;
 
-    private const int ExclusiveLockNow = 2 | 4; // LOCK_EX | LOCK_NB
-    private static readonly TimeSpan LockPoll = TimeSpan.FromMilliseconds(200);
-
     private SafeFileHandle? _lock;
 
     public string Data => request.Data;
@@ -101,15 +98,13 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         if (request.Step is DirectoryStep.Inspect or DirectoryStep.Compare && !Directory.Exists(Side))
             return;
         Directory.CreateDirectory(Side, PrivateDirectory);
-        var descriptor = LibC.open(Side, LibC.Directory | LibC.CloseOnExec);
-        if (descriptor < 0)
-            throw new UnauthorizedAccessException($"Cannot open '{Side}'.");
-        _lock = new(descriptor, ownsHandle: true);
-        while (LibC.flock(descriptor, ExclusiveLockNow) != 0)
+        try
         {
-            if (Marshal.GetLastPInvokeError() != Errno.WouldBlock)
-                throw new IOException($"Cannot lock '{Side}'.");
-            await Task.Delay(LockPoll, time, cancellationToken);
+            _lock = await AdvisoryLock.AcquireDirectoryAsync(Side, onWait: null, time, cancellationToken);
+        }
+        catch (IOException denied) when (denied.HResult == Errno.AccessDenied)
+        {
+            throw new UnauthorizedAccessException(denied.Message, denied);
         }
     }
 
