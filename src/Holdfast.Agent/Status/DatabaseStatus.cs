@@ -75,13 +75,13 @@ internal sealed class DatabaseStatus(
             promotion.From?.Value,
             promotion.To.Value,
             promotion.Timeline,
-            WalPosition.Format(promotion.Fork.Lsn),
+            Lsn.Of(promotion.Fork.Lsn).ToString(),
             promotion.LostBytes,
             promotion.Kind is PromotionKind.AsynchronousFailover or PromotionKind.Forced
         );
 
     private static DivergedWalInfo Describe(DivergedWal wal) =>
-        new(wal.Path, wal.Bytes, wal.Fork.Timeline, WalPosition.Format(wal.Fork.Lsn), wal.At);
+        new(wal.Path, wal.Bytes, wal.Fork.Timeline, Lsn.Of(wal.Fork.Lsn).ToString(), wal.At);
 
     private string ConnectionString(List<string> addresses)
     {
@@ -112,7 +112,7 @@ internal sealed class DatabaseStatus(
             ReportedAt = last?.At,
             Version = last?.Version,
             Timeline = last?.Position?.Timeline,
-            Lsn = (link?.FlushLsn ?? last?.Position?.Lsn) is { } lsn ? WalPosition.Format(lsn) : null,
+            Lsn = (link?.FlushLsn ?? last?.Position?.Lsn) is { } lsn ? Lsn.Of(lsn).ToString() : null,
             IsStreaming = link is not null,
             LagBytes = lag,
             ReplayLagBytes = link is null ? null : Math.Max(0, _primary!.Position!.Value.Lsn - link.ReplayLsn),

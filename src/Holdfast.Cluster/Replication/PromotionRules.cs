@@ -192,7 +192,7 @@ public static class PromotionRules
             var floor = kind == PromotionKind.Restart ? FloorOfPrimary(view, role, record) : record.FloorLsn;
             return copy.Position.Lsn >= floor
                 ? Allow(kind)
-                : Refuse($"has lost WAL: it ends at {copy.Position}, but had reached {WalPosition.Format(floor)}");
+                : Refuse($"has lost WAL: it ends at {copy.Position}, but had reached {Lsn.Of(floor)}");
         }
 
         var spec = view.Roles[role].Value.Replication!;

@@ -31,5 +31,5 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     internal IReadOnlyList<int> Limits { get; init; } = [];
 
     /// <summary>Gets the last WAL record, when recovery has no target that PostgreSQL itself would check.</summary>
-    internal Postgres.Lsn? LastRecord { get; init; }
+    internal Holdfast.Lsn? LastRecord { get; init; }
 }

@@ -3,7 +3,6 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Linux.Accounts;
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Repository;
 

@@ -40,7 +40,7 @@ internal sealed partial record LocalWal(ControlData Control, TimelineHistory His
             "--path",
             directory.Wal,
             "--start",
-            WalPosition.Format(start),
+            Lsn.Of(start).ToString(),
             first.Name(bytes),
             last.Name(bytes),
         ];
@@ -48,7 +48,7 @@ internal sealed partial record LocalWal(ControlData Control, TimelineHistory His
         if (Record().Match(line ?? "") is not { Success: true, Groups: var found })
             return new(control, history, timeline == checkpoint.Timeline ? start : start - 1, start);
 
-        var begins = ControlData.ParseLsn(found["lsn"].Value);
+        var begins = Lsn.Parse(found["lsn"].Value).ToInt64();
         var ends = found["switch"].Success
             ? ((begins / bytes) + 1) * bytes
             : begins + long.Parse(found["length"].Value, CultureInfo.InvariantCulture);

@@ -177,7 +177,7 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
         var label = directory.PathOf("backup_label");
         if (!File.Exists(label) || CheckpointLocation().Match(File.ReadAllText(label)) is not { Success: true } found)
             return false;
-        var number = (ulong)(ControlData.ParseLsn(found.Groups[1].Value) / segmentBytes);
+        var number = Lsn.Parse(found.Groups[1].Value).SegmentNumber(segmentBytes);
         return !LocalWal.Segments(directory.Wal, segmentBytes).Any(segment => segment.Number == number);
     }
 

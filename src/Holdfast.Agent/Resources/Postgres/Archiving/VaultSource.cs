@@ -50,7 +50,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
             $"--password-file={job.Vault.PasswordFile}",
             $"--id={record.SystemId}",
             $"--timeline={record.Timeline}",
-            $"--standby-from={WalPosition.Format(neededLsn)}",
+            $"--standby-from={Lsn.Of(neededLsn)}",
             .. mayWait ? (string[])["--wait"] : [],
             "--",
             job.Name,

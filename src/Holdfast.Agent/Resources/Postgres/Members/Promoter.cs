@@ -101,7 +101,7 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
         };
         var lost = loss is null ? "" : $" This loses {loss.Description}.";
         return $"{view.Node} became the primary of {view.Role} {why}. Timeline {promotion.Timeline} begins at "
-            + $"{WalPosition.Format(promotion.Fork.Lsn)}.{lost}";
+            + $"{Lsn.Of(promotion.Fork.Lsn)}.{lost}";
     }
 
     /// <summary>Whether the record holds this term's claim, or the one that the previous agent was carrying out.</summary>

@@ -33,22 +33,18 @@ public sealed class ControlData(string output)
     public bool IsShutDownInRecovery => State == "shut down in recovery";
 
     public WalPosition Checkpoint =>
-        new(Number("Latest checkpoint's TimeLineID"), ParseLsn(Field("Latest checkpoint location")));
+        new(Number("Latest checkpoint's TimeLineID"), Lsn.Parse(Field("Latest checkpoint location")).ToInt64());
 
     /// <summary>Gets where crash recovery begins.</summary>
     public string RedoLocation => Field("Latest checkpoint's REDO location");
 
     /// <summary>Gets how far a standby must replay to be consistent; zero on a primary.</summary>
     public WalPosition MinimumRecovery =>
-        new(Number("Min recovery ending loc's timeline"), ParseLsn(Field("Minimum recovery ending location")));
+        new(Number("Min recovery ending loc's timeline"), Lsn.Parse(Field("Minimum recovery ending location")).ToInt64());
 
     public long SegmentBytes => Number("Bytes per WAL segment");
 
     public Dictionary<string, int> Limits => LimitLabels.ToDictionary(limit => limit.Key, limit => Number(limit.Value));
-
-    /// <summary>Reads an LSN such as <c>0/3000148</c>.</summary>
-    public static long ParseLsn(string text) =>
-        text.Split('/').Aggregate(0L, (high, part) => (high << 32) | Convert.ToUInt32(part, 16));
 
     private int Number(string label) => int.Parse(Field(label), CultureInfo.InvariantCulture);
 

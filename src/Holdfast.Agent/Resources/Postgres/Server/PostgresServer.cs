@@ -198,7 +198,7 @@ public sealed partial class PostgresServer : IPostgresServer
                 cancellationToken
             );
             var fork = history.TrimEnd().Split('\n')[^1].Split('\t');
-            return new(int.Parse(fork[0], CultureInfo.InvariantCulture), ControlData.ParseLsn(fork[1]));
+            return new(int.Parse(fork[0], CultureInfo.InvariantCulture), Lsn.Parse(fork[1]).ToInt64());
         }
         catch (NpgsqlException failure)
         {

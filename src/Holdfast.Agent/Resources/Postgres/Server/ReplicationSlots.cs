@@ -1,5 +1,4 @@
 using Holdfast.Cluster.Naming;
-using Holdfast.Cluster.Replication;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
@@ -52,7 +51,7 @@ internal static class ReplicationSlots
             }
             else if (wanted > lsn)
             {
-                var target = WalPosition.Format(wanted.Value);
+                var target = Lsn.Of(wanted.Value).ToString();
                 await connection.ExecuteAsync(Advance, [name, target], cancellationToken);
             }
         }
