@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Jobs;

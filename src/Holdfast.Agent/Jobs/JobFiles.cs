@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Jobs;
@@ -10,9 +11,6 @@ namespace Holdfast.Agent.Jobs;
 /// <param name="RunDirectory">Of this boot: the pipes.</param>
 internal sealed record JobFiles(string StateDirectory, string RunDirectory)
 {
-    /// <summary>The environment variable that tells a sync worker its <see cref="SyncSocket"/>.</summary>
-    public const string SyncSocketVariable = "HOLDFAST_SYNC_SOCKET";
-
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const string States = "/var/lib/";
 
@@ -22,7 +20,7 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
     /// <summary>The variables of a sync worker.</summary>
     /// <remarks>It trusts only pinned keys, but .NET would still spend 0.1 s on loading the system's CAs.</remarks>
     public static string[] SyncEnvironment(string socket) =>
-        [$"{SyncSocketVariable}={socket}", "SSL_CERT_FILE=/dev/null", "SSL_CERT_DIR=/dev/null"];
+        [$"{SyncAgentLink.SocketVariable}={socket}", "SSL_CERT_FILE=/dev/null", "SSL_CERT_DIR=/dev/null"];
 
     /// <summary>What an attempt prints.</summary>
     public string Output(RoleName job, string nonce) => Path.Combine(Folder(job), $"{nonce}.out");

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
@@ -8,6 +7,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
@@ -12,6 +10,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;

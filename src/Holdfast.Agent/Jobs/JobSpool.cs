@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Linux.Files;
 using Holdfast.Store;
 using Holdfast.Store.Registry;

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Tracing;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Accounts;

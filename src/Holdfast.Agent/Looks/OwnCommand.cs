@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Processes;

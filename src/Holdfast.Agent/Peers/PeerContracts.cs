@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Peers;

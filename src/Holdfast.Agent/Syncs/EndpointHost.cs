@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Accounts;
 using Holdfast.Store.Registry;

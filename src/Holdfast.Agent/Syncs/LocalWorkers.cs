@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Agent.Looks;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 

@@ -1,9 +1,9 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Syncs;

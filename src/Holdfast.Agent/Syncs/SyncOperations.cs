@@ -1,11 +1,11 @@
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Scheduling;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Store;
 using Holdfast.Store.Registry;

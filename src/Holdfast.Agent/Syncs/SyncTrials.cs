@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using Holdfast.Agent.Operations;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 

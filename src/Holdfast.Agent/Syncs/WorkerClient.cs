@@ -2,9 +2,9 @@ using System.Text.Json;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Http;
 using Holdfast.Store.Registry;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Linux.Accounts;
 using Holdfast.Store;
 

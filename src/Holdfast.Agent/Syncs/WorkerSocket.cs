@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Http;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Notify;

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Volumes;

@@ -1,7 +1,7 @@
 using System.Text;
-using Holdfast.Agent.Logins;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.CommandLine;

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Logins;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers;
 using Holdfast.Linux.Processes;
 using Holdfast.Vault.Trees;
 

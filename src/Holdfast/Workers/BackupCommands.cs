@@ -1,5 +1,5 @@
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Hooks;
 
 namespace Holdfast.Cli.Workers;

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Snapshots;
 

@@ -1,6 +1,5 @@
-using Holdfast.Agent.Jobs.Protocol;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,4 +1,4 @@
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Store;
 

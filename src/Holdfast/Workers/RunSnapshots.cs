@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Snapshots;
 

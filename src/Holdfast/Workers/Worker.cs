@@ -1,5 +1,5 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;

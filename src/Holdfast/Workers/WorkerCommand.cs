@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 
 namespace Holdfast.Cli.Workers;
 

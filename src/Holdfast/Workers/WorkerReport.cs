@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Backups;
 
 namespace Holdfast.Cli.Workers;

@@ -1,9 +1,8 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,11 +1,11 @@
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Roles;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;

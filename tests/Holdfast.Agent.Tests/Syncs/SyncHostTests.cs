@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Agent.Tests.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
 using static Holdfast.Agent.Tests.Syncs.SyncViews;

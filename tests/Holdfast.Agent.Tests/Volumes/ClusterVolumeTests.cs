@@ -11,6 +11,7 @@ using Holdfast.Cluster.Tests.Planning;
 using Holdfast.Cluster.Tests.Volumes;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Volumes;
 using Holdfast.Store.Registry;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Blocks.Tests.Mounts;
 using Holdfast.Blocks.Tests.Support;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Testing;
 

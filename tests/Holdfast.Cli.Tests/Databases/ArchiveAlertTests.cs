@@ -1,7 +1,7 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;

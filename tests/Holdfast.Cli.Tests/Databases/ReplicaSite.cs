@@ -1,9 +1,8 @@
 using System.Globalization;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Tests.Databases;
 

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 
 namespace Holdfast.Cli.Tests.Files;
 

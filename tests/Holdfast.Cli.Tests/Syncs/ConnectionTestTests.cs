@@ -1,7 +1,7 @@
 using System.Reflection;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Model;
 
 namespace Holdfast.Cli.Tests.Syncs;

@@ -1,10 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Syncs;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Sessions;
 

@@ -2,12 +2,11 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Helpers.Syncs;
 
 namespace Holdfast.Cli.Tests.Syncs;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.Volumes.Workers;
+using Holdfast.Contracts.Helpers.Volumes;
 
 namespace Holdfast.Cli.Tests.Volumes;
 

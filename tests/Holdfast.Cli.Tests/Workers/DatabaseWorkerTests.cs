@@ -1,8 +1,7 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Tests.Databases;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Tests.Machines;
 using Holdfast.Vault.Backends;

@@ -1,7 +1,6 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Tests.Machines;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Tests.Machines;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.Workers;

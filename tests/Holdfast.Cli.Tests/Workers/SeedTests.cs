@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;

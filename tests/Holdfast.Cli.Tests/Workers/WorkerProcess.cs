@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

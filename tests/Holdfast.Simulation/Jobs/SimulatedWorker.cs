@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Leash.Protocol;
 using Holdfast.Simulation.Engine;
 using Holdfast.Simulation.Machines;

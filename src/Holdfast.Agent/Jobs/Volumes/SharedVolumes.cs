@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Jobs.Volumes;

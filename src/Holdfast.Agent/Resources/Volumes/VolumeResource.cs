@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
 

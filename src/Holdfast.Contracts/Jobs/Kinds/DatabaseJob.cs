@@ -24,6 +24,9 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a WAL run with the last 16 hexadecimal digits of that segment's name.</summary>
     public const string SegmentFigure = "walSegment";
 
+    /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
+    public const string ArchiveFailingFigure = "archiveFailing";
+
     /// <summary>The figure with the first segment that is missing before the newest base backup, if one is.</summary>
     public const string GapFirstFigure = "walGapFirst";
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
@@ -10,9 +11,6 @@ public static class JobSignals
 {
     /// <summary>The name of the source.</summary>
     public const string Source = "jobs";
-
-    /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
-    public const string ArchiveFailingFigure = "archiveFailing";
 
     /// <summary>Jobs whose last run failed or was missed. What was skipped or merged says nothing about either.</summary>
     public static ImmutableArray<AlertSignal> Of(IEnumerable<JobFacts> jobs)
@@ -28,7 +26,7 @@ public static class JobSignals
 
             // Raised as a job failure, so that rule sets that are already saved report it too.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Completed } last
-                && last.Figures.ContainsKey(ArchiveFailingFigure))
+                && last.Figures.ContainsKey(DatabaseJob.ArchiveFailingFigure))
             {
                 signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} found that WAL archiving is failing.", last.Reason,
                     $"Check archive_command and the PostgreSQL log, then run 'holdfast job run {job.Name}'."));

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Cli.Databases.Members;
 

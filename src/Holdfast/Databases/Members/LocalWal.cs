@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Cli.Databases.Members;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Cli.Databases.Members;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 
 namespace Holdfast.Cli.Databases.Members;

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Text;
-using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Processes;
 using Holdfast.Protection.Databases.Postgres;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Databases.Postgres;
@@ -86,7 +86,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             ", ",
             Entries(PathOf("pg_replslot"))
                 .Select(path => Path.GetFileName(path))
-                .Where(name => !name.StartsWith(MemberNames.SlotPrefix, StringComparison.Ordinal))
+                .Where(name => !name.StartsWith(MemberSource.SlotPrefix, StringComparison.Ordinal))
                 .Order(StringComparer.Ordinal)
         );
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Contracts.Helpers.Volumes;
 
 namespace Holdfast.Cli.Volumes.Workers;
 

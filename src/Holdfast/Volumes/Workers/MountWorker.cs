@@ -1,5 +1,5 @@
-using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Linux.Fuse;
 using Holdfast.Volumes;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Volumes;
 using Holdfast.Volumes.Transport;
 

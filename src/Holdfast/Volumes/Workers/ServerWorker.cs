@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Linux.Mounts;
 using Holdfast.Volumes;
 using Holdfast.Volumes.Transport;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
-using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Contracts.Helpers.Volumes;
 
 namespace Holdfast.Cli.Volumes.Workers;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Threading.Channels;
-using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Helpers.Volumes;
 
 namespace Holdfast.Cli.Volumes.Workers;
 

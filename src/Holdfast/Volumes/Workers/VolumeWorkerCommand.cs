@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Volumes;
 
 namespace Holdfast.Cli.Volumes.Workers;
 

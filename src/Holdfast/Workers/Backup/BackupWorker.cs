@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Daemons;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Machines;

@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
-using Holdfast.Agent.Logins;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Processes;

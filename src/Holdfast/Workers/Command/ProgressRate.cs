@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;

@@ -1,7 +1,6 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;

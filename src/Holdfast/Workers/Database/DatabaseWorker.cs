@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Files;
-using Holdfast.Management.Alerts.Sources;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
@@ -179,7 +177,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
                 .Add("bytesAdded", counts.AddedPackedBytes)
                 .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds)
                 .AddRange(
-                    result.ArchiveProblem is null ? [] : [KeyValuePair.Create(JobSignals.ArchiveFailingFigure, 1L)]
+                    result.ArchiveProblem is null ? [] : [KeyValuePair.Create(DatabaseJob.ArchiveFailingFigure, 1L)]
                 )
         );
     }

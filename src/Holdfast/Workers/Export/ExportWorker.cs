@@ -1,10 +1,9 @@
 using System.Text.Json;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Blocks.Exports;
 using Holdfast.Cli.Disks;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Snapshots;

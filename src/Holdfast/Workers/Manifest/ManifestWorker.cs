@@ -1,8 +1,7 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.DisasterRecovery.Manifests;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Workers;

@@ -1,8 +1,8 @@
 using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Qemu;
 using Holdfast.Vault.Snapshots;
 

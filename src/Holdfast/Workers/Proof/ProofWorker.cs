@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Proofs;

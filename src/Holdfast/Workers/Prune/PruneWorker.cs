@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Pruning;

@@ -1,8 +1,8 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;

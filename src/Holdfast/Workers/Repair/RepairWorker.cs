@@ -1,7 +1,6 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,5 +1,6 @@
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;

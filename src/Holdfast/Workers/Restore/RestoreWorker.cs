@@ -1,8 +1,7 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Snapshots;
 

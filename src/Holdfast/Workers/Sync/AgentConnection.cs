@@ -1,4 +1,4 @@
-using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Contracts.Helpers.Syncs;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;

@@ -1,13 +1,13 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
-using SyncOperation = Holdfast.Agent.Syncs.Protocol.SyncOperation;
+using SyncOperation = Holdfast.Contracts.Helpers.Syncs.SyncOperation;
 
 namespace Holdfast.Cli.Workers;
 

@@ -1,4 +1,4 @@
-using Holdfast.Agent.Syncs.Protocol;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Sync.Locking;
 

@@ -1,5 +1,5 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Sessions;

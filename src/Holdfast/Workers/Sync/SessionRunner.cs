@@ -1,10 +1,10 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
-using SyncOperation = Holdfast.Agent.Syncs.Protocol.SyncOperation;
+using SyncOperation = Holdfast.Contracts.Helpers.Syncs.SyncOperation;
 
 namespace Holdfast.Cli.Workers;
 

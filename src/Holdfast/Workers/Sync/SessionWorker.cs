@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Patterns;
 
 namespace Holdfast.Cli.Workers;

@@ -1,11 +1,11 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
-using SyncOperation = Holdfast.Agent.Syncs.Protocol.SyncOperation;
+using SyncOperation = Holdfast.Contracts.Helpers.Syncs.SyncOperation;
 using SyncPreview = Holdfast.Contracts.Syncs.SyncPreview;
 
 namespace Holdfast.Cli.Workers;

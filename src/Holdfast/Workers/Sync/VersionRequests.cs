@@ -1,6 +1,6 @@
-using Holdfast.Agent.Syncs.Protocol;
 using Holdfast.Cli.Syncs;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Sync.Model;
 

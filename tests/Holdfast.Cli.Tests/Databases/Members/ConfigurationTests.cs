@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 using Holdfast.Testing;
 using Npgsql;

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Postgres.Server;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Files;
 using Holdfast.Testing;

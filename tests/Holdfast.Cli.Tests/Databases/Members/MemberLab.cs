@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Cli.Tests.Databases.Members;

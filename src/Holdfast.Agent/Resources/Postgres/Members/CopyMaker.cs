@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Members;
 

@@ -4,6 +4,7 @@ using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Members;
 

@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Members;
 

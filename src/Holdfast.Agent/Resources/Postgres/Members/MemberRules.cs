@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Members;
 

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Helpers.Postgres;
+
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Compares the passwords of Holdfast's accounts with the sealed ones, and sets those that differ.</summary>

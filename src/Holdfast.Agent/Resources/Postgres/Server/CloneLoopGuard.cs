@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Helpers.Postgres;
+
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>What a server has loaded, and what the configuration files in its data directory hold.</summary>

@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;

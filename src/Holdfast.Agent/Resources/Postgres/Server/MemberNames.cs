@@ -1,13 +1,14 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>The names by which PostgreSQL knows a member.</summary>
 public static class MemberNames
 {
-    public const string SlotPrefix = "holdfast_member_";
+    public const string SlotPrefix = MemberSource.SlotPrefix;
 
     private const string StandbyPrefix = "holdfast:";
     private const int MaxIdentifierLength = 63;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 using Npgsql;
 

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
@@ -52,16 +53,4 @@ public sealed record PostgresServerOptions
     public required IReadOnlyList<string> Holdfast { get; init; }
 
     public required TimeProvider Time { get; init; }
-}
-
-/// <summary>The database's accounts and its certificate authority.</summary>
-public sealed record ServerCredentials(
-    string Administrator,
-    string AdministratorPassword,
-    string ReplicationUser,
-    string ReplicationPassword,
-    string AuthorityPem
-)
-{
-    public override string ToString() => nameof(ServerCredentials);
 }

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Mounts;
 

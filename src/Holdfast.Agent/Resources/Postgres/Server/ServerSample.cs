@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 

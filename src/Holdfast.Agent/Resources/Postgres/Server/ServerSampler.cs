@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Npgsql;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;

@@ -11,19 +11,3 @@ public sealed record SourceServer(NodeName Node, string Host, string SystemId, i
     /// <summary>Gets the ID of a copy that an administrator gave up. It is replaced even if its WAL cannot be saved.</summary>
     public string? DiscardedCopy { get; init; }
 }
-
-/// <summary>How a data directory relates to the primary.</summary>
-public enum Lineage
-{
-    /// <summary>It can stream from the primary as it is.</summary>
-    Follows,
-
-    /// <summary>It can stream after a restart: the server's recovery target is not the primary's timeline.</summary>
-    NeedsRestart,
-
-    /// <summary>It has WAL that the primary's history lacks.</summary>
-    Diverged,
-
-    /// <summary>The primary no longer has the WAL that it needs next.</summary>
-    WalRemoved,
-}

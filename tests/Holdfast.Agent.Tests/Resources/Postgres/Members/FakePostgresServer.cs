@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;

@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;

@@ -1,7 +1,7 @@
 using Holdfast.Agent.Resources.Postgres.Members;
-using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Postgres;
 using static Holdfast.Agent.Tests.Resources.Postgres.Members.MemberCluster;
 
 namespace Holdfast.Agent.Tests.Resources.Postgres.Members;

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Holdfast.Agent.Resources.Postgres.Server;
+namespace Holdfast.Contracts.Helpers.Postgres;
 
 /// <summary>What <c>holdfast database member</c> does to a data directory.</summary>
 public enum DirectoryStep
@@ -48,7 +48,7 @@ public sealed record MemberRequest
 
 /// <param name="Connection">A libpq connection string without a password.</param>
 /// <param name="Slot">This member's replication slot there.</param>
-/// <param name="DiscardedCopy">See <see cref="SourceServer.DiscardedCopy"/>.</param>
+/// <param name="DiscardedCopy">The ID of a copy that is replaced even if its WAL cannot be saved.</param>
 public sealed record MemberSource(
     string Node,
     string Connection,
@@ -56,7 +56,10 @@ public sealed record MemberSource(
     string SystemId,
     int Timeline,
     string? DiscardedCopy = null
-);
+)
+{
+    public const string SlotPrefix = "holdfast_member_";
+}
 
 /// <summary>The last line that <c>holdfast database member</c> prints.</summary>
 public sealed record MemberAnswer

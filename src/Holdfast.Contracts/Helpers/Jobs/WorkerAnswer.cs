@@ -1,4 +1,4 @@
-namespace Holdfast.Agent.Jobs.Protocol;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>The answer to a claim, to a checkpoint with a number, or to the question whether another attempt is over: one line on the worker's standard input. It may come more than once.</summary>
 /// <param name="Snapshot">What was claimed; null when a checkpoint is answered.</param>

@@ -3,13 +3,13 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Threading.Channels;
 
-namespace Holdfast.Agent.Syncs.Protocol;
+namespace Holdfast.Contracts.Helpers.Syncs;
 
 /// <summary>
 /// A connection between the agent and a sync worker. A frame is a version byte, a 32-bit big-endian length and a
 /// <see cref="SyncMessage"/> in JSON.
 /// </summary>
-internal sealed class SyncChannel : IDisposable
+public sealed class SyncChannel : IDisposable
 {
     public const int MaxMessageBytes = 8 << 20;
 

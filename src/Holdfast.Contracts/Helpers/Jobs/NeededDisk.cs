@@ -1,4 +1,4 @@
-namespace Holdfast.Agent.Jobs.Protocol;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>A disk of a role that a job reads. Where it is not mounted there is an empty folder, which must not be taken for what is on it.</summary>
 /// <param name="Role">The role.</param>

@@ -5,7 +5,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Linux.Notify;
 
-namespace Holdfast.Agent.Syncs.Protocol;
+namespace Holdfast.Contracts.Helpers.Syncs;
 
 /// <summary>One message in either direction. It has one part; a message without a known part is ignored.</summary>
 public sealed record SyncMessage
@@ -90,4 +90,4 @@ public sealed record SyncReply
 [JsonSerializable(typeof(SyncMessage))]
 [JsonSerializable(typeof(SyncRequest))]
 [JsonSerializable(typeof(SyncReply))]
-internal sealed partial class SyncProtocolJson : JsonSerializerContext;
+public sealed partial class SyncProtocolJson : JsonSerializerContext;

@@ -1,4 +1,4 @@
-namespace Holdfast.Agent.Resources.Volumes;
+namespace Holdfast.Contracts.Helpers.Volumes;
 
 /// <summary>The files through which the agent and a volume's two processes talk. Only root can reach them.</summary>
 public sealed record VolumeFiles(string RunDirectory, string Volume)
@@ -22,7 +22,7 @@ public sealed record VolumeFiles(string RunDirectory, string Volume)
     /// <summary>The file that the server or the mount creates when it works.</summary>
     public string ReadyMarker(string worker) => Path.Combine(Directory, $"{Volume}.{worker}-ready");
 
-    internal void CreateDirectory() =>
+    public void CreateDirectory() =>
         System.IO.Directory.CreateDirectory(
             Directory,
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Contracts.Nodes;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>One line that a worker prints: JSON, its <c>type</c> first. Any other line is taken for a log.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]

@@ -1,7 +1,7 @@
-using Holdfast.Agent.Jobs.Protocol;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Contracts.Helpers.Jobs;
 
-namespace Holdfast.Agent.Syncs.Protocol;
+namespace Holdfast.Contracts.Helpers.Syncs;
 
 /// <summary>The whole configuration of a session. It is sent after connecting and whenever it changes.</summary>
 /// <param name="Sync">The sync's name, which is the ID of its indexes.</param>

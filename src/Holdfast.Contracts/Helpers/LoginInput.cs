@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Logins;
+namespace Holdfast.Contracts.Helpers;
 
 /// <summary>
 /// How one of the product's own commands is given the logins of its vaults: as the first line of its standard input, which nobody else on the machine can see. A variable says that there is one.

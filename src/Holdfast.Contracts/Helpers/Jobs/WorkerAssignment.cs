@@ -3,7 +3,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Jobs.Protocol;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>What a worker is to do: the first line on its standard input. Lines of <see cref="WorkerAnswer"/> follow.</summary>
 public sealed record WorkerAssignment

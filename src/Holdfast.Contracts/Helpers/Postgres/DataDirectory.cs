@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Replication;
 
-namespace Holdfast.Agent.Resources.Postgres.Server;
+namespace Holdfast.Contracts.Helpers.Postgres;
 
 public enum DataDirectoryState
 {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Holdfast.Cluster.Replication;
 
-namespace Holdfast.Agent.Resources.Postgres.Server;
+namespace Holdfast.Contracts.Helpers.Postgres;
 
 /// <summary>The output of <c>pg_controldata</c> in the C locale.</summary>
 public sealed class ControlData(string output)
@@ -40,7 +40,10 @@ public sealed class ControlData(string output)
 
     /// <summary>Gets how far a standby must replay to be consistent; zero on a primary.</summary>
     public WalPosition MinimumRecovery =>
-        new(Number("Min recovery ending loc's timeline"), Lsn.Parse(Field("Minimum recovery ending location")).ToInt64());
+        new(
+            Number("Min recovery ending loc's timeline"),
+            Lsn.Parse(Field("Minimum recovery ending location")).ToInt64()
+        );
 
     public long SegmentBytes => Number("Bytes per WAL segment");
 
@@ -53,7 +56,7 @@ public sealed class ControlData(string output)
         ?? throw new HoldfastException(
             ErrorKind.Conflict,
             "database.control-unreadable",
-            $"pg_controldata did not print '{label}': {ResourceFailure.LastLine(output)}",
+            $"pg_controldata did not print '{label}': {output.TrimEnd().Split('\n')[^1]}",
             "Check the data directory, and that 'bin' names the programs of its version."
         );
 }

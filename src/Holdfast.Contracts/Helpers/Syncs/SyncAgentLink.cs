@@ -2,15 +2,14 @@ using System.Net.Sockets;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Http;
 using Holdfast.Linux.Notify;
-using Holdfast.Store;
 
-namespace Holdfast.Agent.Syncs.Protocol;
+namespace Holdfast.Contracts.Helpers.Syncs;
 
 /// <summary>A sync worker's connection to its agent. It reconnects when the agent restarts.</summary>
 public sealed class SyncAgentLink(string socketPath, TimeProvider time)
 {
     /// <summary>The environment variable with the path of the worker's socket.</summary>
-    public const string SocketVariable = Jobs.JobFiles.SyncSocketVariable;
+    public const string SocketVariable = "HOLDFAST_SYNC_SOCKET";
 
     /// <summary>The argument of <c>holdfast worker</c> for an endpoint. It gets no assignment.</summary>
     public const string EndpointWorker = "sync-endpoint";
@@ -77,7 +76,7 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
                 }
             }
 
-            await time.PauseAsync(ReconnectDelay, cancellationToken);
+            await Task.WhenAny(Task.Delay(ReconnectDelay, time, cancellationToken)); // The loop ends on cancellation.
         }
     }
 
@@ -114,7 +113,7 @@ public sealed class SyncAgentLink(string socketPath, TimeProvider time)
                 _queries.Keys.ToList().ForEach(Complete);
             }
 
-            await Task.WhenAny(channel.DrainAsync(), time.PauseAsync(ReconnectDelay * 5, CancellationToken.None));
+            await Task.WhenAny(channel.DrainAsync(), Task.Delay(ReconnectDelay * 5, time, CancellationToken.None));
         }
     }
 

@@ -1,4 +1,4 @@
-namespace Holdfast.Agent.Jobs.Protocol;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>A shared volume that is attached to the node.</summary>
 /// <param name="Id">What the cluster calls it: <c>ROLE/RESOURCE</c>.</param>

@@ -2,7 +2,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Jobs;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>A result on its way to the ledger, kept on the node until that has it.</summary>
 /// <param name="At">When the worker ended, by this node's wall clock.</param>

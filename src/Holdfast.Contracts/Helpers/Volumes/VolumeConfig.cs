@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Holdfast.Agent.Resources.Volumes;
+namespace Holdfast.Contracts.Helpers.Volumes;
 
 /// <summary>What a node's agent tells the server and the mount of one volume. Unknown fields are ignored.</summary>
 /// <param name="Node">This node.</param>

@@ -2,9 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Json;
-using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Jobs.Protocol;
+namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>What agent and worker say to each other, as JSON lines.</summary>
 [JsonSourceGenerationOptions(
