@@ -1,5 +1,5 @@
 using Holdfast.Agent.Deployment;
-using Holdfast.Cli.Machine;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Cli.Tests;
 

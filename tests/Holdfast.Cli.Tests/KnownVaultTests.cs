@@ -1,4 +1,3 @@
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;

@@ -1,4 +1,3 @@
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Nodes;
 using Holdfast.Cluster.Nodes;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Protection.Reporting;
 
 namespace Holdfast.Cli.Tests;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 
 namespace Holdfast.Cli.Tests;

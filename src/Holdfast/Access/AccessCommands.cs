@@ -3,6 +3,8 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Access;

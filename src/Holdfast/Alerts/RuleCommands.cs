@@ -4,6 +4,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Alerts;
 

@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Answers;

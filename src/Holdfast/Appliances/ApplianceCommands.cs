@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.Appliances;
 

@@ -6,7 +6,6 @@ using Holdfast.Cli.Declarations;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles;
 using Holdfast.Cli.Vaults;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
@@ -14,6 +13,8 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Appliances;
 

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Machine;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.Linux.Processes;
 using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Cli.Appliances;

@@ -1,4 +1,6 @@
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.Appliances;
 

@@ -1,10 +1,12 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.Linux.Files;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Appliances;
 
@@ -63,7 +65,12 @@ internal sealed class ApplianceVault(
     public async Task<HoldfastException?> CopyFromAsync(OpenedVault source, CancellationToken cancellationToken)
     {
         var time = run.Surroundings.Time;
-        await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
+        await using var reading = await ReadLock.TakeAsync(
+            source.Repository,
+            run.Report.Warn,
+            run.Surroundings.Time,
+            cancellationToken
+        );
         await using var target = await OpenAsync(path, cancellationToken);
         await using var held = await VaultLock.ShareAsync(target.Repository, time, cancellationToken);
         var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);

@@ -1,4 +1,5 @@
 using Holdfast.Configuration;
+using Holdfast.Contracts.Client;
 
 namespace Holdfast.Cli.Client;
 

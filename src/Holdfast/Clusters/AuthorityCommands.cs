@@ -1,5 +1,6 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 
@@ -9,9 +10,6 @@ namespace Holdfast.Cli.Clusters;
 /// <summary><c>holdfast cluster recover</c>: the majority of the voters is gone for good.</summary>
 internal static class RecoverCommand
 {
-    /// <summary>A recovery waits for the longest lease, and starts etcd twice.</summary>
-    public static readonly TimeSpan AnswerLimit = TimeSpan.FromMinutes(5);
-
     public static Verb Create()
     {
         var yes = Confirmation.Option();
@@ -29,7 +27,7 @@ internal static class RecoverCommand
                 Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are cleared, or they could form a second cluster (split brain). Are they powered off?");
                 if (request is not null)
                 {
-                    run.Agent.AnswerLimit = AnswerLimit;
+                    run.Agent.AnswerLimit = NodeApiClient.QuorumRecoveryLimit;
                     run.Report.Done(await run.Agent.CallAsync(DisasterRecoveryApi.RestoreQuorum, request, cancellationToken));
                     return;
                 }

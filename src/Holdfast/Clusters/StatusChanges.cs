@@ -1,4 +1,4 @@
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;

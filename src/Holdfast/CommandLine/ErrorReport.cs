@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Holdfast.Cli.Client;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.CommandLine;
@@ -16,7 +16,7 @@ internal static class ErrorReport
         var hint = known is null ? "This is a bug; please report it with the command that you ran." : known.Hint;
         if (json)
         {
-            error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), CliJson.ForPrinting<ApiProblem>()));
+            error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), ClientJson.ForPrinting<ApiProblem>()));
             return;
         }
         // One error is one line; only a list of several mistakes (a declaration's) keeps a line for each.

@@ -30,8 +30,6 @@ using Holdfast.Cli.Syncs;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cli.Volumes;
-using Holdfast.Cli.Volumes.Workers;
-using Holdfast.Cli.Workers;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -95,7 +93,7 @@ internal static class HoldfastCommandLine
             VmCommands.Create(),
             RecoveryCommands.Create(),
             RecoverCommands.Create(),
-            DisasterRecovery.Volumes.WriteBackCommand.Create(),
+            WriteBackCommand.Create(),
             ClusterSyncCommands.AddTo(SyncCommands.Create()),
             CompletionCommands.CreateScript(),
             Hide(CompletionCommands.CreateCandidates()),

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.CompilerServices;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Tracing;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 
 namespace Holdfast.Cli.CommandLine;
 

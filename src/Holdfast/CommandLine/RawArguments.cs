@@ -34,14 +34,4 @@ internal static class RawArguments
             : null;
         return ByteText.Encode(entry is null ? decoded : entry.AsSpan(name.Length + 1));
     }
-
-    /// <summary>Refuses a value that would reach another program with its bytes replaced.</summary>
-    public static string RequireUtf8(string value, string option) =>
-        ByteText.HasEscapes(value)
-            ? throw new UsageException(
-                "not-utf8",
-                $"{option} needs UTF-8 here, and '{ByteText.ToPrintable(value)}' is not.",
-                "Use another name, or a symlink to it."
-            )
-            : value;
 }

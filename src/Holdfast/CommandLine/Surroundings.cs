@@ -3,6 +3,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Workers;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -48,6 +49,8 @@ internal sealed record Surroundings
 
     /// <summary>Gets whether colour is welcome: a terminal, and no <c>NO_COLOR</c> (no-color.org: set and not empty).</summary>
     public bool Colour => OutIsTerminal && string.IsNullOrEmpty(Environment("NO_COLOR")) && Environment("TERM") != "dumb";
+
+    public WorkerEnvironment ForWorker() => new(In, Out, Error, Environment, Time);
 
     /// <summary>The real ones.</summary>
     public static Surroundings OfProcess()

@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Consoles;
 

@@ -1,7 +1,7 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Users;
 
 namespace Holdfast.Cli.Consoles;

@@ -6,6 +6,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
 

@@ -4,6 +4,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Cli.Consoles;

@@ -1,4 +1,3 @@
-using Holdfast.Cli.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Configuration;
 using Holdfast.Management.Settings;
 

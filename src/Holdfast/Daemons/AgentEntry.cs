@@ -3,8 +3,8 @@ using Holdfast.Agent.Hosting;
 using Holdfast.Agent.Local;
 using Holdfast.Cli.Tracing;
 using Holdfast.Cli.Vaults;
-using Holdfast.Cli.Workers;
 using Holdfast.Protection.VolumeSnapshots;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Daemons;
 

@@ -6,7 +6,5 @@ namespace Holdfast.Cli.Daemons;
 /// <summary>Where the daemons keep what they keep.</summary>
 internal static class DaemonOptions
 {
-    public const string DefaultStateDirectory = "/var/lib/holdfast";
-
     public static Option<string?> State(string otherwise) => Arguments.Text("--state", $"The state directory. The default is $HOLDFAST_STATE or {otherwise}.", "DIR");
 }

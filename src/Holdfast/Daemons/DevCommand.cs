@@ -2,17 +2,17 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Agent.Local;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cli.Events;
-using Holdfast.Cli.Machine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Leases;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Cli.Daemons;
 

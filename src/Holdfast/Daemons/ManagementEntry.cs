@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Tracing;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Management.Hosting;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Daemons;
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -28,7 +29,7 @@ internal static class DatabaseBackupCommand
                 var (backup, display) = (new DatabaseBackup(vault.Repository, run.Surroundings.Time), new RunDisplay(run));
                 var result = await display.WhileAsync(
                     () => backup.RunAsync(server, wanted, issue => { if (issue.IsLoss) display.Line(() => run.Report.Warn($"{issue.Path}: {issue.Message}")); }, cancellationToken), () => backup.Progress);
-                DatabaseTexts.Warn(run.Report, DatabaseTexts.Warnings(result));
+                run.Report.WarnAll(DatabaseTexts.Warnings(result));
                 run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Info(
                     $"Saved '{saved.Database}' as snapshot {saved.Snapshot[..8]} ({saved.Type}): {SizeText.Format(saved.Bytes)}, {SizeText.Format(saved.ReadBytes)} read, {SizeText.Format(saved.AddedBytes)} added."));
             });

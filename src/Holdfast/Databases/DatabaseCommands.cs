@@ -28,6 +28,6 @@ internal static class DatabaseCommands
         DatabaseDumpCommand.Create(),
         DatabaseProveCommand.Create(),
         DatabaseListCommand.Create(),
-        Members.MemberCommand.Create(),
+        MemberCommand.Create(),
     };
 }

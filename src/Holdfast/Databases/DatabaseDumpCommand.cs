@@ -1,16 +1,15 @@
 using System.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
 /// <summary><c>holdfast database dump</c></summary>
 internal static class DatabaseDumpCommand
 {
-    public const string DefaultScratch = "/var/tmp";
-
     public static Verb Create()
     {
         var access = new VaultAccess();
@@ -30,13 +29,13 @@ internal static class DatabaseDumpCommand
             {
                 var wanted = point.Target(run);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var repository = await vault.LockedAsync(run, cancellationToken);
+                var repository = await vault.LockedAsync(cancellationToken);
                 var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var file = Path.GetFullPath(run.Get(output));
                 var restored = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).DumpAsync(chain, wanted, point.Base(run),
                     new(run.Get(database), file) { Tables = run.Get(tables), AsText = !run.Get(custom), DryRun = run.Get(dryRun) }, run.Get(scratch), cancellationToken);
                 var info = new DatabaseDumpInfo(run.Get(database), file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, run.Get(dryRun) ? restored.Bytes : new FileInfo(file).Length, run.Get(dryRun), [.. unreadable, .. restored.Warnings]);
-                DatabaseTexts.Warn(run.Report, restored.Warnings);
+                run.Report.WarnAll(restored.Warnings);
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
                     ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of WAL, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."
                     : $"Dumped '{done.Database}' to {done.File}: {SizeText.Format(done.Bytes)}."));
@@ -44,5 +43,5 @@ internal static class DatabaseDumpCommand
     }
 
     /// <summary>Where a copy is laid down for a while.</summary>
-    public static Option<string> ScratchOption() => new("--scratch") { Description = "A directory with space for a copy of the whole server.", HelpName = "DIRECTORY", DefaultValueFactory = _ => DefaultScratch };
+    public static Option<string> ScratchOption() => new("--scratch") { Description = "A directory with space for a copy of the whole server.", HelpName = "DIRECTORY", DefaultValueFactory = _ => DatabaseEngines.DefaultScratch };
 }

@@ -26,7 +26,7 @@ internal static class DatabaseFetchCommand
                 {
                     // Without a lock: one file is read, once, and a prune that is under way must not end a recovery.
                     await using var vault = await access.OpenAsync(run, cancellationToken);
-                    await new PostgresLogFetch(await vault.LoadedAsync(run, cancellationToken)).RunAsync(run.Get(name), run.Get(id), run.Get(file), run.Get(target), cancellationToken);
+                    await new PostgresLogFetch(await vault.LoadedAsync(cancellationToken)).RunAsync(run.Get(name), run.Get(id), run.Get(file), run.Get(target), cancellationToken);
                     return (int)ExitCode.Ok;
                 }
                 catch (Exception failed) when (failed is not HoldfastException { Code: PostgresLogFetch.NotFound })

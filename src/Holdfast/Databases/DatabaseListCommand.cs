@@ -2,7 +2,9 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 

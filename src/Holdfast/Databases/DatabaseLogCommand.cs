@@ -4,6 +4,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -22,11 +23,11 @@ internal static class DatabaseProveCommand
             {
                 var wanted = point.Target(run);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var repository = await vault.LockedAsync(run, cancellationToken);
+                var repository = await vault.LockedAsync(cancellationToken);
                 var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var proof = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).ProveAsync(chain, wanted, point.Base(run), run.Get(scratch), cancellationToken);
                 if (wanted is RecoveryTarget.End) proof = proof.WithUnreadable(unreadable);
-                DatabaseTexts.Warn(run.Report, proof.Warnings);
+                run.Report.WarnAll(proof.Warnings);
                 run.Report.Result(proof, DatabasesJson.Default.DatabaseProof, done => Draw(run, done));
                 return (int)(proof.IsProven ? ExitCode.Ok : ExitCode.Conflict);
             });

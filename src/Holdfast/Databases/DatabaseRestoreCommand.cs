@@ -1,15 +1,17 @@
 using System.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
+using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
-using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -55,11 +57,11 @@ internal static class DatabaseRestoreCommand
                 }
 
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var (request, unreadable) = await RequestAsync(await vault.LockedAsync(run, cancellationToken), cancellationToken);
+                var (request, unreadable) = await RequestAsync(await vault.LockedAsync(cancellationToken), cancellationToken);
                 var restored = await engine.Of(run, request.Chain[0].Facts).RestoreAsync(request, cancellationToken);
-                DatabaseTexts.Warn(run.Report, restored.Warnings);
+                run.Report.WarnAll(restored.Warnings);
                 run.Report.Result(Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
-                    done => Draw(run.Report, done, run.Surroundings.Environment(CommandWorker.AttemptVariable) is not null));
+                    done => Draw(run.Report, done, run.Surroundings.Environment(CommandJob.AttemptVariable) is not null));
                 return (int)ExitCode.Ok;
 
                 async Task<(DatabaseRestoreRequest, IReadOnlyList<string>)> RequestAsync(VaultRepository repository, CancellationToken token)

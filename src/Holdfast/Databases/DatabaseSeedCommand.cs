@@ -56,7 +56,7 @@ internal static class DatabaseSeedCommand
                     if (run.Get(from) is { } text)
                         await WaitForWalAsync(run, vault.Repository, wanted, text, cancellationToken);
 
-                    var repository = await vault.LockedAsync(run, cancellationToken);
+                    var repository = await vault.LockedAsync(cancellationToken);
                     var (chain, _) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                     var seed = new MemberSeed(
                         new()
@@ -75,9 +75,7 @@ internal static class DatabaseSeedCommand
                             ReplaceSource = run.Get(replace),
                         }
                     );
-                    DatabaseTexts.Warn(
-                        run.Report,
-                        run.Get(from) is null
+                    run.Report.WarnAll(run.Get(from) is null
                             ? await seed.RestorePrimaryAsync(cancellationToken)
                             : await seed.RestoreStandbyAsync(cancellationToken)
                     );

@@ -55,7 +55,7 @@ internal sealed class FromBackupOptions
             );
         var (target, url) = (_point.Target(run), selected.Location);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
-        var repository = await vault.LockedAsync(run, cancellationToken);
+        var repository = await vault.LockedAsync(cancellationToken);
         var (chain, _) = await _point.ChainAsync(run, repository, name, cancellationToken);
         var request = new DatabaseRestoreRequest
         {

@@ -4,16 +4,17 @@ using Holdfast.Blocks.Hydration;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -75,7 +76,7 @@ internal sealed class InstantDatabaseRestore(
     {
         var keys = await RestoreKeys.CreateAsync(run, access, instant, Target, cancellationToken);
         await using var vault = await access.OpenAsync(run, cancellationToken);
-        var (request, _) = await ReadRequestAsync(await vault.LockedAsync(run, cancellationToken), cancellationToken);
+        var (request, _) = await ReadRequestAsync(await vault.LockedAsync(cancellationToken), cancellationToken);
         var restored = await new PostgresEngine(Options).RestoreAsync(
             request with
             {
@@ -83,7 +84,7 @@ internal sealed class InstantDatabaseRestore(
             },
             cancellationToken
         );
-        DatabaseTexts.Warn(run.Report, restored.Warnings);
+        run.Report.WarnAll(restored.Warnings);
         var server = restored.Launch
             ?? throw new HoldfastException(
                 ErrorKind.Unavailable,
@@ -144,7 +145,7 @@ internal sealed class InstantDatabaseRestore(
         // There is no plan if an earlier attempt was killed before its first mount. Its base is still the pinned one.
         var plan = _planned ?? await PlanAsync(session.Source.Vault, session.Snapshots[0], cancellationToken);
         var restored = await plan.Restore.WriteAsync(new SkeletonFiles(skeleton), session.Source, cancellationToken);
-        DatabaseTexts.Warn(run.Report, restored.Warnings);
+        run.Report.WarnAll(restored.Warnings);
         skeleton.RecordDatabase(Name, restored.StartCommand);
         _written = DatabaseRestoreCommand.Info(Name, plan.Request, restored, plan.Unreadable);
         _planned = null; // The chain can be large, and this process runs for long.

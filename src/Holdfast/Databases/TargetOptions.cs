@@ -4,6 +4,7 @@ using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -45,7 +46,7 @@ internal sealed class TargetOptions
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
     public Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
-        DatabaseRecovery.ChainAsync(vault, Read(run, name), warning => DatabaseTexts.Warn(run.Report, [warning]), cancellationToken);
+        DatabaseRecovery.ChainAsync(vault, Read(run, name), warning => run.Report.WarnAll([warning]), cancellationToken);
 
     /// <summary>Gets the last snapshot to use.</summary>
     public string? Until(Invocation run) => run.Get(_until);

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Declarations;
 

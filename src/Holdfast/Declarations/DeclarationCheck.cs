@@ -1,12 +1,12 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Client;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using Holdfast.Store;
+using Holdfast.Workers.Jobs;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 
 namespace Holdfast.Cli.Declarations;

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Holdfast.Cli.Appliances;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.DisasterRecovery;
 

@@ -2,12 +2,14 @@ using System.CommandLine;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Machines.Rear;
 using Holdfast.Protection.Volumes;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -34,7 +36,7 @@ internal static class MediaCommands
         }.Does(
             async (run, cancellationToken) =>
             {
-                var path = RawArguments.RequireUtf8(run.Get(output), "--output");
+                var path = Utf8Values.RequireUtf8(run.Get(output), "--output");
                 if (
                     path.Length == 0
                     || Directory.Exists(path)

@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -17,15 +18,15 @@ internal static class RecoverCommands
         );
         foreach (var scenario in RecoveryScenarios.All)
             group.Add(new ScenarioCommand(scenario).Create());
-        group.Add(Manifests.ProtectCommand.Create());
+        group.Add(ProtectCommand.Create());
         group.Add(RunbookCommand.Create());
         group.Add(MediaCommands.Media());
         group.Add(MediaCommands.CopyDisk());
         group.Add(Status());
         group.Add(Cancel());
-        group.Add(Volumes.ReleaseCommand.Create());
-        group.Add(Storage.StandInBackupCommand.Create());
-        group.Add(Drills.DrillCommand.Create());
+        group.Add(ReleaseCommand.Create());
+        group.Add(StandInBackupCommand.Create());
+        group.Add(DrillCommand.Create());
         group.Add(ConsoleQueries.Scenarios());
         group.Add(ConsoleQueries.Plan());
         group.Add(ConsoleQueries.Unfinished());

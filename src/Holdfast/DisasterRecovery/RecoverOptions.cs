@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -24,9 +26,6 @@ internal sealed class RecoverOptions
     public static JournalStore Journals(Invocation run, Option<string?> directory) =>
         JournalStore.In(run.Get(directory), run.Surroundings.Environment);
 
-    public static HoldfastException Invalid(string option, string message) =>
-        new(ErrorKind.Invalid, "recover.option", $"{option}: {message}", "Nothing was changed.");
-
     public Verb AddTo(Verb verb)
     {
         verb.Add(_cluster);
@@ -41,14 +40,14 @@ internal sealed class RecoverOptions
         Invocation run,
         Func<RecoveryContext, Task> action,
         CancellationToken cancellationToken,
-        Appliances.Appliance? drill = null
+        Appliance? drill = null
     )
     {
         var selected = await _access.SelectAsync(run, cancellationToken);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
         using var context = new RecoveryContext
         {
-            Vault = await vault.LockedAsync(run, cancellationToken),
+            Vault = await vault.LockedAsync(cancellationToken),
             VaultLocation = RecoveryContext.Normalize(selected.Location),
             VaultName = selected.Name,
             PasswordFile = selected.Password?.Reference,

@@ -1,5 +1,6 @@
-using Holdfast.Cli.Appliances;
 using Holdfast.Cli.CommandLine;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.DisasterRecovery;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.DisasterRecovery;
 

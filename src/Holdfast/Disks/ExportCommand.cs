@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Disks;
 
@@ -46,12 +47,12 @@ internal static class ExportCommand
                 async (run, cancellationToken) =>
                 {
                     var path = run.Get(target)!;
-                    RawArguments.RequireUtf8(path, "--target");
+                    Utf8Values.RequireUtf8(path, "--target");
                     if (path.Length == 0)
                         throw new UsageException("target-missing", "--target is empty.", "Name the file to create.");
 
                     await using var opened = await access.OpenAsync(run, cancellationToken);
-                    var vault = await opened.LockedAsync(run, cancellationToken);
+                    var vault = await opened.LockedAsync(cancellationToken);
                     var (summary, _) = await new SnapshotExport(
                         vault,
                         new RunDisplay(run),

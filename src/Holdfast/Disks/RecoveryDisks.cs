@@ -1,7 +1,7 @@
 using Holdfast.Blocks.Overlays;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
 
 namespace Holdfast.Cli.Disks;

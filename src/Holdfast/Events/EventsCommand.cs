@@ -1,8 +1,9 @@
 using System.CommandLine;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Events;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.History;
 
 namespace Holdfast.Cli.History;

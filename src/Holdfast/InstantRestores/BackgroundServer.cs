@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Linux.Processes;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.InstantRestores;
 
@@ -27,7 +28,7 @@ internal static class BackgroundServer
     public static async Task<int> StartAsync(Invocation run, CancellationToken cancellationToken)
     {
         var commandLine = ByteText.Decode(await File.ReadAllBytesAsync("/proc/self/cmdline", cancellationToken));
-        var arguments = commandLine.Split('\0')[1..^1].Select(one => RawArguments.RequireUtf8(one, "--instant"));
+        var arguments = commandLine.Split('\0')[1..^1].Select(one => Utf8Values.RequireUtf8(one, "--instant"));
         var logins = run.Surroundings.Logins;
         var environment = LoginInput.EnvironmentFor(logins);
         environment[Variable] = "1";

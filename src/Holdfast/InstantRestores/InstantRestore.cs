@@ -2,13 +2,14 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Blocks.Hydration;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Processes;
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.InstantRestores;
 
@@ -33,7 +34,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
                 "--instant needs root.",
                 "Use sudo, or restore without --instant."
             );
-        RawArguments.RequireUtf8(request.Target, "--target");
+        Utf8Values.RequireUtf8(request.Target, "--target");
         var daemon = request.Foreground ? null : BackgroundServer.Current(run);
         if (!request.Foreground && daemon is null)
             return await BackgroundServer.StartAsync(run, cancellationToken);

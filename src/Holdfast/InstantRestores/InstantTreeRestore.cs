@@ -1,14 +1,15 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Reporting;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.InstantRestores;
 

@@ -1,7 +1,7 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Recoveries;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Processes;
 

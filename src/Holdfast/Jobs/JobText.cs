@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 

@@ -3,7 +3,9 @@ using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Reporting;
 
 namespace Holdfast.Cli.Jobs;
 

@@ -3,6 +3,7 @@ using Holdfast.Blocks.Mounts;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Linux.Fuse;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Mounts;
 
@@ -51,7 +52,7 @@ internal static class MountCommand
                 throw new UsageException("invalid", $"{option.Name} needs --snapshot.", "Add --snapshot ID.");
             if (run.Get(state) is "")
                 throw new UsageException("invalid", "--state cannot be empty.", "Name a directory.");
-            RawArguments.RequireUtf8(run.Get(directory), "DIR");
+            Utf8Values.RequireUtf8(run.Get(directory), "DIR");
 
             var mount = new MountRun(run, access, filter) { AllowOther = run.Get(allowOther) };
             try

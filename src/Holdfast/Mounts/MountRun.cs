@@ -10,6 +10,7 @@ using Holdfast.Linux.Fuse;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Mounts;
 
@@ -41,7 +42,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
         var opened = await access.OpenAsync(run, cancellationToken);
         try
         {
-            await ServeLockedAsync(await opened.LockedAsync(run, cancellationToken), path, cancellationToken);
+            await ServeLockedAsync(await opened.LockedAsync(cancellationToken), path, cancellationToken);
         }
         finally
         {

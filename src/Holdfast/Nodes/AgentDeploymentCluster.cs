@@ -1,6 +1,6 @@
 using Holdfast.Agent.Deployment;
-using Holdfast.Cli.Client;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Deployment;
 using Holdfast.Contracts.Nodes;
 

@@ -6,6 +6,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Cli.Client;
-using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using Spectre.Console;
 

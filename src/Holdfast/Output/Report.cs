@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Cli.Output;
@@ -75,7 +76,7 @@ internal sealed class Report(Surroundings surroundings, bool json)
     }
 
     /// <summary>The same for a message of a contract.</summary>
-    public void JsonLine<T>(T value) => JsonLine(value, CliJson.ForPrinting<T>());
+    public void JsonLine<T>(T value) => JsonLine(value, ClientJson.ForPrinting<T>());
 
     /// <summary>Prints a document that is JSON already.</summary>
     public void JsonText(string document) => Out.WriteLine(document.Trim());
@@ -85,4 +86,10 @@ internal sealed class Report(Surroundings surroundings, bool json)
 
     /// <summary>Something the person should know, beside the result.</summary>
     public void Warn(string sentence) => surroundings.Error.WriteLine("warning: " + sentence);
+
+    /// <summary>Prints warnings that may quote file names from a backup.</summary>
+    public void WarnAll(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) Warn(Name(warning));
+    }
 }

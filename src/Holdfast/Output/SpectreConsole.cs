@@ -19,5 +19,5 @@ internal static class SpectreConsole
     }
 
     /// <summary>Text as markup, with its brackets and control characters escaped.</summary>
-    public static string Text(string text) => Markup.Escape(TerminalWriter.EscapeLine(text));
+    public static string Text(string text) => Markup.Escape(ControlCharacters.EscapeLine(text));
 }

@@ -25,10 +25,6 @@ internal sealed class TerminalWriter(TextWriter raw, bool styles) : TextWriter(C
 
     public override Encoding Encoding => raw.Encoding;
 
-    /// <summary>Escapes all control characters, including line feed and tab.</summary>
-    public static string EscapeLine(string text) =>
-        text.Any(char.IsControl) ? string.Concat(text.Select(c => char.IsControl(c) ? Escape(c) : $"{c}")) : text;
-
     public override void Write(char value) => raw.Write(Translate([value]));
 
     public override void Write(string? value) => raw.Write(Translate(value));
@@ -41,15 +37,13 @@ internal sealed class TerminalWriter(TextWriter raw, bool styles) : TextWriter(C
 
     public override void Flush() => raw.Flush();
 
-    private static string Escape(char control) => string.Create(CultureInfo.InvariantCulture, $"\\x{(int)control:x2}");
-
     private string Translate(ReadOnlySpan<char> text)
     {
         var shown = new StringBuilder(text.Length);
         foreach (var c in text)
         {
             if (char.IsControl(c) && c is not ('\n' or '\t'))
-                shown.Append(Escape(c));
+                shown.Append(ControlCharacters.Escape(c));
             else if (styles && c is >= Reset and <= Yellow)
                 shown.Append(Sequences[c - Reset]);
             else

@@ -22,7 +22,7 @@ internal sealed class TextTable(params string[] headings)
         // Before the columns are measured, and so that a line break in a cell cannot pass for another row.
         foreach (var row in output is TerminalWriter ? _rows : [])
         {
-            for (var column = 0; column < row.Length; column++) row[column] = TerminalWriter.EscapeLine(row[column]);
+            for (var column = 0; column < row.Length; column++) row[column] = ControlCharacters.EscapeLine(row[column]);
         }
 
         foreach (var line in Lines(palette, width)) output.WriteLine(line);

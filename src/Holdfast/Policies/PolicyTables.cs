@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cli.Output;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using PolicyText = Holdfast.Management.Policies.PolicyText;

@@ -1,5 +1,3 @@
-using Holdfast.Cli.CommandLine;
-
 namespace Holdfast.Cli.Recoveries;
 
 /// <summary>The pin of a recovery that is being discarded. It is removed only after the state is deleted.</summary>

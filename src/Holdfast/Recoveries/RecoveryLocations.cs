@@ -1,5 +1,5 @@
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Recoveries;
 
 namespace Holdfast.Cli.Recoveries;

@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Recoveries;
 
@@ -173,15 +173,20 @@ internal sealed partial class RecoverySession : IAsyncDisposable
         var pins = IsNew ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
         if (pins.Any(pin => pin.Id == Record.Id))
         {
-            await _vault.LoadedAsync(_run, cancellationToken);
+            await _vault.LoadedAsync(cancellationToken);
             await vault.RefreshIndexAsync(cancellationToken);
             Snapshots = await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);
             _pin = KeeperOf(vault);
             return;
         }
 
-        await using var held = await ReadLock.TakeAsync(_run, vault, cancellationToken);
-        await _vault.LoadedAsync(_run, cancellationToken);
+        await using var held = await ReadLock.TakeAsync(
+            vault,
+            _run.Report.Warn,
+            _run.Surroundings.Time,
+            cancellationToken
+        );
+        await _vault.LoadedAsync(cancellationToken);
         Snapshots = IsNew
             ? await RecoverySnapshots.ChooseAsync(_run, vault, _request, cancellationToken)
             : await RecoverySnapshots.FindRecordedAsync(_run, vault, _request, Record, cancellationToken);

@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Recoveries;
 
@@ -19,7 +20,7 @@ internal static class RecoverySnapshots
         if (request.ChooseAsync is { } choose)
             return await choose(vault, cancellationToken);
 
-        var filter = request.Filter ?? SnapshotChoiceOptions.Any(run.Surroundings.Time);
+        var filter = request.Filter ?? SnapshotSelection.Any(run.Surroundings.Time);
         List<Snapshot> snapshots = [];
         foreach (var choice in request.SnapshotNames.Select(SnapshotChoice.Parse))
         {
@@ -30,7 +31,7 @@ internal static class RecoverySnapshots
                 LockedVault.LeftOut(run),
                 cancellationToken
             );
-            RestoreGuards.CheckCompleteness(run.Report.Warn, choice, snapshot);
+            RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
             snapshots.Add(snapshot);
         }
 

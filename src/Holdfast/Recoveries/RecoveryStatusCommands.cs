@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
 
 namespace Holdfast.Cli.Recoveries;

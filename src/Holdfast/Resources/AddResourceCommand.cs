@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Declarations;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Resources;

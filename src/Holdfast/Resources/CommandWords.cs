@@ -1,5 +1,4 @@
 using System.Text;
-using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Resources;
 

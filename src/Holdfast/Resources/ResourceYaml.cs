@@ -1,5 +1,4 @@
-using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Declarations;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Resources;
 

@@ -6,6 +6,8 @@ using Holdfast.Cli.Resources;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.Roles;
 
@@ -56,7 +58,7 @@ internal static class CreateRoleCommand
                 throw new HoldfastException(ErrorKind.Conflict, "role.exists", $"Role '{role}' already exists.", $"See 'holdfast role show {role}'; change it with 'holdfast apply'.");
             }
             var applied = await ApplyCommand.ApplyAsync(run.Agent, declaration, dryRun: false, cancellationToken);
-            if (run.Get(wait)) await RoleWait.UntilAsync(run, [role], $"Creating role {role}…", run.Get(timeout), r => r?.State == "online", before: null, cancellationToken, r => RoleWait.Overruled(r, DesiredState.Online));
+            if (run.Get(wait)) await RoleWait.UntilAsync(run, [role], $"Creating role {role}…", run.Get(timeout), r => r?.State == "online", before: null, cancellationToken, r => RoleWatch.Overruled(r, DesiredState.Online));
             run.Report.Result(applied, _ =>
             {
                 run.Report.Line($"Role {role} was created.");

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.Roles;
 
@@ -51,5 +52,5 @@ internal static class MoveCommand
         role is { State: "online", Owner: { } owner } && target is not null && owner != target && Epoch.Parse(role.Epoch) > before
             ? new(ErrorKind.Conflict, "role.elsewhere", $"Role '{role.Name}' came online on {owner}, epoch {role.Epoch}, instead of {target}: {role.Because}",
                 $"'holdfast role explain {role.Name}' shows why; move it again when {target} can take it.")
-            : RoleWait.Overruled(role, DesiredState.Online);
+            : RoleWatch.Overruled(role, DesiredState.Online);
 }

@@ -4,6 +4,7 @@ using Holdfast.Cli.Declarations;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.Roles;
 
@@ -43,7 +44,7 @@ internal static class RoleCommands
                 var name = run.Get(role);
                 Epoch? before = run.Get(wait) ? Epoch.Parse((await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary.Epoch) : null;
                 var done = await run.Agent.CallAsync(contract().At(name), cancellationToken);
-                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), reached, before, cancellationToken, r => RoleWait.Overruled(r, wanted));
+                if (run.Get(wait)) await RoleWait.UntilAsync(run, [name], done.Message, run.Get(timeout), reached, before, cancellationToken, r => RoleWatch.Overruled(r, wanted));
                 run.Report.Done(done);
             });
     }

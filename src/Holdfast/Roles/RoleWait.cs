@@ -64,10 +64,6 @@ internal static class RoleWait
         }
     }
 
-    /// <summary>Somebody has asked for the opposite meanwhile; null while nobody has.</summary>
-    public static HoldfastException? Overruled(RoleSummary role, DesiredState wanted) => role.Desired == wanted ? null
-        : new(ErrorKind.Conflict, "role.overruled", $"Another request changed the desired state of role '{role.Name}' to {Phrases.Word(role.Desired)}.", $"See 'holdfast events --role {role.Name}'.");
-
     private static HoldfastException Gone(string name) =>
         new(ErrorKind.NotFound, "role.not-found", $"Role '{name}' was deleted while this command was waiting.", "See 'holdfast role list'.");
 

@@ -1,4 +1,4 @@
-using Holdfast.Cli.Output;
+using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 

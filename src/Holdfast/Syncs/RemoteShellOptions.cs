@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Resources;
 using Holdfast.Sync.Remote;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Syncs;
 
@@ -40,8 +41,8 @@ internal sealed class RemoteShellOptions
 
         return new()
         {
-            Shell = CommandWords.Split(RawArguments.RequireUtf8(run.Get(_shell) ?? "ssh", _shell.Name)),
-            RemoteProgram = RawArguments.RequireUtf8(run.Get(_program) ?? "holdfast", _program.Name),
+            Shell = CommandWords.Split(Utf8Values.RequireUtf8(run.Get(_shell) ?? "ssh", _shell.Name)),
+            RemoteProgram = Utf8Values.RequireUtf8(run.Get(_program) ?? "holdfast", _program.Name),
             OnLoginMessage = run.Surroundings.CanAskSecret ? run.Surroundings.Error.WriteLine : null,
         };
     }

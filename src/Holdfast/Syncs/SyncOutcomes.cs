@@ -1,4 +1,4 @@
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Syncs;
 

@@ -1,8 +1,9 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;

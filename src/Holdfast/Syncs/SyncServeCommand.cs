@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Linux.Native;
+using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Remote;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Syncs;
 
@@ -36,7 +37,7 @@ internal static class SyncServeCommand
     {
         var server = new FolderServer
         {
-            Root = root is null ? null : Resolve(RawArguments.RequireUtf8(root, "--root")),
+            Root = root is null ? null : Resolve(Utf8Values.RequireUtf8(root, "--root")),
             ReadOnly = readOnly,
             OnWarning = run.Report.Warn,
             Home = run.Surroundings.Environment("HOME"),

@@ -2,8 +2,11 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Syncs;
 

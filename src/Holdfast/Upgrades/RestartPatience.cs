@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Cli.Client;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Upgrades;

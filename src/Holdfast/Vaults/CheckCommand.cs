@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Checking;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -22,7 +24,7 @@ internal static class CheckCommand
             {
                 if (run.Get(withCache) && (run.Get(readData) || run.Has(subset))) run.Report.Warn("With --with-cache, cached metadata packs are not read from the vault. Omit it to verify them too.");
                 await using var vault = await access.OpenAsync(run, cancellationToken, asItIs: !run.Get(withCache));
-                await using var held = await ReadLock.TakeAsync(run, vault.Repository, cancellationToken);
+                await using var held = await ReadLock.TakeAsync(vault.Repository, run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 var options = new CheckOptions
                 {
                     Read = run.Get(subset) is { } part ? ReadSubset.Parse(part) : run.Get(readData) ? ReadSubset.All : null,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Checking;
 
 namespace Holdfast.Cli.Vaults;

@@ -6,6 +6,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -67,7 +68,7 @@ internal sealed class ConnectionOptions
             using var password = await ask();
             var vault = await VaultRepository.OpenAsync(backend, password, options with { KeyCache = run.Get(_noCache) ? null : KeyCaching.Of(run.Surroundings.Environment(KeyCaching.Variable)) }, cancellationToken);
             VaultCache.Use(backend, vault);
-            return new OpenedVault(backend, vault);
+            return new OpenedVault(backend, vault, run.Report.Warn, run.Surroundings.Time);
         }
         catch (Exception error)
         {

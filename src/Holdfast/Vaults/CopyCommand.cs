@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -15,7 +16,7 @@ internal static class CopyCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var source = await other.OpenAsync(run, access, cancellationToken);
-                await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
+                await using var reading = await ReadLock.TakeAsync(source.Repository, run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 await using var target = await LockedVault.OpenDestinationAsync(run, access, cancellationToken);
                 var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
                 await CopyAsync(run, source, target, choice.Choose(run, all, run.Get(names)), cancellationToken);

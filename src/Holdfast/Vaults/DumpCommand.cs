@@ -7,6 +7,7 @@ using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -26,10 +27,10 @@ internal static class DumpCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(run, cancellationToken);
+                var vault = await opened.LockedAsync(cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
-                RestoreGuards.CheckCompleteness(run.Report.Warn, choice, snapshot);
+                RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
                 await using var image = run.Get(inside) ? await OpenedImage.OpenAsync(vault, snapshot, wanted, run.Report.Warn, run.Surroundings.Time, cancellationToken) : null;
                 var files = image is null ? null : ImageFileTree.ForDump(image, wanted);

@@ -3,6 +3,7 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Resources;
 using Holdfast.Vault.Backends;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -26,7 +27,7 @@ internal sealed class ExtendedOptions
         };
         foreach (var setting in run.Get(Option) ?? [])
         {
-            if (RawArguments.RequireUtf8(setting, Option.Name).Split('=', 2) is not [var key, var value])
+            if (Utf8Values.RequireUtf8(setting, Option.Name).Split('=', 2) is not [var key, var value])
                 throw Invalid($"-o {setting} has no value.");
             options = key.Trim().ToLowerInvariant() switch
             {

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.IO.Enumeration;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Trees;
 
@@ -24,7 +24,7 @@ internal static class FindCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(run, cancellationToken);
+                var vault = await opened.LockedAsync(cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
                 var wanted = run.Get(patterns).Select(pattern => pattern.TrimEnd('/')).ToList();
                 var matched = false;

@@ -1,10 +1,11 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

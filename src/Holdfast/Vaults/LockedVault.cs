@@ -1,9 +1,10 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -45,10 +46,7 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock? held) : IAsyncD
         SnapshotFiles.ListAsync(vault, LeftOut(run), cancellationToken);
 
     /// <summary>What tells the person of a snapshot that cannot be read.</summary>
-    public static Action<VaultFile, HoldfastException> LeftOut(Invocation run) => LeftOut(run.Report.Warn);
-
-    /// <inheritdoc cref="LeftOut(Invocation)"/>
-    public static Action<VaultFile, HoldfastException> LeftOut(Action<string> warn) => (file, error) => warn($"{file}{LookRequest.LeftOut}{error.Message}");
+    public static Action<VaultFile, HoldfastException> LeftOut(Invocation run) => VaultWarnings.LeftOut(run.Report.Warn);
 
     public async ValueTask DisposeAsync()
     {

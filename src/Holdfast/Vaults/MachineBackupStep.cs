@@ -1,9 +1,6 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Daemons;
-using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Machines;
-using Holdfast.Protection.VolumeSnapshots;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -18,7 +15,7 @@ internal static class MachineBackupStep
     )
     {
         MachineProbe.RequireRoot("A machine backup");
-        var state = Path.GetFullPath(run.Variable("HOLDFAST_STATE") ?? DaemonOptions.DefaultStateDirectory);
+        var state = Path.GetFullPath(run.Variable("HOLDFAST_STATE") ?? NodePaths.DefaultState);
         IReadOnlyList<SharedVolumeInfo> shared = [];
         try
         {
@@ -37,24 +34,4 @@ internal static class MachineBackupStep
             warn
         );
     }
-
-    /// <summary>Returns one line for each file system: how it was read, or why it was not.</summary>
-    public static IEnumerable<string> Describe(MachineDescription machine) =>
-        machine
-            .Volumes.Select(volume => $"Volume {volume.MountPoint} ({volume.Device}): {HowRead(volume.HeldBy)}")
-            .Concat(machine.Excluded.Select(mount => $"Excluded {mount.MountPoint} ({mount.Device}): {mount.Reason}"))
-            .Concat(
-                machine
-                    .UnmountedDevices()
-                    .Select(device => $"Excluded {device.Path} ({device.FileSystem}): not mounted")
-            )
-            .Select(NameText.ForPeople);
-
-    private static string HowRead(SnapshotKind kind) =>
-        kind switch
-        {
-            SnapshotKind.Lvm => "read from an LVM snapshot",
-            SnapshotKind.Btrfs => "read from a btrfs snapshot",
-            _ => "read live",
-        };
 }

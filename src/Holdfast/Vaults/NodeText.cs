@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Trees;
 

@@ -1,5 +1,6 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Crypto;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

@@ -24,13 +24,4 @@ internal sealed class OverwriteOption : Option<string?>
             "never" => OverwriteMode.Never,
             _ => OverwriteMode.Always,
         };
-
-    /// <summary>Describes the files that a mode skips, for the summary.</summary>
-    public static string DescribeSkipped(OverwriteMode mode) =>
-        mode switch
-        {
-            OverwriteMode.IfChanged => "not compared because size and time match",
-            OverwriteMode.IfNewer => "skipped because the existing file is not older",
-            _ => "skipped because they exist",
-        };
 }

@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Crypto;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Pruning;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Pruning;
 
 namespace Holdfast.Cli.Vaults;

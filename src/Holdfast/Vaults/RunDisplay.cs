@@ -1,9 +1,12 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
-using Holdfast.Cli.Workers;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Jobs;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -17,7 +20,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
     private static readonly TimeSpan AsLines = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
-    private readonly bool _isInJob = !run.Json && !run.Report.Live && run.Surroundings.Environment(CommandWorker.AttemptVariable) is { Length: > 0 };
+    private readonly bool _isInJob = !run.Json && !run.Report.Live && run.Surroundings.Environment(CommandJob.AttemptVariable) is { Length: > 0 };
     private bool _isShown;
     private bool _isUnseen;
 
@@ -125,7 +128,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
 
     private void Write(string text)
     {
-        run.Report.Screen.Write("\r" + TerminalWriter.EscapeLine(text) + "\u001b[K");
+        run.Report.Screen.Write("\r" + ControlCharacters.EscapeLine(text) + "\u001b[K");
         run.Report.Out.Flush();
         _isShown = true;
     }

@@ -1,5 +1,6 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Copying;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -16,7 +17,7 @@ internal static class SeedCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var source = await other.OpenAsync(run, access, cancellationToken);
-                await using var reading = await ReadLock.TakeAsync(run, source.Repository, cancellationToken);
+                await using var reading = await ReadLock.TakeAsync(source.Repository, run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, new(run.Get(nodes), run.Get(volumes)), cancellationToken);
                 if (run.Get(dryRun))
                 {

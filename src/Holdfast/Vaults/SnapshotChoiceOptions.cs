@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -26,7 +27,7 @@ internal sealed class SnapshotChoiceOptions
     }
 
     /// <summary>What was asked for.</summary>
-    public SnapshotFilter Read(Invocation run, bool trash = false) => Any(run.Surroundings.Time) with
+    public SnapshotFilter Read(Invocation run, bool trash = false) => SnapshotSelection.Any(run.Surroundings.Time) with
     {
         Hosts = [.. (!run.Has(_hosts) && ResticDefaults.Host(run) is { } host ? [host] : run.Get(_hosts)).Select(ByteText.ToRecorded)],
         Paths = [.. run.Get(_paths).Select(ByteText.ToRecorded)],
@@ -35,9 +36,6 @@ internal sealed class SnapshotChoiceOptions
         Trash = trash,
     };
 
-    /// <summary>The filter when no option is given.</summary>
-    public static SnapshotFilter Any(TimeProvider time) => new() { LatestUntil = time.GetUtcNow().AddHours(1) }; // So far clocks may be apart.
-
     /// <summary>The argument of commands that take several.</summary>
     public static Argument<string[]> Several() => new("SNAPSHOT") { Description = "A snapshot ID or ID prefix, or latest.", Arity = ArgumentArity.ZeroOrMore };
 
@@ -45,9 +43,5 @@ internal sealed class SnapshotChoiceOptions
     public static Argument<string> One(string name = "SNAPSHOT") => new(name) { Description = "A snapshot ID or ID prefix, or latest. Append :DIR to select one directory, as in latest:/srv/shop." };
 
     /// <summary>The snapshots that are named, or without names those that the options choose.</summary>
-    public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false) => Choose(all, names, Read(run, trash));
-
-    /// <summary>The snapshots that are named, or without names those that match the filter.</summary>
-    public static IReadOnlyList<Snapshot> Choose(IReadOnlyList<Snapshot> all, IReadOnlyList<string> names, SnapshotFilter filter) =>
-        names.Count == 0 ? [.. all.Where(filter.Matches)] : [.. names.Select(name => SnapshotChoice.Parse(name).Find(all, filter)).DistinctBy(snapshot => snapshot.Id)];
+    public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false) => SnapshotSelection.Choose(all, names, Read(run, trash));
 }

@@ -1,9 +1,11 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -47,7 +49,7 @@ internal static class TreeBackupCommand
             var (snapshot, result) = await display.WhileAsync(() => backup.RunAsync(request with { Trees = request.Trees with { Scan = scan } }, cancellationToken), () => backup.Progress);
             if (backup.Machine is { } machine && !run.Json)
             {
-                foreach (var line in MachineBackupStep.Describe(machine)) run.Report.Info(line);
+                foreach (var line in MachineTexts.Describe(machine)) run.Report.Info(line);
             }
 
             Summarise(run, snapshot, result, run.Surroundings.Time.GetElapsedTime(started), request.DryRun);

@@ -1,15 +1,16 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Sources;
-using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Protection.Volumes;
+using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -81,7 +82,7 @@ internal sealed class TreeBackupOptions
 
         return new()
         {
-            Path = RawArguments.RequireUtf8(run.Get(_image)!, "--image"),
+            Path = Utf8Values.RequireUtf8(run.Get(_image)!, "--image"),
             Volume = run.Get(_volume),
             Host = HostOf(run),
             Tags = run.Get(_tags),
@@ -98,7 +99,7 @@ internal sealed class TreeBackupOptions
     /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c>.</exception>
     public SnapshotRequest Read(Invocation run, Action<FileIssue> onIssue, Action<string> onWarning, CancellationToken cancellationToken)
     {
-        var command = run.Get(_fromCommand) ? Array.ConvertAll(run.Get(_paths), word => RawArguments.RequireUtf8(word, _fromCommand.Name)) : null;
+        var command = run.Get(_fromCommand) ? Array.ConvertAll(run.Get(_paths), word => Utf8Values.RequireUtf8(word, _fromCommand.Name)) : null;
         if (command is []) throw new UsageException("argument-missing", "--stdin-from-command needs a command.", "For example: --stdin-from-command -- pg_dump shop");
         var named = command is null ? run.Get(_paths) : [];
         if (IsMachine(run)) CheckMachine(run);

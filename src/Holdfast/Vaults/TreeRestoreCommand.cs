@@ -5,6 +5,7 @@ using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -60,7 +61,7 @@ internal static class TreeRestoreCommand
                 }
 
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(run, cancellationToken);
+                var vault = await opened.LockedAsync(cancellationToken);
                 var display = new RunDisplay(run);
                 var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
                 run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));

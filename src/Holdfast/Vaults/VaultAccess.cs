@@ -1,12 +1,13 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

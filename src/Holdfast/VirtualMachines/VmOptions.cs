@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Linux.Qemu;
 
@@ -56,17 +55,6 @@ internal sealed class VmOptions
 
     public static UsageException Invalid<T>(Invocation run, Option<T> option, string hint) =>
         new("vm-option", $"{option.Name} cannot be '{run.Get(option)}'.", hint);
-
-    /// <summary>Names the firmware and the accelerator, such as "UEFI, KVM".</summary>
-    public static string Describe(VirtualMachine vm) =>
-        (vm.Hardware.Firmware == Firmware.Uefi ? "UEFI, " : "BIOS, ")
-        + (vm.Hardware.Accelerator == Accelerator.Kvm ? "KVM" : "emulation");
-
-    public static void WarnOfEmulation(VirtualMachine vm, Action<string> warn)
-    {
-        if (vm.KvmObstacle is { } obstacle)
-            warn($"The VM uses emulation, which is much slower than KVM, because {obstacle}.");
-    }
 
     public Verb AddTo(Verb command)
     {

@@ -9,6 +9,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Databases;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.VirtualMachines;
 
@@ -180,7 +181,7 @@ internal sealed class VmStartCommand
         var unclean = new UncleanShutdownMarker(session.State.Path);
         unclean.Set();
         await using var vm = await VirtualMachine.StartAsync(definition, disks.Disks[0], time, session.Stopping);
-        VmOptions.WarnOfEmulation(vm, run.Report.Warn);
+        VmTexts.WarnOfEmulation(vm, run.Report.Warn);
         var location = definition.Hardware.Vnc is { } vnc ? $"vnc://{vnc}" : null;
         var status = session.Serve(
             status => disks.Describe(status) with { Location = location },
@@ -188,7 +189,7 @@ internal sealed class VmStartCommand
         );
         run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
             run.Report.Line(
-                $"VM {session.Name} is running ({VmOptions.Describe(vm)}) "
+                $"VM {session.Name} is running ({VmTexts.Describe(vm)}) "
                     + $"from {string.Join(", ", session.Snapshots.Select(one => $"snapshot {one.ShortId}"))}. "
                     + $"State: {session.State.Path}. "
                     + $"Screen: {location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"

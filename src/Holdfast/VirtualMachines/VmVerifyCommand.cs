@@ -6,6 +6,7 @@ using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.VirtualMachines;
 
@@ -78,8 +79,13 @@ internal sealed class VmVerifyCommand
             throw VmOptions.Invalid(run, _screenshot, "Name a file in an existing directory.");
 
         await using var opened = await _access.OpenAsync(run, cancellationToken, asItIs: true);
-        await using var held = await ReadLock.TakeAsync(run, opened.Repository, cancellationToken);
-        var vault = await opened.LoadedAsync(run, cancellationToken);
+        await using var held = await ReadLock.TakeAsync(
+            opened.Repository,
+            run.Report.Warn,
+            run.Surroundings.Time,
+            cancellationToken
+        );
+        var vault = await opened.LoadedAsync(cancellationToken);
         var choice = new RecoveryRequest(RecoveryKind.Vm, scratch)
         {
             SnapshotNames = names,
@@ -90,8 +96,8 @@ internal sealed class VmVerifyCommand
             new(snapshots, hardware, scratch, expected, run.Get(_timeout)),
             vm =>
             {
-                VmOptions.WarnOfEmulation(vm, run.Report.Warn);
-                run.Report.Info($"Booting snapshot {snapshots[0].ShortId} ({VmOptions.Describe(vm)}).");
+                VmTexts.WarnOfEmulation(vm, run.Report.Warn);
+                run.Report.Info($"Booting snapshot {snapshots[0].ShortId} ({VmTexts.Describe(vm)}).");
             },
             cancellationToken
         );

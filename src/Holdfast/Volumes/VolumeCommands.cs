@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Volumes;
 
 namespace Holdfast.Cli.Volumes;

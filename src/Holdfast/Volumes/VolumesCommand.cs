@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Inventory;
 
 namespace Holdfast.Cli.Volumes;

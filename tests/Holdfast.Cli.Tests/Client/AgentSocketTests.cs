@@ -1,4 +1,4 @@
-using Holdfast.Cli.Client;
+using Holdfast.Contracts.Client;
 
 namespace Holdfast.Cli.Tests.Client;
 

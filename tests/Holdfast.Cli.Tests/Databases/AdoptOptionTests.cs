@@ -1,4 +1,3 @@
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Databases.Replicated;
 
 namespace Holdfast.Cli.Tests.Databases;

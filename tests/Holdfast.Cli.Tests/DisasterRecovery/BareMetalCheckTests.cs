@@ -1,6 +1,6 @@
-using Holdfast.Cli.DisasterRecovery.Nodes;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Nodes;
 using Holdfast.Protection.Machines;
 using Holdfast.Protection.Machines.Rear;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Sites;
-using Holdfast.Cli.DisasterRecovery.Volumes;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Sites;
+using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;

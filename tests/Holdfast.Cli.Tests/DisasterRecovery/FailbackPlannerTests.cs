@@ -1,5 +1,5 @@
-using Holdfast.Cli.DisasterRecovery.Storage;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Storage;
 using Xunit;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;

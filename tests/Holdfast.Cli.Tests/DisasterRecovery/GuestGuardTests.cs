@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Sites;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Sites;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 

@@ -1,7 +1,7 @@
 using Holdfast.Blocks.VirtualMachines;
-using Holdfast.Cli.DisasterRecovery.Sites;
-using Holdfast.Cli.DisasterRecovery.Storage;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Sites;
+using Holdfast.DisasterRecovery.Storage;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 

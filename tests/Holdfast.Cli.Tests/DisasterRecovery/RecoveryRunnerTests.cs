@@ -1,13 +1,14 @@
 using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Manifests;
-using Holdfast.Cli.Workers;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 

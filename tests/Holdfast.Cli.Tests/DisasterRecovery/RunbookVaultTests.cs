@@ -1,5 +1,5 @@
-using Holdfast.Cli.Appliances;
-using Holdfast.Cli.DisasterRecovery;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 

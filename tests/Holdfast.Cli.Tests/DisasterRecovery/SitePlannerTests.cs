@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Net;
-using Holdfast.Cli.DisasterRecovery.Drills;
-using Holdfast.Cli.DisasterRecovery.Sites;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Drills;
+using Holdfast.DisasterRecovery.Sites;
 using Holdfast.Protection.Machines;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;

@@ -1,8 +1,8 @@
-using Holdfast.Cli.Appliances;
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Manifests;
-using Holdfast.Cli.DisasterRecovery.Storage;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Vault.Snapshots;
 using Xunit;
 

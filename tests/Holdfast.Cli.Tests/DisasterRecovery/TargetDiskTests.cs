@@ -1,7 +1,8 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Volumes;
 using Holdfast.Cluster.Roles;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Volumes;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 

@@ -1,8 +1,8 @@
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Volumes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;

@@ -1,4 +1,3 @@
-using Holdfast.Cli.Machine;
 using Holdfast.Cli.Tests.Files;
 using Holdfast.Linux.Processes;
 

@@ -1,8 +1,8 @@
 using System.Reflection;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Model;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Syncs;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Helpers.Syncs;
+using Holdfast.Workers.Jobs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Cli.Tests.Syncs;

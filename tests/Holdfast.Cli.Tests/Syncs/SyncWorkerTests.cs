@@ -1,11 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Sessions;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Syncs;
 

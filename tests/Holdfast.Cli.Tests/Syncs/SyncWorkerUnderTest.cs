@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.Syncs;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Syncs;
 

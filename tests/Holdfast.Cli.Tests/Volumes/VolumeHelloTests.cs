@@ -1,5 +1,5 @@
-using Holdfast.Cli.Volumes.Workers;
 using Holdfast.Contracts.Helpers.Volumes;
+using Holdfast.Workers.SharedVolumes;
 
 namespace Holdfast.Cli.Tests.Volumes;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

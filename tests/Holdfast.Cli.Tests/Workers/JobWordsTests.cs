@@ -1,5 +1,5 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Cli.Workers;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -1,4 +1,4 @@
-using Holdfast.Cli.Workers;
+using Holdfast.Workers.Jobs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Cli.Tests.Workers;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Holdfast.Cli.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

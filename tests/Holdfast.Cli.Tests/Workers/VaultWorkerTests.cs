@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
@@ -11,6 +10,7 @@ using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Serving;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Tests.Workers;
 

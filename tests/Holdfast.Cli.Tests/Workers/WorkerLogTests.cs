@@ -1,4 +1,4 @@
-using Holdfast.Cli.Workers;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.Workers;
 

@@ -9,6 +9,9 @@ public sealed record CommandJob(IReadOnlyList<string> Command) : JobOptions, IWr
     /// <summary>The product's own program, which the worker finds wherever it is installed.</summary>
     public const string OwnProgram = "holdfast";
 
+    /// <summary>What says to a program that it is a job's, and which try of the run it is.</summary>
+    public const string AttemptVariable = "HOLDFAST_ATTEMPT";
+
     public static JobKind<CommandJob> Kind { get; } =
         new("command", [List("command", "The program of a command job and its arguments.")], Read);
 

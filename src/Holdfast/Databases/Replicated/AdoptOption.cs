@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Databases;
 
 namespace Holdfast.Cli.Databases.Replicated;

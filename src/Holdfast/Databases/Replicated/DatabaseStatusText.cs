@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Databases.Replicated;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Cli.Databases.Replicated;
 

@@ -83,7 +83,7 @@ internal sealed class RestoreKeys
     )
     {
         await using var opened = await _access.OpenAsync(_run, cancellationToken);
-        var vault = await opened.LockedAsync(_run, cancellationToken);
+        var vault = await opened.LockedAsync(cancellationToken);
         var request = new RecoveryRequest(RecoveryKind.InstantRestore, "")
         {
             SnapshotNames = [snapshot],

@@ -1,8 +1,9 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Output;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Syncs;
 

@@ -3,7 +3,9 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Protection.Reporting;
 
 namespace Holdfast.Cli.Syncs;
 

@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Jobs;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Syncs;
 using static Holdfast.Cli.Syncs.SyncTables;
 

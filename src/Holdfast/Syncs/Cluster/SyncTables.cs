@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Protection.Reporting;
 
 namespace Holdfast.Cli.Syncs;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Tests.Reference;
 
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;

@@ -11,17 +11,21 @@ namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 internal static class JsonInterface
 {
     public static IEnumerable<InterfaceEntry> Describe() =>
-        from assembly in typeof(HoldfastCommandLine)
-            .Assembly.GetReferencedAssemblies()
-            .Where(name => IsOurs(name.Name))
-            .Select(Assembly.Load)
-            .Append(typeof(HoldfastCommandLine).Assembly)
+        from assembly in WithReferences(typeof(HoldfastCommandLine).Assembly).Distinct()
         from type in assembly.GetTypes()
         where type.IsSubclassOf(typeof(JsonSerializerContext))
         let context = type.GetProperty("Default")!.GetValue(null)
         from info in type.GetProperties().Select(property => property.GetValue(context)).OfType<JsonTypeInfo>()
         where IsOurs(info.Type.Namespace)
         select new InterfaceEntry($"json {info.Type.Name}", info.Type.IsEnum ? ValuesOf(info) : FieldsOf(info));
+
+    private static IEnumerable<Assembly> WithReferences(Assembly assembly) =>
+        assembly
+            .GetReferencedAssemblies()
+            .Where(name => IsOurs(name.Name))
+            .Select(Assembly.Load)
+            .SelectMany(WithReferences)
+            .Append(assembly);
 
     private static IEnumerable<string> ValuesOf(JsonTypeInfo info) =>
         Enum.GetValues(info.Type)

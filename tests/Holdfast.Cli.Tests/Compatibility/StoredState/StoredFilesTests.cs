@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.DisasterRecovery.Drills;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Drills;
 
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 

@@ -1,6 +1,6 @@
-using Holdfast.Cli.Databases.Members;
 using Holdfast.Cluster.Replication;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Workers.Postgres;
 
 namespace Holdfast.Cli.Tests.Databases.Members;
 

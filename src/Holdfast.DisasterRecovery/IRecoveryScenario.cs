@@ -1,0 +1,40 @@
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery;
+
+/// <summary>One kind of disaster and the way back from it. See the README of this directory.</summary>
+internal interface IRecoveryScenario
+{
+    ScenarioInfo Info { get; }
+
+    /// <summary>Gets complete command lines for the help.</summary>
+    IReadOnlyList<string> Examples { get; }
+
+    /// <summary>Gathers facts and calls a pure planner. It changes nothing. The runner fills in the plan's steps.</summary>
+    /// <param name="options">The values of <see cref="ScenarioInfo.Options"/> that were given, by name.</param>
+    Task<RecoveryPlan> PlanAsync(
+        RecoveryContext context,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>The steps of a plan without blockers, in order. They depend on nothing but the plan.</summary>
+    IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan);
+
+    /// <summary>Leaves an unfinished recovery in a safe state, and returns sentences that describe that state.</summary>
+    Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken);
+
+    /// <summary>This scenario's section of a cluster's runbook, as lines of Markdown without a heading.</summary>
+    IEnumerable<string> RunbookSection(ClusterManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault);
+}
+
+/// <summary>A step of a recovery. It must be idempotent: after an interruption, it runs again from its start.</summary>
+/// <param name="Id">Unique within the plan, and the same in later versions.</param>
+/// <param name="Description">An imperative phrase, such as <c>Stop role db</c>.</param>
+internal sealed record RecoveryStep(
+    string Id,
+    string Description,
+    Func<RecoveryContext, CancellationToken, Task> RunAsync
+);

@@ -1,0 +1,39 @@
+using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Store;
+using Holdfast.Store.Backup;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.DisasterRecovery.Manifests;
+
+/// <summary>Everything about a cluster that a recovery needs. It contains secrets, so it is stored only in a vault.</summary>
+/// <param name="Configuration">The file that <c>holdfast cluster backup</c> writes.</param>
+/// <param name="ClientCertificate">A PEM certificate and key with admin access; null for a single-node cluster.</param>
+internal sealed record ClusterManifest(
+    DateTimeOffset Created,
+    ClusterLayout Layout,
+    ClusterKeys Keys,
+    byte[] Configuration,
+    string? ClientCertificate
+)
+{
+    public const int CurrentVersion = 1;
+
+    public int Version { get; init; } = CurrentVersion;
+
+    /// <summary>The roles, nodes and settings as they were. It has no leases, placements or statuses.</summary>
+    public ClusterView ReadConfiguration() =>
+        ViewBuilder.After(
+            ClusterView.Empty,
+            new StoreChange(
+                1,
+                [
+                    .. BackupFile
+                        .Read(Configuration)
+                        .Records.Select(record => new StoreChange.Item(record.Key, record.Value)),
+                ]
+            )
+        );
+
+    public override string ToString() => $"manifest of {Layout.Name}";
+}

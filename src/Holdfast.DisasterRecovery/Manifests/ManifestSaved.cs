@@ -1,0 +1,3 @@
+namespace Holdfast.DisasterRecovery.Manifests;
+
+internal sealed record ManifestSaved(string Snapshot);

@@ -1,0 +1,125 @@
+using System.Text.Json;
+using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Restores;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Chunking;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.DisasterRecovery.Manifests;
+
+/// <summary>Finds, reads and writes manifests. Each is a snapshot of one file, whose path names the cluster.</summary>
+internal static class ManifestStore
+{
+    private const string Root = "holdfast-cluster";
+    private const string FileName = "manifest.json";
+
+    public static string PathOf(ClusterLayout cluster) => $"/{Root}/{cluster.Name}/{cluster.Id}/{FileName}";
+
+    /// <param name="cluster">A name or ID; null for the only cluster in the vault.</param>
+    /// <exception cref="HoldfastException">Code <c>manifest.ambiguous</c>.</exception>
+    public static Snapshot? FindLatest(IEnumerable<Snapshot> snapshots, string? cluster)
+    {
+        var latest = (
+            from snapshot in snapshots
+            let owner = ClusterOf(snapshot)
+            where owner is { } known && (cluster is null || cluster == known.Name || cluster == known.Id)
+            group snapshot by owner!.Value into chain
+            select (Cluster: chain.Key, Snapshot: chain.MaxBy(snapshot => snapshot.Time)!)
+        ).ToList();
+        return latest.Count <= 1
+            ? latest.FirstOrDefault().Snapshot
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "manifest.ambiguous",
+                $"The vault has manifests of several clusters: {string.Join(", ", latest.Select(one => $"{one.Cluster.Name} (ID {one.Cluster.Id})"))}.",
+                "Choose one with --cluster NAME or --cluster ID."
+            );
+    }
+
+    /// <exception cref="HoldfastException">Code <c>manifest.unreadable</c>, or what the vault says.</exception>
+    public static async Task<ClusterManifest> ReadAsync(
+        IBlobSource vault,
+        Snapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var directory = Path.GetDirectoryName(snapshot.Paths[0])!;
+        var treeId = await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
+        using var content = new MemoryStream();
+        foreach (var blob in (await Tree.LoadAsync(vault, treeId, cancellationToken)).Find(FileName)?.Content ?? [])
+            content.Write(await vault.LoadAsync(BlobKind.Data, blob, cancellationToken));
+        try
+        {
+            var manifest = VersionedJson.Read(
+                content.ToArray(),
+                ClusterManifest.CurrentVersion,
+                RecoverJson.Default.ClusterManifest
+            );
+
+            // Any client of the vault can add a manifest, and these names become paths on the appliance.
+            var names = manifest
+                .Layout.Nodes.Select(node => node.Name)
+                .Concat(manifest.Layout.Volumes.SelectMany(volume => new[] { volume.Role, volume.Resource }))
+                .Append(manifest.Layout.Name);
+            return names.All(EntityName.IsValid) ? manifest : throw new JsonException("It has an invalid name.");
+        }
+        catch (JsonException error)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "manifest.unreadable",
+                $"The cluster manifest in snapshot {snapshot.ShortId} cannot be read. {error.Message}",
+                "Use the Holdfast version that wrote it, or forget that snapshot to use the previous one.",
+                error
+            );
+        }
+    }
+
+    /// <summary>Stores a manifest's data and returns the snapshot, which the caller saves.</summary>
+    public static async Task<Snapshot> WriteAsync(
+        VaultRepository vault,
+        ClusterManifest manifest,
+        string host,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = PathOf(manifest.Layout);
+        using var content = new MemoryStream(
+            JsonSerializer.SerializeToUtf8Bytes(manifest, RecoverJson.Default.ClusterManifest)
+        );
+        var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
+            content,
+            path,
+            new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc },
+            cancellationToken
+        );
+        return NewSnapshot.Of(manifest.Created, result.Tree, null) with
+        {
+            Paths = [path],
+            Hostname = host,
+            Summary = result.Counts.ToSummary(manifest.Created, time.GetUtcNow()),
+            Facts = new()
+            {
+                Type = SnapshotType.Full,
+                UsedBytes = content.Length,
+                DeltaBytes = result.Counts.AddedBytes,
+            },
+        };
+    }
+
+    public static HoldfastException NotFound(string? cluster) =>
+        new(
+            ErrorKind.NotFound,
+            "manifest.not-found",
+            $"The vault has no manifest of {(cluster is null ? "any cluster" : $"cluster {cluster}")}.",
+            "Store one by running 'holdfast recover protect' on a node, or add a cluster item to a policy."
+        );
+
+    private static (string Name, string Id)? ClusterOf(Snapshot snapshot) =>
+        snapshot.Paths is [var path] && path.Split('/') is ["", Root, var name, var id, FileName] ? (name, id) : null;
+}

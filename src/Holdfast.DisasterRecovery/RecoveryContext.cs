@@ -1,0 +1,108 @@
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery;
+
+/// <summary>What planners and steps work with. A command and a job create the same context.</summary>
+internal sealed class RecoveryContext : IDisposable
+{
+    private readonly Dictionary<string, RemoteClusterClient> _remotes = [];
+    private IReadOnlyList<Snapshot>? _snapshots;
+    private AvailableBlobs? _blobs;
+
+    /// <summary>Gets the vault, locked for reading and with its index loaded.</summary>
+    public required VaultRepository Vault { get; init; }
+
+    /// <summary>Gets the vault's directory or URL, without credentials.</summary>
+    public required string VaultLocation { get; init; }
+
+    /// <summary>Gets the registered name by which the vault was selected, which also supplies its login and password.</summary>
+    public string? VaultName { get; init; }
+
+    /// <summary>Gets an absolute path or <c>sealed:ID</c>; null if the password came from elsewhere.</summary>
+    public string? PasswordFile { get; init; }
+
+    /// <summary>Gets this machine's agent, which on an appliance is not the damaged cluster's; null without one.</summary>
+    public IClusterClient? LocalAgent { get; init; }
+
+    /// <summary>Gets the temporary appliance of a drill, whose agent is the <see cref="LocalAgent"/>.</summary>
+    public Appliance? DrillAppliance { get; init; }
+
+    /// <summary>Gets the name or ID of the cluster that the user chose.</summary>
+    public string? ClusterChoice { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    /// <summary>Gets what shows a line of progress.</summary>
+    public required Action<string> Say { get; init; }
+
+    public required Action<string> Warn { get; init; }
+
+    /// <summary>A vault's location as <see cref="VaultLocation"/> has it.</summary>
+    public static string Normalize(string location) =>
+        VaultUrl.Parse(location) is VaultUrl.Directory directory
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory.Path))
+            : VaultPlace.Split(location).Place;
+
+    /// <exception cref="HoldfastException"><c>appliance.not-set-up</c>.</exception>
+    public async Task<Appliance> RequireApplianceAsync(CancellationToken cancellationToken) =>
+        DrillAppliance ?? await Appliance.RequireAsync(LocalAgent, cancellationToken);
+
+    /// <summary>All snapshots, oldest first. The list is read once.</summary>
+    public async Task<IReadOnlyList<Snapshot>> SnapshotsAsync(CancellationToken cancellationToken) =>
+        _snapshots ??= await SnapshotFiles.ListAsync(Vault, VaultWarnings.LeftOut(Warn), cancellationToken);
+
+    /// <summary>The data that the vault can supply. Its pack files are listed once.</summary>
+    public async Task<AvailableBlobs> BlobsAsync(CancellationToken cancellationToken) =>
+        _blobs ??= await AvailableBlobs.ListAsync(Vault, cancellationToken);
+
+    /// <summary>The layout of this machine's own cluster; null if it has no agent or belongs to none.</summary>
+    public async Task<ClusterLayout?> FindLocalLayoutAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return LocalAgent is null
+                ? null
+                : await LocalAgent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code is "agent.not-running" or "node.unconfigured")
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The newest manifest of the chosen cluster, or of the only cluster in the vault.</summary>
+    /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
+    public async Task<ClusterManifest> RequireManifestAsync(CancellationToken cancellationToken) =>
+        await FindManifestAsync(ClusterChoice, cancellationToken) ?? throw ManifestStore.NotFound(ClusterChoice);
+
+    /// <param name="cluster">A name or ID; null for the only cluster in the vault.</param>
+    public async Task<ClusterManifest?> FindManifestAsync(string? cluster, CancellationToken cancellationToken) =>
+        ManifestStore.FindLatest(await SnapshotsAsync(cancellationToken), cluster) is { } snapshot
+            ? await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken)
+            : null;
+
+    /// <summary>The local agent if it belongs to the cluster, or else a TLS client from the cluster's manifest.</summary>
+    public async Task<IClusterClient> ConnectAsync(string clusterId, CancellationToken cancellationToken)
+    {
+        if (_remotes.TryGetValue(clusterId, out var known))
+            return known;
+        if ((await FindLocalLayoutAsync(cancellationToken))?.Id == clusterId)
+            return LocalAgent!;
+        var manifest = await FindManifestAsync(clusterId, cancellationToken) ?? throw ManifestStore.NotFound(clusterId);
+        return _remotes[clusterId] = new RemoteClusterClient(manifest, Time);
+    }
+
+    public void Dispose()
+    {
+        foreach (var remote in _remotes.Values)
+            remote.Dispose();
+    }
+}

@@ -1,0 +1,89 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.DisasterRecovery;
+
+/// <summary>Waits for a role within a step, and reports what it does. It outlasts a restart of the agent or a failover.</summary>
+internal sealed class RoleWatch(RecoveryContext context, IClusterClient cluster)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    /// <exception cref="HoldfastException">The cluster was unavailable, or the role blocked, for two minutes.</exception>
+    public async Task<RoleSummary> UntilAsync(
+        string name,
+        Func<RoleSummary, bool> isReached,
+        CancellationToken cancellationToken
+    )
+    {
+        var (shown, lastProgress) = ("", context.Time.GetTimestamp());
+        while (true)
+        {
+            var isOverdue = context.Time.GetElapsedTime(lastProgress) > Retry.OutageLimit;
+            try
+            {
+                var role = (await cluster.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary;
+                Show(Describe(role));
+                if (isReached(role))
+                    return role;
+                if (!role.Blocked)
+                    lastProgress = context.Time.GetTimestamp();
+                else if (isOverdue)
+                    throw Stuck(role, "role.blocked", "is blocked");
+            }
+            catch (HoldfastException error) when (error.Kind == ErrorKind.Unavailable && !isOverdue)
+            {
+                Show(error.Message);
+            }
+
+            await Task.Delay(Interval, context.Time, cancellationToken);
+        }
+
+        void Show(string line)
+        {
+            if (line != shown)
+                context.Say($"  {shown = line}");
+        }
+    }
+
+    /// <summary>Waits until a role is online, unless it is set to offline.</summary>
+    public Task<RoleSummary> UntilStartedAsync(string name, CancellationToken cancellationToken) =>
+        UntilAsync(
+            name,
+            role => role.Desired == DesiredState.Offline || RequireNotFailed(role).State == "online",
+            cancellationToken
+        );
+
+    /// <exception cref="HoldfastException">Code <c>role.failed</c>.</exception>
+    public static RoleSummary RequireNotFailed(RoleSummary role) =>
+        role.Phase == PlacementPhase.Failed ? throw Stuck(role, "role.failed", "failed") : role;
+
+    /// <summary>Somebody has asked for the opposite meanwhile; null while nobody has.</summary>
+    public static HoldfastException? Overruled(RoleSummary role, DesiredState wanted) =>
+        role.Desired == wanted
+            ? null
+            : new(
+                ErrorKind.Conflict,
+                "role.overruled",
+                $"Another request changed the desired state of role '{role.Name}' to {Phrases.Word(role.Desired)}.",
+                $"See 'holdfast events --role {role.Name}'."
+            );
+
+    private static string Describe(RoleSummary role)
+    {
+        var detail = role.Resources.FirstOrDefault(resource =>
+            resource.Reason.StartsWith("starting: ", StringComparison.Ordinal)
+        );
+        return $"{role.Name}{(role.Owner is null ? "" : $" on {role.Owner}")}: {detail?.Reason["starting: ".Length..] ?? $"{role.State} ({role.Reason.TrimEnd('.')})"}";
+    }
+
+    private static HoldfastException Stuck(RoleSummary role, string code, string state) =>
+        new(
+            ErrorKind.Conflict,
+            code,
+            $"Role {role.Name} {state}: {role.Reason.TrimEnd('.')}.",
+            $"See 'holdfast role explain {role.Name}'."
+        );
+}

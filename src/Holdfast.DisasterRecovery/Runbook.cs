@@ -1,0 +1,72 @@
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery;
+
+/// <summary>A cluster's recovery procedure, for offline use. It contains no secrets.</summary>
+/// <param name="ManifestCreated">When the cluster was as described.</param>
+internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, string Markdown)
+{
+    public static Runbook Of(
+        ClusterManifest manifest,
+        IReadOnlyList<Snapshot> snapshots,
+        RunbookVault vault,
+        IEnumerable<IRecoveryScenario> scenarios,
+        DateTimeOffset now
+    )
+    {
+        var layout = manifest.Layout;
+        string[] lines =
+        [
+            $"# Recovery runbook for cluster {layout.Name}",
+            "",
+            $"Written {Phrases.Instant(now)} from the manifest of {Phrases.Instant(manifest.Created)}.",
+            "",
+            "## What you need",
+            "",
+            $"- The vault `{vault.Location}`, or a copy of it, and any login for its server.",
+            "- The vault's password. It is not in this document, and it gives root access to the cluster.",
+            "- Root access to a machine with Holdfast that can reach the vault and the nodes.",
+            "",
+            "Each command shows its plan and waits for confirmation. `holdfast recover status` shows an",
+            "unfinished recovery.",
+            "",
+            "## Nodes",
+            "",
+            .. Table(["Node", "Kind", "Voter", "Address", "API port"], layout.Nodes.Select(RowOf)),
+            "",
+            "## Shared volumes",
+            "",
+            .. Table(["Volume", "Device", "Size", "Content", "WWID", "Possible owners"], layout.Volumes.Select(RowOf)),
+            .. scenarios.SelectMany(scenario =>
+                (IEnumerable<string>)
+                    ["", $"## {scenario.Info.Situation}", "", .. scenario.RunbookSection(manifest, snapshots, vault)]
+            ),
+        ];
+        return new(layout.Name, manifest.Created, string.Join('\n', lines));
+    }
+
+    private static string[] RowOf(LayoutNode node) =>
+        [node.Name, Phrases.Word(node.Kind), node.Voter ? "yes" : "no", node.Address, $"{node.ApiPort}"];
+
+    private static string[] RowOf(LayoutVolume volume) =>
+        [
+            volume.Id,
+            volume.Device,
+            SizeText.Format(volume.Disk?.Bytes),
+            volume.Disk is { } disk ? TargetDiskCheck.Describe(disk) : Phrases.Nothing,
+            Phrases.OrNothing(volume.Disk?.Wwid),
+            string.Join(", ", volume.Owners.Order(StringComparer.Ordinal)),
+        ];
+
+    private static IEnumerable<string> Table(string[] headings, IEnumerable<string[]> rows) =>
+        rows.ToList() is { Count: > 0 } all
+            ? all.Prepend([.. headings.Select(_ => "---")])
+                .Prepend(headings)
+                .Select(cells =>
+                    $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", "\\|", StringComparison.Ordinal)))} |"
+                )
+            : ["None."];
+}

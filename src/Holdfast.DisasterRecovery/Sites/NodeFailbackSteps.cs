@@ -1,0 +1,142 @@
+using Holdfast.Blocks.Overlays;
+using Holdfast.Blocks.VirtualMachines;
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.DisasterRecovery.Storage;
+using Holdfast.Linux.Iscsi;
+
+namespace Holdfast.DisasterRecovery.Sites;
+
+/// <summary>Moves a node from its virtual machine to a repaired machine's disk. It runs until the copy is in step.</summary>
+internal sealed class NodeFailbackSteps(NodeFailback failback)
+{
+    private string Name => failback.Target.Name;
+
+    private bool HasMoved => OverlayFiles.HasMoved(failback.Target.StateDirectory, disk: 0);
+
+    /// <summary>Gathers the facts for <see cref="NodeFailbackPlanner"/>.</summary>
+    public static async Task<RecoveryPlan> PlanAsync(
+        RecoveryContext context,
+        string node,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.Keys.FirstOrDefault(name => name is "volumes" or "device") is { } other)
+            throw ScenarioErrors.InvalidOption(other, "does not apply to --node. Fail back the storage separately.");
+        if (options.GetValueOrDefault("to") is not { } to || !(Path.IsPathRooted(to) || IscsiLun.Parse(to) is not null))
+            throw ScenarioErrors.InvalidOption("to", $"must name the node's disk, as an absolute path or {IscsiLun.Form}.");
+        if (options.ContainsKey("chap-user") != options.ContainsKey("chap-secret-file"))
+            throw ScenarioErrors.InvalidOption("chap-user", "needs chap-secret-file, and the other way round.");
+
+        var appliance = await context.RequireApplianceAsync(cancellationToken);
+        var layout = (await context.RequireManifestAsync(cancellationToken)).Layout;
+        var name = Guest.NameOf(layout.Id, node);
+        var directory = Path.Join(appliance.Guests, name);
+        if (layout.Nodes.All(one => one.Name != node) || !GuestHost.HasState(directory))
+            throw ScenarioErrors.InvalidOption("node", $"this appliance runs no node '{node}' of cluster {layout.Name}.");
+
+        var target = new FailbackTarget(name, $"Node {node}", to, Guest.StateOf(directory))
+        {
+            ChapUser = options.GetValueOrDefault("chap-user"),
+            SecretFile = options.TryGetValue("chap-secret-file", out var file) ? Path.GetFullPath(file) : null,
+        };
+        var failback = new NodeFailback(
+            node,
+            directory,
+            target,
+            OverlayFiles.BaseLength(target.StateDirectory, disk: 0),
+            options.ContainsKey("overwrite")
+        );
+        var status = (
+            await new NodeFailbackSteps(failback).MirrorOf(context).ReadAsync(cancellationToken)
+        ).RequireRunning();
+        var disk = await new RepairedDisk(target, context.Time).PeekAsync(cancellationToken);
+        var cluster = await context.ConnectAsync(layout.Id, cancellationToken);
+        return NodeFailbackPlanner.Plan(
+            await DeclaredDisks.ReadAsync(cluster, layout, cancellationToken),
+            failback,
+            disk,
+            status.Disks is [{ HasOverlay: false } moved] ? moved.Path : null
+        );
+    }
+
+    public IReadOnlyList<RecoveryStep> All() =>
+        [
+            new("check", $"Check {failback.Target.Location} again", CheckAsync),
+            new("copy", $"Copy node {failback.Node} to it while the node runs", CopyAsync),
+            new("switch", $"Switch to the copy, and shut {failback.Node} down", SwitchAsync),
+            new("clean-up", "Delete the appliance's copy", CleanUpAsync),
+        ];
+
+    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        if (HasMoved)
+            return $"Node {failback.Node} has moved to {failback.Target.Location}. Before you boot a machine from it, run 'holdfast recovery discard {Guest.RecoveryOf(Name)}'.";
+        if (!GuestHost.HasState(failback.Directory))
+            return $"Boot the repaired machine from {failback.Target.Location}.";
+        if ((await MirrorOf(context).ReadAsync(cancellationToken)).HasMirror())
+            await MirrorOf(context).EndAsync(cancel: true, cancellationToken);
+        await new RepairedDisk(failback.Target, context.Time).DetachOrWarnAsync(context.Warn, cancellationToken);
+        return $"Node {failback.Node} stays on the appliance, and {failback.Target.Location} is not a usable copy.";
+    }
+
+    /// <summary>Reports a power cut once, so that resuming the failback accepts it.</summary>
+    internal void RequireCleanShutdown()
+    {
+        var unclean = new UncleanShutdownMarker(failback.Target.StateDirectory);
+        if (!unclean.IsSet)
+            return;
+        unclean.Clear();
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recover.unclean-shutdown",
+            $"Node {failback.Node} did not shut down in time, so its power was cut and its unflushed writes are lost.",
+            $"{failback.Target.Location} has all flushed writes. Check the node's services after it boots."
+        );
+    }
+
+    private RecoveryMirror MirrorOf(RecoveryContext context) =>
+        new(context, Guest.RecoveryOf(Name), failback.Target.Item);
+
+    private async Task CheckAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var disk = await new RepairedDisk(failback.Target, context.Time).AttachAsync(cancellationToken);
+        if (!HasMoved)
+            await failback.Check().RequireAsync(disk.Path, cancellationToken);
+    }
+
+    private async Task CopyAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        if (HasMoved)
+            return;
+        var disk = await new RepairedDisk(failback.Target, context.Time).AttachAsync(cancellationToken);
+        await MirrorOf(context).CopyAsync(disk.Path, beforeStart: null, cancellationToken);
+    }
+
+    // A mirror ends with its machine, so the machine moves first, and writes its shutdown to the repaired disk.
+    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        await CopyAsync(context, cancellationToken);
+        if (!HasMoved)
+            await MirrorOf(context).EndAsync(cancel: false, cancellationToken);
+        await new ClusterRoles(context.LocalAgent!, context).StopAsync([Name], cancellationToken);
+        RequireCleanShutdown();
+    }
+
+    private async Task CleanUpAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var agent = RecoveryMirror.AgentOf(context);
+        if ((await agent.CallAsync(RoleApi.List, cancellationToken)).Any(role => role.Name == Name))
+            await agent.CallAsync(
+                RecoveryApi.Discard.At(Guest.RecoveryOf(Name)),
+                new(DiscardChanges: true),
+                cancellationToken
+            );
+        StandInFiles.Delete(failback.Directory);
+        await new RepairedDisk(failback.Target, context.Time).DetachOrWarnAsync(context.Warn, cancellationToken);
+        context.Say($"Now boot the repaired machine from {failback.Target.Location}.");
+    }
+}

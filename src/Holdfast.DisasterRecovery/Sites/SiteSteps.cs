@@ -1,0 +1,70 @@
+using Holdfast.Agent.Recovery;
+using Holdfast.Blocks.Machines;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Storage;
+
+namespace Holdfast.DisasterRecovery.Sites;
+
+/// <summary>The steps of <c>recover site</c>: storage, the nodes, and then the roles.</summary>
+internal sealed class SiteSteps(RecoveryPlan plan)
+{
+    private readonly GuestSteps _guests = new(plan);
+
+    private Guest Seed => _guests.Guests.Single(guest => guest.Node.Name == plan.Parameters[SitePlanner.SeedParameter]);
+
+    private List<Guest> Others => [.. _guests.Guests.Except([Seed])];
+
+    private string ManifestId => plan.Snapshots.Single(one => one.Kind == SitePlanner.ManifestKind).Id;
+
+    public IEnumerable<RecoveryStep> All()
+    {
+        var hasVolumes = plan.Parameters.ContainsKey(StoragePlanner.StartParameter);
+        var storage = (hasVolumes ? new StorageSteps(plan).All() : []).ToLookup(step => step.Id.Split(':')[0]);
+        return
+        [
+            .. storage["serve"],
+            _guests.Boot(Seed, SeedAsync),
+            .. Others.Select(guest => _guests.Boot(guest, (context, stop) => JoinAsync(context, guest, stop))),
+            _guests.Await("store", $"Wait for {Seed.Node.Name} to create the cluster store", [Seed]),
+            .. _guests.CompleteJoin(Others),
+            .. storage["stop"],
+            .. storage["switch"],
+            new("start-cluster", "Start the cluster", StartClusterAsync),
+            .. storage["start"],
+        ];
+    }
+
+    private async Task<FirstBoot> SeedAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(Others.Select(guest => new GuestHost(context, guest).RequireAbsentAsync(cancellationToken)));
+        var manifest = await ReadManifestAsync(context, cancellationToken);
+        var tokens = Others.ToDictionary(guest => guest.Node.Name, guest => TokenOf(guest, manifest));
+        return FirstBoot.Recover(RestoredSettings.ForSite(manifest.Configuration), manifest.Keys.ClusterKey, tokens);
+    }
+
+    private async Task<FirstBoot> JoinAsync(RecoveryContext context, Guest guest, CancellationToken stop) =>
+        GuestSteps.Join(guest, TokenOf(guest, await ReadManifestAsync(context, stop)));
+
+    private string TokenOf(Guest guest, ClusterManifest manifest) =>
+        ReplacementToken.Derive(
+            manifest.Keys,
+            manifest.ReadConfiguration(),
+            Seed.Node,
+            $"{ManifestId} {guest.Directory}"
+        );
+
+    private async Task<ClusterManifest> ReadManifestAsync(RecoveryContext context, CancellationToken stop)
+    {
+        var snapshot = (await context.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == ManifestId)
+            ?? throw ManifestStore.NotFound(plan.ClusterId);
+        return await ManifestStore.ReadAsync(context.Vault, snapshot, stop);
+    }
+
+    private async Task StartClusterAsync(RecoveryContext context, CancellationToken cancellationToken) =>
+        await (await context.ConnectAsync(plan.ClusterId, cancellationToken)).CallAsync(
+            ClusterApi.Start,
+            cancellationToken
+        );
+}

@@ -1,0 +1,244 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Sites;
+using Holdfast.Linux.Iscsi;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Storage;
+
+/// <summary><c>holdfast recover failback</c>: gathers the facts for <see cref="FailbackPlanner"/>.</summary>
+internal sealed class FailbackScenario : IRecoveryScenario
+{
+    private const string RunbookIqn = "iqn.2026-01.invalid.holdfast:repaired";
+    private const string RunbookLogin = "--chap-user holdfast --chap-secret-file /run/secret";
+
+    public ScenarioInfo Info { get; } =
+        new(
+            FailbackPlanner.Scenario,
+            "The lost storage or node is repaired",
+            "Copy the volumes or a node from this appliance to repaired disks while the roles run, then switch to them.",
+            [
+                new(
+                    "volumes",
+                    "Volumes",
+                    "The volumes, separated by commas. Default: all that this appliance serves.",
+                    "ROLE/RESOURCE"
+                ),
+                new("node", "Node", "Fail back this node instead of volumes. --to names its new system disk.", "NODE"),
+                new(
+                    "to",
+                    "Repaired disks",
+                    $"The disk for each volume, separated by commas: {IscsiLun.Form} or a device of this machine. "
+                        + "Default: the lost disk.",
+                    "[VOLUME=]DISK"
+                ),
+                new(
+                    "device",
+                    "Devices on the nodes",
+                    "The path of each disk on the nodes, if it is not an iSCSI URL. Default: its link in /dev/disk/by-id.",
+                    "[VOLUME=]PATH"
+                ),
+                new(
+                    "chap-user",
+                    "CHAP user",
+                    "A new CHAP user for the repaired target. The cluster stores its secret. Default: the former login.",
+                    "NAME"
+                ),
+                new(
+                    "chap-secret-file",
+                    "CHAP secret file",
+                    "A file on this machine with the repaired target's secret. Default: the path that the nodes used.",
+                    "FILE"
+                ),
+                new("overwrite", "Overwrite", "Erase the data on the disks, such as the volumes' old content.", null),
+            ]
+        )
+        {
+            NeedsAppliance = true,
+        };
+
+    public IReadOnlyList<string> Examples { get; } =
+    [
+        "holdfast recover failback --vault office --overwrite --dry-run",
+        "holdfast recover failback --vault office --to db/data=iscsi://10.0.0.60/iqn.2026-01.com.example:san/0",
+        "holdfast recover failback --vault office --node b --to iscsi://10.0.0.99/iqn.2026-01.com.example:b/0",
+    ];
+
+    public async Task<RecoveryPlan> PlanAsync(
+        RecoveryContext context,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.TryGetValue("node", out var node))
+            return await NodeFailbackSteps.PlanAsync(context, node, options, cancellationToken);
+        var appliance = await Appliance.RequireAsync(context.LocalAgent, cancellationToken);
+        var recorded = (await context.RequireManifestAsync(cancellationToken)).Layout;
+        var cluster = await ClusterRoles.ConnectAsync(context, recorded.Id, cancellationToken);
+        var layout = await DeclaredDisks.ReadAsync(cluster.Api, recorded, cancellationToken);
+        var served = (
+            from standIn in StandInFiles.List(appliance)
+            join volume in layout.Volumes on (standIn.Volume.Id, standIn.Url) equals (volume.Id, volume.Device)
+            select (standIn, volume.Owners)
+        ).ToDictionary(one => one.standIn.Volume.Id);
+        var chosen = VolumeChoice.Select(options.GetValueOrDefault("volumes"), served.Keys);
+        var targets = VolumeChoice.Values("to", options.GetValueOrDefault("to"), chosen);
+        var devices = VolumeChoice.Values("device", options.GetValueOrDefault("device"), chosen);
+
+        List<RepairedVolume> volumes = [];
+        foreach (var id in chosen)
+        {
+            var (standIn, owners) = served[id];
+            var failback = Read(standIn, targets.GetValueOrDefault(id), devices.GetValueOrDefault(id), options);
+            var volume = await InspectAsync(context, cluster, failback, devices.ContainsKey(id), cancellationToken);
+            volumes.Add(await InspectOnNodesAsync(cluster, volume, owners, cancellationToken));
+        }
+
+        return FailbackPlanner.Plan(layout, volumes);
+    }
+
+    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) =>
+        NodeFailbackPlanner.Read(plan) is { } node
+            ? new NodeFailbackSteps(node).All()
+            : [.. new FailbackSteps(plan).All()];
+
+    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
+        NodeFailbackPlanner.Read(plan) is { } node
+            ? new NodeFailbackSteps(node).CancelAsync(context, cancellationToken)
+            : new FailbackSteps(plan).CancelAsync(context, cancellationToken);
+
+    public IEnumerable<string> RunbookSection(
+        ClusterManifest manifest,
+        IReadOnlyList<Snapshot> snapshots,
+        RunbookVault vault
+    ) =>
+        [
+            "1. Let the appliance reach the repaired disks. Do not mount them on a node.",
+            "2. Copy any changes that you need from their old content, which the failback erases.",
+            $"3. On the appliance, review the plan: `holdfast recover failback {vault.OnAppliance} --overwrite --dry-run`",
+            "   For new disks, add `--to ROLE/RESOURCE=DISK`.",
+            "4. Run it without `--dry-run`. The roles restart once, when the copies are complete.",
+            "",
+            "For a node that runs on the appliance:",
+            "",
+            "1. Boot the repaired machine from the recovery media, and give it a temporary ADDRESS.",
+            "2. Write the same new secret of 12 to 16 characters to `/run/secret` there and on the appliance.",
+            $"3. Serve its disk: `holdfast iscsi serve --image DISK --write-through --state /run/iscsi --listen ADDRESS --iqn {RunbookIqn} {RunbookLogin}`",
+            $"4. On the appliance: `holdfast recover failback {vault.OnAppliance} --node NODE --to iscsi://ADDRESS/{RunbookIqn}/0 {RunbookLogin}`",
+            "5. Stop the target, and boot the machine from its disk.",
+        ];
+
+    private static VolumeFailback Read(
+        StandIn standIn,
+        string? target,
+        string? device,
+        IReadOnlyDictionary<string, string> options
+    )
+    {
+        if (target is not (null or ['/', ..]) && IscsiLun.Parse(target) is null)
+            throw ScenarioErrors.InvalidOption(
+                "to",
+                $"the disk of {standIn.Volume.Id} must be an absolute path or {IscsiLun.Form}."
+            );
+        if (device is not (null or ['/', ..]))
+            throw ScenarioErrors.InvalidOption(
+                "device",
+                "must be an absolute path. A stale copy of the disk would have the same UUID."
+            );
+        var (user, file) = (options.GetValueOrDefault("chap-user"), options.GetValueOrDefault("chap-secret-file"));
+        if (user is not null && file is null)
+            throw ScenarioErrors.InvalidOption("chap-user", "requires chap-secret-file.");
+
+        target ??= FailbackPlanner.DefaultTarget(standIn);
+        var original = standIn.Original;
+        var declared = new DiskDeclaration(device ?? target, user ?? original.ChapUser, original.ChapSecretFile);
+        var isLun = IscsiLun.IsUrl(target);
+        if (isLun && device is not null)
+            throw ScenarioErrors.InvalidOption("device", "applies only to a disk that is not an iSCSI URL.");
+        return new(standIn, target, isLun ? declared : new(declared.Device))
+        {
+            SecretFile = file is null ? original.ChapSecretFile : Path.GetFullPath(file),
+            SealsSecret = isLun && user is not null,
+            Overwrite = options.ContainsKey("overwrite"),
+        };
+    }
+
+    private static async Task<RepairedVolume> InspectAsync(
+        RecoveryContext context,
+        ClusterRoles cluster,
+        VolumeFailback failback,
+        bool isDeviceNamed,
+        CancellationToken cancellationToken
+    )
+    {
+        var standIn = failback.StandIn;
+        var role = (await cluster.ReadDiskAsync(standIn.Volume, cancellationToken)).Summary;
+        try
+        {
+            var served = (
+                await new StandInTarget(context, standIn).Mirror.ReadAsync(cancellationToken)
+            ).RequireRunning();
+            var disk = await new RepairedDisk(failback, context.Time).PeekAsync(cancellationToken);
+            var device = isDeviceNamed
+                ? failback.Declared.Device
+                : FailbackPlanner.DeviceFor(standIn, failback.Target, disk);
+            return new(failback with { Declared = failback.Declared with { Device = device } }, disk)
+            {
+                IsDeviceNamed = isDeviceNamed,
+                IsWantedOnline = role.Desired == DesiredState.Online,
+                MovedTo = served.Disks is [{ HasOverlay: false } moved] ? moved.Path : null,
+                Blockers = role.Maintenance is null ? [] : [$"Role {role.Name} is in maintenance mode. End it first."],
+            };
+        }
+        catch (HoldfastException error)
+        {
+            var remedy = error.Code switch
+            {
+                "recover.appliance-file" => "Put the target's CHAP secret into a file, and use --chap-secret-file.",
+                "disk.not-found" => "Attach the repaired disk to this machine, and name it in --to.",
+                _ => error.Hint,
+            };
+            return new(failback, null) { Blockers = [$"{standIn.Volume.Id}: {error.Message} {remedy}".TrimEnd()] };
+        }
+    }
+
+    private static async Task<RepairedVolume> InspectOnNodesAsync(
+        ClusterRoles cluster,
+        RepairedVolume volume,
+        IReadOnlyList<string> owners,
+        CancellationToken cancellationToken
+    )
+    {
+        var device = volume.Failback.Declared.Device;
+        if (volume.Disk is null || IscsiLun.IsUrl(device))
+            return volume;
+        var nodes = (await cluster.Api.CallAsync(ClusterApi.Get, cancellationToken)).Nodes;
+        foreach (var node in owners)
+        {
+            if (!nodes.Any(known => known.Name == node && known.State == "up"))
+            {
+                var warning = $"Node {node} is down. Check that {device} is the repaired disk there before it returns.";
+                volume = volume with { Warnings = [.. volume.Warnings, warning] };
+                continue;
+            }
+
+            try
+            {
+                var inspect = DisasterRecoveryApi.InspectDisk.At(node);
+                var seen = await cluster.Api.CallAsync(inspect, new(device), cancellationToken);
+                volume = volume with { OnNodes = [.. volume.OnNodes, (node, seen)] };
+            }
+            catch (HoldfastException error)
+            {
+                var blocker = $"Node {node}: {error.Message} Attach the disk there, or correct --device.";
+                volume = volume with { Blockers = [.. volume.Blockers, blocker] };
+            }
+        }
+
+        return volume;
+    }
+}

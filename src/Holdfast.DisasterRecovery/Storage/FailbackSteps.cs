@@ -1,0 +1,217 @@
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Iscsi;
+
+namespace Holdfast.DisasterRecovery.Storage;
+
+/// <summary>The steps of a storage failback. The roles are stopped only from the switch to their start.</summary>
+internal sealed class FailbackSteps(RecoveryPlan plan)
+{
+    private readonly List<VolumeFailback> _volumes = PlanParameters.Volumes.Read(
+        plan,
+        StorageJson.Default.VolumeFailback
+    );
+
+    private List<string> Roles => [.. _volumes.Select(one => one.StandIn.Volume.Role).Distinct()];
+
+    public IEnumerable<RecoveryStep> All()
+    {
+        foreach (var one in _volumes)
+        {
+            var id = one.StandIn.Volume.Id;
+            yield return new($"check:{id}", $"Check {one.Target} again", (c, stop) => CheckAsync(c, one, stop));
+            yield return new($"copy:{id}", $"Copy {id} to it while the role runs", (context, stop) =>
+                CopyAsync(context, one, stop)
+            );
+        }
+
+        yield return new("switch", $"Stop {string.Join(", ", Roles)} and switch to the copies", SwitchAsync);
+        if (StorageSteps.StartStep(plan) is { } start)
+            yield return start;
+        yield return new("clean-up", "Delete the appliance's copies", CleanUpAsync);
+    }
+
+    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        if (await IsSwitchedAsync(cluster, cancellationToken))
+        {
+            return "The roles use the repaired disks. Start them with 'holdfast role start', resume their image jobs, "
+                + "and delete the appliance's copies with 'holdfast recovery discard'.";
+        }
+
+        await GuardOriginalsAsync(cluster, isGuarded: true, cancellationToken);
+        List<string> states = [];
+        foreach (var one in _volumes)
+        {
+            var (target, id) = (new StandInTarget(context, one.StandIn), one.StandIn.Volume.Id);
+            await new ClusterRoles(context.LocalAgent!, context).StartAsync([one.StandIn.Name], cancellationToken);
+            await target.ResumeBackupsAsync(cancellationToken);
+            if (StandInTarget.HasMoved(one.StandIn))
+            {
+                states.Add($"The appliance serves {id} from {one.Target}; do not change that disk.");
+                continue;
+            }
+
+            if ((await target.Mirror.ReadAsync(cancellationToken)).HasMirror())
+                await target.Mirror.EndAsync(cancel: true, cancellationToken);
+            await DetachAsync(context, one, cancellationToken);
+            states.Add($"The appliance still serves {id}, and {one.Target} is not a usable copy.");
+        }
+
+        return $"{string.Join(' ', states)} If a role was stopped, start it with 'holdfast role start'.";
+    }
+
+    private static async Task CheckAsync(
+        RecoveryContext context,
+        VolumeFailback one,
+        CancellationToken cancellationToken
+    )
+    {
+        var disk = await new RepairedDisk(one, context.Time).AttachAsync(cancellationToken);
+        if (!StandInTarget.HasMoved(one.StandIn))
+            await FailbackPlanner.CheckOf(one).RequireAsync(disk.Path, cancellationToken);
+    }
+
+    /// <summary>Returns when the mirror is in step. It starts one if there is none, as after a restart.</summary>
+    private static async Task CopyAsync(
+        RecoveryContext context,
+        VolumeFailback one,
+        CancellationToken cancellationToken
+    )
+    {
+        if (StandInTarget.HasMoved(one.StandIn))
+            return;
+        var (target, time) = (new StandInTarget(context, one.StandIn), context.Time);
+        var device = (await new RepairedDisk(one, time).AttachAsync(cancellationToken)).Path;
+        await target.PauseBackupsAsync(cancellationToken);
+        await target.Mirror.CopyAsync(device, () => ClearReservation(device, one), cancellationToken);
+    }
+
+    // The role could not release the disk that it lost, and that reservation would refuse the copy's writes.
+    private static void ClearReservation(string device, VolumeFailback one)
+    {
+        if (!DiskReservation.TryClear(device, one.StandIn.Volume.Role))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.target-refused",
+                $"{one.Target} is reserved by another role, cluster or program.",
+                $"See 'sg_persist --in --read-keys {device}'."
+            );
+        }
+    }
+
+    private static Task DetachAsync(RecoveryContext context, VolumeFailback one, CancellationToken stop) =>
+        new RepairedDisk(one, context.Time).DetachOrWarnAsync(context.Warn, stop);
+
+    private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken)
+    {
+        foreach (var one in _volumes)
+        {
+            var device = (await cluster.ReadDiskAsync(one.StandIn.Volume, cancellationToken)).Disk.Device;
+            if (device != one.StandIn.Url && !(device == one.Declared.Device && StandInTarget.HasMoved(one.StandIn)))
+            {
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "recover.volume-changed",
+                    $"The device of {one.StandIn.Volume.Id} was changed to {device} before the copy was finished.",
+                    $"The appliance has the current data. Change the device back to {one.StandIn.Url}."
+                );
+            }
+
+            if (device == one.StandIn.Url)
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Sets or removes the key that keeps the lost disks from being declared. No role restarts for it.</summary>
+    private async Task GuardOriginalsAsync(ClusterRoles cluster, bool isGuarded, CancellationToken cancellationToken)
+    {
+        List<(LayoutVolume, DiskDeclaration)> disks = [];
+        foreach (var standIn in _volumes.Select(one => one.StandIn))
+        {
+            var present = (await cluster.ReadDiskAsync(standIn.Volume, cancellationToken)).Disk;
+            disks.Add((standIn.Volume, present with { Replaces = isGuarded ? standIn.Replaces : null }));
+        }
+
+        await cluster.DeclareAsync(disks, dryRun: false, cancellationToken);
+    }
+
+    // One step, so that a resumed run stops the roles again if somebody has started them.
+    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        if (await IsSwitchedAsync(cluster, cancellationToken))
+            return;
+
+        List<(LayoutVolume Volume, DiskDeclaration Disk)> disks = [];
+        foreach (var one in _volumes)
+        {
+            await CopyAsync(context, one, cancellationToken);
+            var secret = one.SealsSecret ? StandInFiles.ReadSecret(one.SecretFile!) : null;
+            var file = secret is null
+                ? one.Declared.ChapSecretFile
+                : await cluster.SealAsync(one.StandIn, secret, cancellationToken);
+            disks.Add((one.StandIn.Volume, one.Declared with { ChapSecretFile = file }));
+        }
+
+        await TryDeclarationsAsync(cluster, disks, cancellationToken);
+        await cluster.StopAsync(Roles, cancellationToken);
+        foreach (var one in _volumes.Where(one => !StandInTarget.HasMoved(one.StandIn)))
+            await new StandInTarget(context, one.StandIn).Mirror.EndAsync(cancel: false, cancellationToken);
+
+        // The appliance must not remain a second way to the repaired disks.
+        var appliance = new ClusterRoles(context.LocalAgent!, context);
+        await appliance.StopAsync(_volumes.Select(one => one.StandIn.Name), cancellationToken);
+
+        // Not earlier: until a mirror is finished, it can fail and leave its target outdated.
+        await GuardOriginalsAsync(cluster, isGuarded: false, cancellationToken);
+        await cluster.DeclareAsync(disks, dryRun: false, cancellationToken);
+    }
+
+    /// <summary>Finds out before the outage whether the nodes accept the repaired LUNs.</summary>
+    private async Task TryDeclarationsAsync(
+        ClusterRoles cluster,
+        List<(LayoutVolume Volume, DiskDeclaration Disk)> disks,
+        CancellationToken cancellationToken
+    )
+    {
+        // Nodes refuse a path while its file system is mounted.
+        var luns = disks.Where(one => IscsiLun.IsUrl(one.Disk.Device)).ToList();
+        if (luns.Count == 0)
+            return;
+        await GuardOriginalsAsync(cluster, isGuarded: false, cancellationToken);
+        try
+        {
+            await cluster.DeclareAsync(luns, dryRun: true, cancellationToken);
+        }
+        finally
+        {
+            await GuardOriginalsAsync(cluster, isGuarded: true, CancellationToken.None);
+        }
+    }
+
+    private async Task CleanUpAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        foreach (var one in _volumes)
+        {
+            var standIn = one.StandIn;
+            if (!File.Exists(standIn.SecretFile))
+                continue;
+
+            // The cluster refuses this while a role still uses the appliance's LUN, and then nothing is deleted.
+            var secret = ClusterRoles.ReferenceOf(standIn, StandInFiles.ReadSecret(standIn.SecretFile));
+            await cluster.Api.CallAsync(NodeVaultApi.DeletePassword, new(secret), cancellationToken);
+            foreach (var job in one.Declared.Device == standIn.Original.Device ? standIn.PausedJobs : [])
+                await cluster.CallIfPresentAsync(JobApi.Resume.At(job), cancellationToken);
+            await DetachAsync(context, one, cancellationToken);
+            await new StandInTarget(context, standIn).DiscardAsync(cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Storage;
+
+/// <summary>The steps of <c>recover storage</c>. None of them touches the lost disks.</summary>
+internal sealed class StorageSteps(RecoveryPlan plan)
+{
+    private readonly List<StandIn> _standIns = PlanParameters.Volumes.Read(plan, StorageJson.Default.StandIn);
+
+    private List<string> Roles => [.. _standIns.Select(one => one.Volume.Role).Distinct()];
+
+    /// <summary>Starts the roles that were set to online when the plan was made; null if there are none.</summary>
+    public static RecoveryStep? StartStep(RecoveryPlan plan) =>
+        plan.Parameters[StoragePlanner.StartParameter].Split(',', StringSplitOptions.RemoveEmptyEntries)
+            is [_, ..] roles
+            ? new("start", $"Start {string.Join(", ", roles)}", async (context, stop) =>
+                await (await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop)).StartAsync(roles, stop)
+            )
+            : null;
+
+    public IEnumerable<RecoveryStep> All()
+    {
+        // First, so that storage which returns during a long restore is neither used nor backed up.
+        yield return new("stop", $"Stop {string.Join(", ", Roles)}{DescribePause()}", StopAsync);
+        foreach (var one in _standIns)
+        {
+            var verb = one.IsImage ? "Serve" : "Restore and serve";
+            yield return new($"serve:{one.Volume.Id}", $"{verb} {one.Volume.Id} at {one.Url}", (context, stop) =>
+                ServeAsync(context, one, stop)
+            );
+        }
+
+        yield return new("switch", "Change the disks' declarations", SwitchAsync);
+        if (StartStep(plan) is { } start)
+            yield return start;
+    }
+
+    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        if (await IsSwitchedAsync(cluster, cancellationToken))
+            return "The disks are on the appliance. Start the roles with 'holdfast role start'.";
+
+        // An overlay that an earlier recovery left may hold data, so nothing is deleted.
+        foreach (var job in _standIns.SelectMany(one => one.PausedJobs))
+            await cluster.CallIfPresentAsync(JobApi.Resume.At(job), cancellationToken);
+        foreach (var one in _standIns)
+            await new StandInTarget(context, one).StopAsync(cancellationToken);
+        return $"The declarations are unchanged, and {string.Join(", ", Roles)} may be stopped. To free the appliance's "
+            + $"space, run 'holdfast recovery discard' there, then delete {string.Join(", ", _standIns.Select(one => one.Directory))}.";
+    }
+
+    private string DescribePause() =>
+        _standIns.SelectMany(one => one.PausedJobs).ToList() is [_, ..] jobs
+            ? $", and pause the image jobs {string.Join(", ", jobs)}"
+            : "";
+
+    private async Task StopAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        var pause = new JobPauseRequest("its disk is lost, and the appliance stands in");
+        foreach (var job in _standIns.SelectMany(one => one.PausedJobs))
+            await cluster.Api.CallAsync(JobApi.Pause.At(job), pause, cancellationToken);
+
+        // A stop can take as long as the initiator waits for the lost disk, so only the switch waits for it.
+        foreach (var role in Roles)
+            await cluster.Api.CallAsync(RoleApi.Stop.At(role), cancellationToken);
+    }
+
+    private async Task ServeAsync(RecoveryContext context, StandIn standIn, CancellationToken cancellationToken)
+    {
+        StandInFiles.Create(standIn);
+        var snapshot = await FindAsync(context, standIn, cancellationToken);
+        var target = new StandInTarget(context, standIn);
+        if (standIn.IsImage)
+        {
+            var passwordFile = plan.Parameters[StoragePlanner.PasswordParameter];
+            await target.DeclareAsync(context.VaultLocation, passwordFile, snapshot.Id, cancellationToken);
+            return;
+        }
+
+        await new StandInImage(context, standIn).EnsureAsync(snapshot, cancellationToken);
+        await target.DeclareAsync(standIn.ImageVault, standIn.SecretFile, "latest", cancellationToken);
+    }
+
+    private static async Task<Snapshot> FindAsync(RecoveryContext context, StandIn standIn, CancellationToken stop) =>
+        (await context.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == standIn.Snapshot.Id)
+        ?? throw new HoldfastException(
+            ErrorKind.NotFound,
+            "vault.snapshot-missing",
+            $"The vault no longer has snapshot {standIn.Snapshot.Id[..8]} of {standIn.Volume.Id}."
+        );
+
+    private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken) =>
+        (await cluster.ReadDiskAsync(_standIns[0].Volume, cancellationToken)).Disk.Device == _standIns[0].Url;
+
+    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        await new ClusterRoles(context.LocalAgent!, context).StartAsync(
+            _standIns.Select(one => one.Name),
+            cancellationToken
+        );
+        if (!await IsSwitchedAsync(cluster, cancellationToken))
+        {
+            List<(LayoutVolume, DiskDeclaration)> disks = [];
+            foreach (var one in _standIns)
+            {
+                var secret = await cluster.SealAsync(one, StandInFiles.ReadSecret(one.SecretFile), cancellationToken);
+                disks.Add((one.Volume, new(one.Url, StandIn.ChapUser, secret, one.Replaces)));
+            }
+
+            await cluster.StopAsync(Roles, cancellationToken);
+            await cluster.DeclareAsync(disks, dryRun: false, cancellationToken);
+        }
+
+        await DeleteDiscardedAsync(context, cancellationToken);
+
+        // Not earlier: until now, a backup would have saved old data as the volume's newest snapshot.
+        foreach (var one in _standIns.Where(one => one.BackupSchedule is not null))
+            await new StandInTarget(context, one).DeclareBackupsAsync(
+                one.BackupSchedule!,
+                plan.Parameters[StoragePlanner.PasswordParameter],
+                cancellationToken
+            );
+    }
+
+    // 'holdfast recovery discard' leaves a volume's record and its backup job.
+    private async Task DeleteDiscardedAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        foreach (var former in StandInFiles.List(await context.RequireApplianceAsync(cancellationToken)))
+        {
+            if (!former.IsDiscarded || _standIns.All(one => one.Volume.Device != former.Url))
+                continue;
+            await new StandInTarget(context, former).DiscardAsync(cancellationToken);
+            context.Say($"  Deleted the directory and any backup job of the discarded {former.Recovery}.");
+        }
+    }
+}

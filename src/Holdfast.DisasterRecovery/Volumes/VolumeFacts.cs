@@ -1,0 +1,65 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Machines;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Volumes;
+
+/// <summary>Everything that <see cref="VolumePlanner"/> decides on.</summary>
+internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, RoleSummary Role, VolumeOptions Options)
+{
+    public bool IsClusterStopped { get; init; }
+
+    /// <summary>Gets the dependent roles that are set to online.</summary>
+    public IReadOnlyList<RoleSummary> Dependents { get; init; } = [];
+
+    /// <summary>Gets the disk as the manifest records it.</summary>
+    public DiskFacts? Recorded { get; init; }
+
+    /// <summary>Gets the declared device, if a node found it.</summary>
+    public DiskFacts? Declared { get; init; }
+
+    /// <summary>Gets the disk to write, as each possible owner that has it sees it.</summary>
+    public IReadOnlyList<(string Node, DiskFacts Disk)> Targets { get; init; } = [];
+
+    /// <summary>Gets why the other possible owners cannot use the disk or the vault.</summary>
+    public IReadOnlyList<string> NodeProblems { get; init; } = [];
+
+    public Snapshot? Snapshot { get; init; }
+
+    public IReadOnlyList<string> SnapshotWarnings { get; init; } = [];
+
+    public SnapshotContent? Content { get; init; }
+
+    /// <summary>Gets how the nodes reach the snapshot; null if none does.</summary>
+    public JobVault? NodeVault { get; init; }
+
+    /// <summary>Gets the unfinished write-back of this disk.</summary>
+    public WriteBackOrder? Unfinished =>
+        Role.WriteBack?.Order is { } order && order.Disk == Volume.Resource ? order : null;
+
+    /// <summary>Gets the UUID that the declaration names.</summary>
+    public string? DeclaredUuid => SharedDisk.UuidIn(Volume.Device);
+
+    public string? DeclaredLabel => After("/dev/disk/by-label/");
+
+    /// <summary>Gets the volume's UUID. What the disk says counts last, unless the role has it mounted.</summary>
+    public string? Uuid =>
+        DeclaredUuid ?? Unfinished?.Uuid ?? (IsMounted ? Declared?.Uuid : null) ?? Recorded?.Uuid ?? Declared?.Uuid;
+
+    private bool IsMounted =>
+        Role.Resources.Any(resource => resource.Name == Volume.Resource && resource.State == "online");
+
+    private string? After(string prefix) =>
+        Volume.Device.StartsWith(prefix, StringComparison.Ordinal) ? Volume.Device[prefix.Length..] : null;
+}
+
+/// <summary>The user's choices; each is null or false if it was not given.</summary>
+internal sealed record VolumeOptions(
+    string? Snapshot = null,
+    string? Device = null,
+    string? FileSystem = null,
+    bool Overwrite = false
+);

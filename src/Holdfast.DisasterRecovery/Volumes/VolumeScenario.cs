@@ -1,0 +1,122 @@
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Volumes;
+
+/// <summary><c>holdfast recover volume</c></summary>
+internal sealed class VolumeScenario : IRecoveryScenario
+{
+    public const string Name = "volume";
+
+    public ScenarioInfo Info { get; } =
+        new(
+            Name,
+            "A shared volume is corrupted",
+            "Write a snapshot back to a role's disk or a cluster shared volume. The roles that use it stop first and start afterwards.",
+            [
+                new("volume", "Volume", "The volume: ROLE/RESOURCE, or the name of a role with one disk.", "VOLUME")
+                {
+                    Required = true,
+                },
+                new(
+                    "snapshot",
+                    "Snapshot ID",
+                    "The snapshot to write back. The default is the volume's newest complete one.",
+                    "ID"
+                ),
+                new(
+                    "device",
+                    "Device",
+                    "The disk's path, if the role names it by a UUID or label that is unreadable.",
+                    "PATH"
+                ),
+                new(
+                    "filesystem",
+                    "File system",
+                    "The file system to create for a file snapshot, if the volume's is unknown.",
+                    "TYPE"
+                )
+                {
+                    Suggestions = FileSystems.Types,
+                },
+                new(
+                    "overwrite",
+                    "Overwrite other data",
+                    "Erase the disk even if it holds data other than the volume's.",
+                    null
+                ),
+            ]
+        );
+
+    public IReadOnlyList<string> Examples { get; } =
+    [
+        "holdfast recover volume db --vault /srv/vault --dry-run",
+        "holdfast recover volume db/disk --vault /srv/vault --snapshot 1a2b3c4d",
+    ];
+
+    public async Task<RecoveryPlan> PlanAsync(
+        RecoveryContext context,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
+    {
+        var chosen = new VolumeOptions(
+            options.GetValueOrDefault("snapshot"),
+            options.GetValueOrDefault("device"),
+            options.GetValueOrDefault("filesystem"),
+            options.ContainsKey("overwrite")
+        );
+        if (chosen.Device is { } device && !device.StartsWith('/'))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "recover.option",
+                $"device: is '{device}'; it must be an absolute path.",
+                "Prefer a link in /dev/disk/by-id."
+            );
+        return VolumePlanner.Plan(await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken));
+    }
+
+    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) => new VolumeSteps(plan).All;
+
+    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
+        new VolumeSteps(plan).CancelAsync(context, cancellationToken);
+
+    public IEnumerable<string> RunbookSection(
+        ClusterManifest manifest,
+        IReadOnlyList<Snapshot> snapshots,
+        RunbookVault vault
+    )
+    {
+        if (manifest.Layout.Volumes.Count == 0)
+            return ["This cluster has no shared volumes."];
+        return
+        [
+            "The cluster must have quorum, and the disk must be reachable. All changes since the snapshot are lost.",
+            "",
+            "1. On a node, run the volume's command below with `--dry-run`, and check the snapshot's time. If the damage is older, choose",
+            "   an earlier snapshot with `--snapshot ID`.",
+            "2. Run it without `--dry-run`, and confirm. If it is interrupted, run it again.",
+            "3. Check the roles with `holdfast cluster status`.",
+            .. manifest.Layout.Volumes.SelectMany(volume => RunbookEntry(volume, snapshots, vault)),
+        ];
+    }
+
+    private static IEnumerable<string> RunbookEntry(
+        LayoutVolume volume,
+        IReadOnlyList<Snapshot> snapshots,
+        RunbookVault vault
+    ) =>
+        [
+            "",
+            $"### {volume.Id} ({volume.Path})",
+            "",
+            $"Roles that stop: {string.Join(", ", [.. volume.Dependents, volume.Role])}.",
+            VolumeSnapshots.FindLatest(snapshots, volume, volume.Disk?.Uuid) is { } latest
+                ? $"Newest snapshot: {latest.ShortId} from {Phrases.Instant(latest.Time)}."
+                : "**This vault has no complete snapshot of this volume.** Add it to a policy.",
+            "",
+            $"    holdfast recover volume {volume.Id} {vault.OnNode}",
+        ];
+}

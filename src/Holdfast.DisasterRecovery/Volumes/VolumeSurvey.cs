@@ -1,0 +1,195 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Volumes;
+
+/// <summary>Gathers the facts for a volume's recovery from the vault and the cluster. It changes nothing.</summary>
+internal sealed class VolumeSurvey(RecoveryContext context, IClusterClient cluster, CancellationToken cancellationToken)
+{
+    private readonly List<string> _problems = [];
+    private List<string> _owners = [];
+
+    public static async Task<VolumeFacts> RunAsync(
+        RecoveryContext context,
+        string name,
+        VolumeOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await context.ConnectAsync(await FindClusterAsync(context, cancellationToken), cancellationToken);
+        return await new VolumeSurvey(context, cluster, cancellationToken).GatherAsync(name, options);
+    }
+
+    /// <summary>Finds a volume by <c>ROLE/RESOURCE</c>, or by its role if that has one disk.</summary>
+    /// <exception cref="HoldfastException">Codes <c>volume.not-found</c>, <c>recover.option</c>.</exception>
+    public static LayoutVolume Find(ClusterLayout layout, string name) =>
+        Matches(layout, name) switch
+        {
+            [var only] => only,
+            [] => throw new HoldfastException(
+                ErrorKind.NotFound,
+                "volume.not-found",
+                $"Cluster {layout.Name} has no shared disk or volume '{name}'.",
+                NearestName.Of(name, layout.Volumes.Select(volume => volume.Id)) is { } nearest
+                    ? $"Did you mean '{nearest}'?"
+                    : "List them with 'holdfast volumes'. For another cluster, add --cluster."
+            ),
+            var several => throw new HoldfastException(
+                ErrorKind.Invalid,
+                "recover.option",
+                $"Role {name} has several disks.",
+                $"Choose one: {string.Join(", ", several.Select(volume => volume.Id))}."
+            ),
+        };
+
+    private static List<LayoutVolume> Matches(ClusterLayout layout, string name) =>
+        [.. layout.Volumes.Where(volume => volume.Id == name || volume.Role == name)];
+
+    // A machine whose own cluster has shared disks means that cluster, so a typing error never reaches another.
+    private static async Task<string> FindClusterAsync(RecoveryContext context, CancellationToken cancellationToken)
+    {
+        var (local, choice) = (await context.FindLocalLayoutAsync(cancellationToken), context.ClusterChoice);
+        if (
+            local is not null
+            && (choice is null ? local.Volumes.Count > 0 : choice == local.Name || choice == local.Id)
+        )
+            return local.Id;
+        var manifest = await context.FindManifestAsync(choice, cancellationToken);
+        return manifest?.Layout.Id
+            ?? (choice is null ? local?.Id : null)
+            ?? throw Manifests.ManifestStore.NotFound(choice);
+    }
+
+    private async Task<VolumeFacts> GatherAsync(string name, VolumeOptions options)
+    {
+        var layout = await cluster.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
+        var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
+        var volume = Find(layout, name);
+        _owners = [.. volume.Owners.Where(owner => status.Nodes.Any(node => node.Name == owner && node.State == "up"))];
+        var recorded = await FindRecordedAsync(layout);
+        var facts = new VolumeFacts(
+            layout,
+            volume,
+            (await cluster.CallAsync(RoleApi.Get.At(volume.Role), cancellationToken)).Summary,
+            options
+        )
+        {
+            IsClusterStopped = status.Stopped,
+            Dependents =
+            [
+                .. status.Roles.Where(role =>
+                    volume.Dependents.Contains(role.Name) && role.Desired == DesiredState.Online
+                ),
+            ],
+            Recorded = recorded
+                ?.Volumes.FirstOrDefault(one => one.Id == volume.Id && one.Device == volume.Device)
+                ?.Disk,
+            Declared = (await InspectAsync(volume.Device, problems: [])).FirstOrDefault().Disk,
+        };
+        facts = facts with { Targets = await InspectAsync(VolumePlanner.DeviceOf(facts), _problems) };
+
+        var snapshots = await context.SnapshotsAsync(cancellationToken);
+        var snapshot = options.Snapshot is { } id and not "latest"
+            ? new SnapshotChoice(id, "").Find([.. snapshots], SnapshotFilter.All)
+            : snapshots.FirstOrDefault(one => options.Snapshot is null && one.LastingId == facts.Unfinished?.Snapshot)
+                ?? VolumeSnapshots.FindLatest(snapshots, volume, facts.Uuid);
+        return facts with
+        {
+            Snapshot = snapshot,
+            SnapshotWarnings =
+                options.Snapshot is null or "latest" && facts.Unfinished is null
+                    ? [.. VolumeSnapshots.SkipWarnings(snapshots, volume, facts.Uuid)]
+                    : [],
+            Content = snapshot is null
+                ? null
+                : await SnapshotContent.ReadAsync(
+                    await context.BlobsAsync(cancellationToken),
+                    snapshot,
+                    volume.Path,
+                    cancellationToken
+                ),
+            NodeVault = snapshot is null ? null : await FindNodeVaultAsync(layout, recorded, snapshot),
+            NodeProblems = _problems,
+        };
+    }
+
+    private async Task<ClusterLayout?> FindRecordedAsync(ClusterLayout layout)
+    {
+        try
+        {
+            return (await context.FindManifestAsync(layout.Id, cancellationToken))?.Layout;
+        }
+        catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
+        {
+            context.Warn($"The cluster manifest is not used. {error.Message}");
+            return null;
+        }
+    }
+
+    private Task<List<(string Node, DiskFacts Disk)>> InspectAsync(string device, List<string> problems) =>
+        AskOwnersAsync(
+            node =>
+                cluster.CallAsync(
+                    DisasterRecoveryApi.InspectDisk.At(node),
+                    new InspectDiskRequest(device),
+                    cancellationToken
+                ),
+            problems
+        );
+
+    /// <summary>The nodes may know the vault under another location or password file, so those of their current and recorded jobs are tried too.</summary>
+    private async Task<JobVault?> FindNodeVaultAsync(ClusterLayout layout, ClusterLayout? recorded, Snapshot snapshot)
+    {
+        JobVault[] given = context.PasswordFile is { } file ? [new(context.VaultLocation, file)] : [];
+        var ofJobs = layout
+            .Vaults.Concat(recorded?.Vaults ?? [])
+            .Select(vault => new JobVault(vault.Location, vault.PasswordFile));
+        List<string> failures = [];
+        foreach (var vault in given.Union(ofJobs.OrderBy(vault => vault.Location != context.VaultLocation)))
+        {
+            List<string> problems = [];
+            var request = new FindSnapshotRequest(vault.Location, vault.PasswordFile, snapshot.Id);
+            var able = await AskOwnersAsync(
+                node => cluster.CallAsync(DisasterRecoveryApi.FindSnapshot.At(node), request, cancellationToken),
+                problems
+            );
+            if (able.Count > 0)
+            {
+                _problems.AddRange(problems);
+                return vault;
+            }
+
+            failures.AddRange(problems.Take(1));
+        }
+
+        _problems.AddRange(failures);
+        return null;
+    }
+
+    private async Task<List<(string Node, T Answer)>> AskOwnersAsync<T>(
+        Func<string, Task<T>> ask,
+        List<string> problems
+    )
+    {
+        List<(string, T)> answers = [];
+        foreach (var (node, call) in _owners.Select(node => (node, ask(node))).ToList())
+        {
+            try
+            {
+                answers.Add((node, await call));
+            }
+            catch (HoldfastException error) when (error.Kind != ErrorKind.Forbidden || error.Code != "access.denied")
+            {
+                problems.Add($"Node {node}: {error.Message}");
+            }
+        }
+
+        return answers;
+    }
+}

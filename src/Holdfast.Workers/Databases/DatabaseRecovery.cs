@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
+
+namespace Holdfast.Workers.Databases;
+
+/// <summary>Chooses the backups and the recovery target of a database, for the CLI and for restore jobs.</summary>
+internal static class DatabaseRecovery
+{
+    /// <summary>The database's chain. An unreadable snapshot is a warning, because it may have the newest log.</summary>
+    public static async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(
+        VaultRepository vault,
+        DatabaseWanted database,
+        Action<string> warn,
+        CancellationToken cancellationToken
+    )
+    {
+        ConcurrentQueue<string> unreadable = [];
+        var all = await SnapshotFiles.ListAsync(
+            vault,
+            (file, error) => unreadable.Enqueue(DatabaseTexts.Unreadable(file, error)),
+            cancellationToken
+        );
+        foreach (var warning in unreadable)
+            warn(warning);
+        var chain = DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id);
+        // A WAL backup may have finished since the index was read, and its files would look like a gap.
+        if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
+            await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
+        return (DatabaseCatalog.Until(chain, database.UntilSnapshot), [.. unreadable]);
+    }
+
+    /// <exception cref="UsageException">More than one target is set.</exception>
+    public static RecoveryTarget TargetOf(DatabaseWanted database) =>
+        database switch
+        {
+            { Time: null, Lsn: null, Transaction: null, Immediate: false } => RecoveryTarget.Latest,
+            { Time: { } time, Lsn: null, Transaction: null, Immediate: false } => new RecoveryTarget.Moment(time),
+            { Time: null, Lsn: { } lsn, Transaction: null, Immediate: false } => new RecoveryTarget.Place(lsn),
+            { Time: null, Lsn: null, Transaction: { } id, Immediate: false } => new RecoveryTarget.Transaction(id),
+            { Time: null, Lsn: null, Transaction: null, Immediate: true } => RecoveryTarget.Immediate,
+            _ => throw new UsageException(
+                "target-twice",
+                "More than one recovery target is set.",
+                "Use only one of --target-time, --target-lsn, --target-xid and --immediate."
+            ),
+        } with
+        {
+            Timeline = database.Timeline,
+        };
+}

@@ -1,0 +1,38 @@
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Vault.Backends;
+
+namespace Holdfast.Workers.Databases;
+
+/// <summary>What people read about backups of databases.</summary>
+internal static class DatabaseTexts
+{
+    public static DatabaseBackupInfo Info(DatabaseSnapshot entry)
+    {
+        var summary = entry.Snapshot.Summary;
+        return new(entry.Snapshot.Id, entry.Facts.Name, entry.Facts.Engine, entry.Facts.Id, DatabaseFacts.TypeText(entry.Facts.Type), entry.Snapshot.Time, Position(entry),
+            summary?.TotalBytesProcessed ?? 0, summary?.TotalBytesProcessed ?? 0, summary?.DataAddedPacked ?? 0);
+    }
+
+    public static DatabaseBackupInfo Info(DatabaseBackupResult result) => Info(result.Saved) with { ReadBytes = result.Counts.ReadBytes, AddedBytes = result.Counts.AddedPackedBytes, Warnings = Warnings(result) };
+
+    public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
+        result.ArchiveProblem is { } problem ? [.. result.Warnings, problem] : result.Warnings;
+
+    /// <summary>Nothing tells which database an unreadable snapshot belongs to, or how recent it is.</summary>
+    public static string Unreadable(VaultFile snapshot, HoldfastException error) =>
+        $"{snapshot} cannot be read and may hold this database's latest commits: {error.Message}";
+
+    /// <summary>Counts the checks by result, such as "2 passed, 1 skipped".</summary>
+    public static string Summary(IEnumerable<DatabaseCheck> checks) =>
+        string.Join(", ", checks.CountBy(check => check.Status).Select(count => $"{count.Value} {count.Key}"));
+
+    /// <summary>Where in the log it lies.</summary>
+    private static string Position(DatabaseSnapshot entry)
+    {
+        if (entry.Facts.Engine != PostgresEngine.EngineName) return "";
+        if (TimelineReservation.Of(entry) is { } reserved) return $"timeline {reserved.Timeline} reserved by a restore";
+        if (!entry.IsBase) return string.Join(", ", entry.Facts.AllDetails("wal").Select(range => range.Split('-') is [var first, var last] && first == last ? first : range).Concat(entry.Facts.AllDetails("file").Where(file => file.EndsWith(".history", StringComparison.Ordinal))));
+        return $"{entry.Facts.Detail("start")} to {entry.Facts.Detail("stop")}, timeline {entry.Facts.Detail("timeline")}";
+    }
+}

@@ -1,0 +1,259 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Linux.Files;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Databases;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>
+/// Backs up the database server that runs here, or its log. The chain is the name's, so it goes on wherever the database's role goes. An online backup belongs to its session with the server:
+/// an attempt after the first reads anew, and what was stored before is found in the vault.
+/// </summary>
+internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(DatabaseJob.Kind)
+{
+    protected override void Validate(DatabaseJob job, JobOptionsReader reader) =>
+        reader.Choice("engine", DatabaseEngines.Names);
+
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        if (job is { Role: { } role, Directory.Length: 0 })
+        {
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.not-found",
+                $"There is no replicated database {role} for this job to back up.",
+                "Create the database again, or delete the job."
+            );
+        }
+
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
+        return await opened.WhileLockedAsync(async () =>
+        {
+            var snapshots = await SnapshotFiles.ListAsync(opened.Repository, (_, _) => { }, opened.Working);
+            // A piece of log is never removed for being late: it may be the only copy of what is in it, and twice harms nobody.
+            var late = assignment
+                .Late.Except(
+                    snapshots
+                        .Where(snapshot => DatabaseFacts.Of(snapshot)?.Type == DatabaseBackupType.Log)
+                        .SelectMany(log => new[] { log.Id, log.LastingId })
+                )
+                .ToList();
+            return await LateSnapshots.ReplaceAsync(
+                opened.Repository,
+                snapshots,
+                late,
+                talk.Log,
+                async others =>
+                    assignment.FindWritten(others)
+                    ?? await BackupCommands.AroundAsync(
+                        job.Settings,
+                        talk,
+                        () => BackUpAsync(job, assignment, opened, others, talk),
+                        opened.Working
+                    ),
+                opened.Working
+            );
+        });
+    }
+
+    private async Task<WorkerMessage.Result> BackUpAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        WorkerVault opened,
+        IReadOnlyList<Snapshot> snapshots,
+        WorkerTalk talk
+    )
+    {
+        var (name, begun) = (job.Name, time.GetTimestamp());
+        if (job is { Role: not null, Settings.Type: "log" })
+            return await SaveMemberLogAsync(job, assignment, opened, talk);
+        var result =
+            job.Settings.Type == "log"
+                ? await SaveLogAsync(job, assignment, opened, talk)
+                : await SaveBaseAsync(job, assignment, TypeOf(job, assignment.Due, snapshots, talk), opened, talk);
+        if (result is null)
+        {
+            // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
+            ArchiveHealth.RequireWorking(
+                name,
+                new WalSpool(job.Directory),
+                DatabaseCatalog.Of(snapshots),
+                time.GetUtcNow()
+            );
+        }
+
+        return ResultOf(name, result, begun, talk);
+    }
+
+    /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
+    private async Task<WorkerMessage.Result> SaveMemberLogAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        WorkerVault opened,
+        WorkerTalk talk
+    )
+    {
+        var begun = time.GetTimestamp();
+        var recorder = assignment.RecorderTo(
+            talk,
+            job.Settings.Tags,
+            HeldVolumes.OfDatabase(assignment.Attached, job.Directory)
+        );
+        var saved = await new MemberWalBackup(opened.Repository, time, recorder).RunAsync(
+            job.Name,
+            new(job.Directory),
+            opened.Working
+        );
+        var result = ResultOf(job.Name, saved.Stored, begun, talk);
+        if (saved.LastSegment is not { } last)
+            return result;
+
+        var figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty)
+            .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(saved.SystemId, CultureInfo.InvariantCulture))
+            .Add(DatabaseJob.TimelineFigure, Convert.ToInt64(last[..8], 16))
+            .Add(DatabaseJob.SegmentFigure, PositionOf(last));
+        if (saved.EarlierGap is not { } gap)
+            return result with { Figures = figures };
+
+        // The run still completes: the newest base backup protects every new commit.
+        var missing =
+            gap.First == gap.Last ? $"WAL segment {gap.First}" : $"WAL segments between {gap.First} and {gap.Last}";
+        talk.Log(
+            $"warning: The vault lacks {missing}, so times from there to the next base backup cannot be restored. "
+                + $"If another member has that WAL in {MemberFiles.Spool}, move the role there and run this job."
+        );
+        return result with
+        {
+            Reason = $"{result.Reason}; before the newest base backup, the vault lacks {missing}",
+            Figures = figures
+                .Add(DatabaseJob.GapFirstFigure, PositionOf(gap.First))
+                .Add(DatabaseJob.GapLastFigure, PositionOf(gap.Last)),
+        };
+
+        static long PositionOf(string segment) => Convert.ToInt64(segment[8..], 16);
+    }
+
+    private WorkerMessage.Result ResultOf(string name, DatabaseBackupResult? result, long begun, WorkerTalk talk)
+    {
+        if (result is null)
+            return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
+
+        if (result.Gap is { } gap)
+        {
+            // Permanent, because a second attempt would find the snapshot and report success.
+            var error = WalGaps.Error(gap);
+            return new WorkerMessage.Result(
+                Completed: false,
+                $"{error.Message} {error.Hint} [{error.Code}]",
+                ErrorClass.Permanent,
+                Snapshot: result.Saved.Snapshot.Id
+            );
+        }
+
+        foreach (var warning in DatabaseTexts.Warnings(result))
+            talk.Log("warning: " + warning);
+        var problem = result.ArchiveProblem is null ? "" : "; " + result.ArchiveProblem.TrimEnd('.');
+        var (facts, counts) = (result.Saved.Facts, result.Counts);
+        return new WorkerMessage.Result(
+            Completed: true,
+            $"{DatabaseFacts.TypeText(facts.Type)} backup of {name}, snapshot {result.Saved.Snapshot.ShortId}{problem}",
+            Snapshot: result.Saved.Snapshot.Id,
+            Figures: ImmutableSortedDictionary<string, long>
+                .Empty.Add("files", counts.Files)
+                .Add("bytes", counts.ProcessedBytes)
+                .Add("bytesRead", counts.ReadBytes)
+                .Add("bytesAdded", counts.AddedPackedBytes)
+                .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds)
+                .AddRange(
+                    result.ArchiveProblem is null ? [] : [KeyValuePair.Create(DatabaseJob.ArchiveFailingFigure, 1L)]
+                )
+        );
+    }
+
+    private Task<DatabaseBackupResult?> SaveLogAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        WorkerVault opened,
+        WorkerTalk talk
+    )
+    {
+        var folder = job.Directory;
+        new WalSpool(folder).RequireExists();
+        return new PostgresLogBackup(
+            opened.Repository,
+            time,
+            assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfDatabase(assignment.Attached, folder))
+        ).RunAsync(job.Name, new WalSpool(folder), opened.Working);
+    }
+
+    private async Task<DatabaseBackupResult?> SaveBaseAsync(
+        DatabaseJob job,
+        WorkerAssignment assignment,
+        DatabaseBackupType type,
+        WorkerVault opened,
+        WorkerTalk talk
+    )
+    {
+        var engine = DatabaseEngines.Running(
+            job.Engine ?? PostgresEngine.EngineName,
+            job.Name,
+            job.Directory,
+            job.Superuser,
+            job.Socket,
+            job.Programs,
+            time
+        );
+        if (assignment.Attempt > 1)
+            talk.Log(
+                $"attempt {assignment.Attempt} restarts the base backup, which cannot be resumed; data already in the vault is not uploaded again"
+            );
+        var backup = new DatabaseBackup(
+            opened.Repository,
+            time,
+            assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfDatabase(assignment.Attached, job.Directory))
+        );
+        return await talk.WhileTellingAsync(
+            () => backup.Progress,
+            time,
+            () => backup.RunAsync(engine, type, issue => talk.Log($"{issue.Path}: {issue.Message}"), opened.Working)
+        );
+    }
+
+    private static DatabaseBackupType TypeOf(
+        DatabaseJob job,
+        DateTimeOffset due,
+        IReadOnlyList<Snapshot> snapshots,
+        WorkerTalk talk
+    )
+    {
+        var wanted = job.Settings.Type switch
+        {
+            "full" => DatabaseBackupType.Full,
+            "differential" => DatabaseBackupType.Differential,
+            _ => DatabaseBackupType.Incremental,
+        };
+        return FullBackups.IsDue(
+            job.Settings,
+            due,
+            DatabaseCatalog
+                .Of(snapshots)
+                .LastOrDefault(entry => entry.Facts.Name == job.Name && entry.Facts.Type == DatabaseBackupType.Full)
+                ?.Snapshot,
+            talk.Log
+        )
+            ? DatabaseBackupType.Full
+            : wanted;
+    }
+}

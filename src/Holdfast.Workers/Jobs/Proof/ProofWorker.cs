@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Globalization;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Proofs;
+using Holdfast.Protection.Volumes;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Databases;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>
+/// Proves that the newest snapshot can be restored: by restoring it to scratch and comparing, or, where it is of a database, by starting the server on it. What it finds is the run's row in
+/// the ledger: the evidence, and by its end the evidence's age.
+/// </summary>
+internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob.Kind)
+{
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        ProofJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var scratch = Path.Combine(job.Scratch, $"holdfast-proof-{assignment.Job}");
+        await using var opened = await WorkerVault.OpenAsync(
+            job.Vault,
+            assignment,
+            VaultUse.Shared,
+            talk,
+            time,
+            stop,
+            asItIs: true
+        );
+        return await opened.WhileLockedAsync(async () =>
+        {
+            ConcurrentQueue<string> unreadable = [];
+            var all = await SnapshotFiles.ListAsync(
+                opened.Repository,
+                (file, error) =>
+                {
+                    talk.Log($"skipped {file}: {error.Message}");
+                    unreadable.Enqueue(DatabaseTexts.Unreadable(file, error));
+                },
+                opened.Working
+            );
+            await opened.Repository.LoadIndexAsync(opened.Working); // After the list, so that it covers a backup that has just finished.
+            var filter = new SnapshotFilter
+            {
+                Hosts = job.Host is { } host ? [host] : [],
+                TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [],
+            };
+            var newest = all.LastOrDefault(filter.Matches)
+                ?? throw new HoldfastException(
+                    ErrorKind.NotFound,
+                    "proof.nothing",
+                    "The vault has no snapshot to verify.",
+                    "Run a backup first, or check the job's host and tags."
+                );
+            talk.Log(
+                $"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"
+            );
+            if (job.Boot is { } boot)
+            {
+                if (
+                    !newest.Facts.IsMachine
+                    && await ImageSnapshot.FindAsync(opened.Repository, newest, opened.Working) is null
+                )
+                    throw new HoldfastException(
+                        ErrorKind.Invalid,
+                        "image.not-one",
+                        $"Snapshot {newest.ShortId} is not an image, so it cannot be booted.",
+                        "Set the job's host and tags to select images, or remove boot."
+                    );
+                var restored = await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
+                return restored.Completed
+                    ? await new BootProof(opened, talk, time).RunAsync(restored, newest, boot, scratch)
+                    : restored;
+            }
+
+            return DatabaseFacts.Of(newest) is { } database
+                ? await ProveAsync(
+                    opened,
+                    DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id),
+                    unreadable,
+                    newest,
+                    scratch,
+                    job.Programs,
+                    talk
+                )
+                : await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
+        });
+    }
+
+    private async Task<WorkerMessage.Result> ProveAsync(
+        WorkerVault opened,
+        Snapshot snapshot,
+        string scratch,
+        long? sample,
+        WorkerTalk talk
+    )
+    {
+        var begun = time.GetTimestamp();
+        var proof = new SnapshotProof(opened.Repository, time);
+        var found = await talk.WhileTellingAsync(proof.Meter.Read, time, () => proof.RunAsync(
+                new ProofRequest
+                {
+                    Tree = snapshot.Tree,
+                    Scratch = scratch,
+                    SampleBytes = sample,
+                    OnFinding = talk.Log,
+                },
+                opened.Working
+            ));
+        var what =
+            $"{(sample is null ? "" : "a sample of ")}snapshot {snapshot.ShortId} of {snapshot.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)}Z";
+        var figures = FiguresOf(snapshot, begun)
+            .Add("files", found.Files)
+            .Add("bytes", found.Bytes)
+            .Add("verified", found.VerifiedFiles)
+            .Add("sourceSame", found.SourceSame)
+            .Add("sourceChanged", found.SourceChanged)
+            .Add("sourceDiffers", found.SourceDiffers)
+            .Add("failures", found.Failures);
+        return found.IsProven
+            ? new WorkerMessage.Result(
+                Completed: true,
+                $"{what} was restored and verified: {Phrases.Count((int)found.Files, "file", "files")}, {SizeText.Format(found.Bytes)}",
+                Figures: figures,
+                Proved: snapshot.LastingId
+            )
+            : new WorkerMessage.Result(
+                Completed: false,
+                found.Files == 0
+                    ? $"{what} has no files to verify"
+                    : $"{what} failed verification: {found.Failures} failed, {found.SourceDiffers} differ from their source; see the job's log",
+                ErrorClass.Permanent,
+                Figures: figures,
+                Proved: snapshot.LastingId
+            );
+    }
+
+    private async Task<WorkerMessage.Result> ProveAsync(
+        WorkerVault opened,
+        IReadOnlyList<DatabaseSnapshot> chain,
+        IEnumerable<string> unreadable,
+        Snapshot newest,
+        string scratch,
+        string? programs,
+        WorkerTalk talk
+    )
+    {
+        var (begun, facts) = (time.GetTimestamp(), chain[^1].Facts);
+        var engine = DatabaseEngines.Of(facts, programs, time);
+        if (Directory.Exists(scratch))
+            Directory.Delete(scratch, recursive: true); // Of a proof that was killed.
+        DatabaseProof proof;
+        try
+        {
+            proof = (
+                await new DatabaseRehearsal(engine, opened.Repository, time).ProveLatestAsync(
+                    chain,
+                    scratch,
+                    opened.Working
+                )
+            ).WithUnreadable(unreadable);
+        }
+        finally
+        {
+            if (Directory.Exists(scratch))
+                Directory.Delete(scratch, recursive: true);
+        }
+
+        foreach (var check in proof.Checks)
+            talk.Log($"{check.Status}: {check.What}: {check.Finding}");
+        foreach (var warning in proof.Warnings)
+            talk.Log("warning: " + warning);
+        var bad = proof.Checks.Count(check => !check.IsGood && !check.IsSkipped);
+        var figures = FiguresOf(newest, begun)
+            .Add("bytes", proof.Bytes)
+            .Add("logs", proof.Logs)
+            .Add("checks", proof.Checks.Count)
+            .Add("checksBad", bad)
+            .Add("checksSkipped", proof.Checks.Count(check => check.IsSkipped))
+            .Add("restoreMilliseconds", (long)proof.RestoreTook.TotalMilliseconds)
+            .Add("recoveryMilliseconds", (long)proof.RecoveryTook.TotalMilliseconds);
+        return proof.IsProven
+            ? new WorkerMessage.Result(
+                Completed: true,
+                $"database {facts.Name} was restored and its server started on it, at {proof.ReachedPoint}; checks: {DatabaseTexts.Summary(proof.Checks)}",
+                Figures: figures,
+                Proved: newest.LastingId
+            )
+            : new WorkerMessage.Result(
+                Completed: false,
+                $"database {facts.Name} failed verification: {proof.Failure?.TrimEnd('.') ?? $"{bad} of {proof.Checks.Count} checks failed; see the job's log"}",
+                ErrorClass.Permanent,
+                Figures: figures,
+                Proved: newest.LastingId
+            );
+    }
+
+    private ImmutableSortedDictionary<string, long> FiguresOf(Snapshot snapshot, long begun) =>
+        ImmutableSortedDictionary<string, long>
+            .Empty.Add("snapshotUnixSeconds", snapshot.Time.ToUnixTimeSeconds())
+            .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds);
+}

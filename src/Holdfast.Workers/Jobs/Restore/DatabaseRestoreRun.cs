@@ -1,0 +1,84 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Repository;
+using Holdfast.Workers.Databases;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>One attempt to restore or dump a database. It never overwrites, so it cannot resume.</summary>
+internal sealed class DatabaseRestoreRun(
+    RestoreJob job,
+    DatabaseWanted database,
+    VaultRepository vault,
+    WorkerReport report,
+    WorkerTalk talk,
+    TimeProvider time
+)
+{
+    private readonly DatabaseRestoreMeter _meter = new(time);
+
+    public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
+    {
+        var target = DatabaseRecovery.TargetOf(database);
+        var (chain, _) = await DatabaseRecovery.ChainAsync(vault, database, report.Warn, stop);
+        var engine = DatabaseEngines.Of(chain[0].Facts, job.Programs, time);
+        var restored = await report.WhileAsync(
+            () =>
+                database.Only is { } only
+                    ? new DatabaseRehearsal(engine, vault, time) { Meter = _meter }.DumpAsync(
+                        chain,
+                        target,
+                        database.Base,
+                        new(only, job.Target) { Tables = [.. database.Tables ?? []], AsText = true },
+                        DatabaseEngines.DefaultScratch,
+                        stop
+                    )
+                    : engine.RestoreAsync(
+                        new()
+                        {
+                            Vault = vault,
+                            Chain = chain,
+                            Folder = job.Target,
+                            Target = target,
+                            Base = database.Base,
+                            ReplaceSource = database.ReplaceSource,
+                            Meter = _meter,
+                        },
+                        stop
+                    ),
+            _meter.Read
+        );
+        foreach (var warning in restored.Warnings)
+            report.Warn(warning);
+        var result = database.Only is null ? Restored(restored) : Dumped(restored);
+        return RestoreWorker.RepairFailure(restored.Base.Snapshot, job.Target) is { } failure ? throw failure : result;
+    }
+
+    private WorkerMessage.Result Restored(RestoredDatabase restored)
+    {
+        foreach (var note in restored.Notes)
+            talk.Log(note);
+        talk.Log($"Start the server: {restored.StartCommand}");
+        if (restored.ConnectCommand is { } connect)
+            talk.Log($"Connect to it: {connect}");
+        var role = database.ReplaceSource ? "the source's replacement" : "an isolated copy";
+        return report.Completed(
+            $"Restored '{database.Name}' to {restored.Folder} as {role}, from base {restored.Base.Snapshot.ShortId}. The job's log has the start command.",
+            ("bytes", restored.Bytes),
+            ("logs", restored.Logs.Count)
+        );
+    }
+
+    private WorkerMessage.Result Dumped(RestoredDatabase restored)
+    {
+        var bytes = new FileInfo(job.Target).Length;
+        return report.Completed(
+            $"Dumped '{database.Only}' to {job.Target}: {SizeText.Format(bytes)}.",
+            ("bytes", bytes),
+            ("logs", restored.Logs.Count)
+        );
+    }
+}

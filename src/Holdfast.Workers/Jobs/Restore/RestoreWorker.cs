@@ -1,0 +1,136 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>
+/// Restores files, an image or a database. Only a first attempt may overwrite: by the next, an application may have
+/// written newer data to the target, or another disk may be mounted there.
+/// </summary>
+internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(RestoreJob.Kind)
+{
+    protected override bool ConflictsArePermanent => true;
+
+    protected override void Validate(RestoreJob job, JobOptionsReader reader) =>
+        reader.Try("include", () => new PatternList(job.Include));
+
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        RestoreJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var report = new WorkerReport(talk, time);
+        await using var vault = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Read, talk, time, stop);
+
+        // As in the CLI, a lost lock does not stop a restore. At worst, a prune makes it fail later.
+        await OpenedVault.LoadIndexAsync(vault.Repository, report.Warn, stop);
+        return job.Database is { } database
+            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time).RunAsync(stop)
+            : await RestoreSnapshotAsync(job, assignment, vault, report, talk, stop);
+    }
+
+    private async Task<WorkerMessage.Result> RestoreSnapshotAsync(
+        RestoreJob job,
+        WorkerAssignment assignment,
+        WorkerVault vault,
+        WorkerReport report,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
+    {
+        var (request, earlier) = (RestoreCheckpoint.RequestOf(job), RestoreCheckpoint.Read(assignment.Checkpoint));
+        var choice = SnapshotChoice.Parse(job.Snapshot!);
+        if (earlier?.Request == request)
+            choice = choice with { Name = earlier.Snapshot };
+        var restore = await SnapshotRestore.FindAsync(
+            vault.Repository,
+            choice,
+            SnapshotSelection.Any(time),
+            report,
+            time,
+            stop
+        );
+        var outcome = await restore.RunAsync(
+            new()
+            {
+                Target = job.Target,
+                Includes = job.Include,
+                Inside = job.Inside,
+                Verify = true,
+                ConfirmOverwrite = ConfirmAsync,
+            },
+            stop
+        );
+
+        var resumed = earlier?.Request == request ? " Resumed after an interruption." : "";
+        var result = report.Completed(
+            NameText.ForPeople(string.Join(' ', outcome.Summary)) + resumed,
+            FiguresOf(outcome)
+        );
+        var failure = outcome.Failure
+            ?? RepairFailure(restore.Snapshot, job.Target)
+            ?? MatchFailure(outcome, restore.Snapshot);
+        return failure is not null ? ResultOf(failure) with { Figures = result.Figures } : result;
+
+        async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
+        {
+            var overwrites = job.Overwrite && assignment.Checkpoint is null;
+            if (!overwrites && await findConflict() is { } path)
+                throw assignment.Checkpoint is null
+                    ? RestoreChecks.WouldOverwrite(path)
+                    : Interrupted(assignment.Job, path);
+            await talk.CheckpointAsync(new RestoreCheckpoint(request, restore.Snapshot.Id).ToJson(), stop);
+        }
+    }
+
+    /// <summary>Nobody reads the warnings of a job that succeeds, so a restore that lacks data fails.</summary>
+    internal static HoldfastException? RepairFailure(Snapshot snapshot, string target) =>
+        snapshot.HasTag(ReservedTags.Repaired)
+            ? new(
+                ErrorKind.Conflict,
+                "restore.snapshot-repaired",
+                $"Snapshot {snapshot.ShortId} was repaired and lacks data. "
+                    + $"The rest was restored to {NameText.ForPeople(target)}.",
+                "Restore missing or corrupt files from an older snapshot or a copy of the vault."
+            )
+            : null;
+
+    private static HoldfastException? MatchFailure(RestoreOutcome outcome, Snapshot snapshot) =>
+        outcome.Files is { Unmatched: { Count: > 0 } patterns }
+            ? new(
+                ErrorKind.NotFound,
+                "restore.partial-match",
+                NameText.ForPeople(
+                    $"No file in snapshot {snapshot.ShortId} matches '{string.Join("', '", patterns)}'."
+                ),
+                $"The rest was restored. List the paths with 'holdfast ls {snapshot.ShortId}', and correct include."
+            )
+            : null;
+
+    private static (string, long)[] FiguresOf(RestoreOutcome outcome) =>
+        outcome.Files is { } files
+            ?
+            [
+                ("files", files.FilesRestored),
+                ("bytes", files.BytesRestored),
+                ("writtenBytes", files.BytesWritten),
+                ("verified", files.FilesVerified),
+                ("overwritten", files.Overwritten),
+                ("failures", files.Failures),
+            ]
+            : [("bytes", outcome.Image!.Length), ("writtenBytes", outcome.Image.BytesWritten)];
+
+    private static HoldfastException Interrupted(string job, string path) =>
+        new HoldfastException(
+            ErrorKind.Conflict,
+            "restore.interrupted",
+            $"The restore was interrupted and is incomplete. Continuing would overwrite {NameText.ForPeople(path)}, which may have changed since.",
+            $"Check the target. Then restore again with overwrite, or with 'holdfast job run {job}' if it has overwrite: on."
+        );
+}

@@ -1,0 +1,124 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Reporting;
+using Holdfast.Store;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>Which lock a worker takes.</summary>
+internal enum VaultUse
+{
+    /// <summary>A shared lock, to add or to check.</summary>
+    Shared,
+
+    /// <summary>An exclusive lock, to remove or rewrite.</summary>
+    Exclusive,
+
+    /// <summary>A shared lock if the vault can store one. A full or read-only vault must still be readable.</summary>
+    Read,
+}
+
+/// <summary>The vault of a job, opened and locked for its worker.</summary>
+internal sealed class WorkerVault : IAsyncDisposable
+{
+    // A lock whose owner lost power is stale after half an hour, where no ledger says so sooner: a worker that gave up before would fail for nothing.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(40);
+    private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
+
+    private readonly IVaultBackend _backend;
+    private readonly VaultLock? _lock;
+    private readonly CancellationTokenSource _working;
+
+    private WorkerVault(IVaultBackend backend, VaultRepository repository, VaultLock? held, CancellationToken stop)
+    {
+        (_backend, Repository, _lock) = (backend, repository, held);
+        _working = CancellationTokenSource.CreateLinkedTokenSource(stop, held?.Lost ?? default);
+    }
+
+    public VaultRepository Repository { get; }
+
+    public VaultLock Lock => _lock ?? throw new InvalidOperationException("The vault was opened for reading without a lock.");
+
+    /// <summary>Gets the token of the work: the worker shall stop, or its lock is lost.</summary>
+    public CancellationToken Working => _working.Token;
+
+    /// <summary>Opens the vault and waits for the lock.</summary>
+    /// <param name="asItIs">Whether everything is asked of the vault itself: who looks whether it is whole must not look at copies.</param>
+    public static Task<WorkerVault> OpenAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, CancellationToken stop, bool asItIs = false) =>
+        talk.PhaseAsync("open vault", () => OpenNowAsync(vault, assignment, use, talk, time, asItIs, stop));
+
+    private static async Task<WorkerVault> OpenNowAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, bool asItIs, CancellationToken stop)
+    {
+        var place = vault.Location;
+        var url = VaultUrl.Parse(place);
+        using var password = PasswordFiles.Read(vault.PasswordFile, assignment.Logins);
+        var backend = VaultCache.Before(VaultBackends.Open(url, new VaultConnectOptions
+        {
+            UploadBytesPerSecond = assignment.BytesPerSecond, DownloadBytesPerSecond = assignment.ReadBytesPerSecond, Time = time, Environment = VaultLogin.EnvironmentOf(assignment.Logins, place, Environment.GetEnvironmentVariable),
+        }), url, asItIs ? null : VaultCache.FolderIn(assignment.Cache), time);
+        VaultRepository? repository = null;
+        try
+        {
+            repository = await VaultRepository.OpenAsync(backend, password, new VaultOptions { KeyCache = KeyCaching.Of(vault.KeyCache) }, stop);
+            VaultCache.Use(backend, repository);
+            return new WorkerVault(backend, repository, await LockAsync(repository, use, assignment.Party is { } name ? new LockParty(name, talk.IsOverAsync) : null, talk, time, stop), stop);
+        }
+        catch
+        {
+            if (repository is not null) await repository.DisposeAsync();
+            await backend.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Does the work, and says so when the lock was lost on the way.</summary>
+    /// <exception cref="HoldfastException">Code <c>vault.lock-lost</c>, or what the work throws.</exception>
+    public async Task<T> WhileLockedAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (OperationCanceledException) when (_lock is { Lost.IsCancellationRequested: true })
+        {
+            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {_backend.Location} was lost.", "The run resumes from its checkpoint.");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _working.Dispose();
+        if (_lock is not null) await _lock.DisposeAsync();
+        await Repository.DisposeAsync();
+        await _backend.DisposeAsync();
+    }
+
+    private static async Task<VaultLock?> LockAsync(VaultRepository repository, VaultUse use, LockParty? party, WorkerTalk talk, TimeProvider time, CancellationToken stop)
+    {
+        string? told = null;
+        for (var begun = time.GetTimestamp(); ;)
+        {
+            try
+            {
+                return use == VaultUse.Exclusive ? await VaultLock.ExcludeAsync(repository, party, time, stop) : await VaultLock.ShareAsync(repository, party, time, stop);
+            }
+            catch (HoldfastException refused) when (use == VaultUse.Read && VaultWarnings.ForMissingLock(refused) is { } warning)
+            {
+                talk.Log($"warning: {warning}");
+                return null;
+            }
+            catch (HoldfastException held) when (held.Code == "lock.held" && time.GetElapsedTime(begun) < LongestWait)
+            {
+                if (told is null) talk.Log($"waiting: {told = held.Message}");
+            }
+
+            await time.PauseAsync(LookPause, stop);
+            stop.ThrowIfCancellationRequested();
+        }
+    }
+}

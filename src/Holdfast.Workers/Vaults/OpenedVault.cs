@@ -1,0 +1,38 @@
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>A vault that a command or a helper has opened, with the back end that it is on.</summary>
+internal sealed class OpenedVault(IVaultBackend backend, VaultRepository repository, Action<string> warn, TimeProvider time) : IAsyncDisposable
+{
+    private IAsyncDisposable? _held;
+
+    public VaultRepository Repository { get; } = repository;
+
+    /// <summary>Takes a shared lock until this is disposed, so that no prune removes what is being read; then as <see cref="LoadedAsync"/>.</summary>
+    /// <exception cref="HoldfastException"><c>lock.held</c>, or what the back end says.</exception>
+    public async Task<VaultRepository> LockedAsync(CancellationToken cancellationToken)
+    {
+        _held = await ReadLock.TakeAsync(Repository, warn, time, cancellationToken);
+        return await LoadedAsync(cancellationToken);
+    }
+
+    /// <summary>Reads the index, and returns the vault, ready to read blobs. An index file that cannot be read is named and left out: what others list can still be read.</summary>
+    public async Task<VaultRepository> LoadedAsync(CancellationToken cancellationToken)
+    {
+        await LoadIndexAsync(Repository, warn, cancellationToken);
+        return Repository;
+    }
+
+    /// <inheritdoc cref="LoadedAsync"/>
+    public static Task LoadIndexAsync(VaultRepository vault, Action<string> warn, CancellationToken cancellationToken) =>
+        vault.LoadIndexAsync((_, error) => warn($"{error.Message.TrimEnd('.')}. Data listed only in this file is unavailable. Rebuild the index: holdfast vault repair index"), cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_held is { } held) await held.DisposeAsync();
+        await Repository.DisposeAsync();
+        await backend.DisposeAsync();
+    }
+}

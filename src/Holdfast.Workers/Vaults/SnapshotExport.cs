@@ -1,0 +1,71 @@
+using System.Text.Json.Serialization;
+using Holdfast.Blocks.Exports;
+using Holdfast.Blocks.Machines;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Images;
+using Holdfast.Protection.Machines;
+using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>The export of a snapshot, for the command and the job. The vault is locked and its index loaded.</summary>
+internal sealed class SnapshotExport(VaultRepository vault, IOperationReport report, TimeProvider time)
+{
+    public async Task<(ExportSummary Summary, Snapshot Snapshot)> RunAsync(
+        SnapshotChoice choice,
+        SnapshotFilter filter,
+        ExportRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (choice.Path.Length > 0)
+            throw new UsageException("image-option", "An export is of a whole image.", $"Remove ':{choice.Path}'.");
+        var leftOut = VaultWarnings.LeftOut(report.Warn);
+        var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter, leftOut, cancellationToken);
+        RestoreChecks.CheckCompleteness(report.Warn, choice, snapshot);
+
+        var meter = new ImageMeter(request.Target, time);
+        request = request with { Progress = meter };
+        var disk = snapshot.Facts.IsMachine
+            ? new MachineDisk(await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken), time)
+            {
+                OnIssue = report.Issue,
+            }
+            : null;
+        var result = await report.WhileAsync(
+            () =>
+                disk is null
+                    ? ImageExport.RunAsync(vault, snapshot, request, cancellationToken)
+                    : ImageExport.RunAsync(disk, request, cancellationToken),
+            () => meter.Read() is var converted && (disk is null || converted.BytesDone > 0) ? converted : disk.Progress
+        );
+        if (result.PaddingBytes > 0)
+            report.Warn(
+                $"The image does not end at a sector boundary, so {result.PaddingBytes} zero bytes were appended."
+            );
+        return (
+            new("summary", snapshot.Id, request.Format, request.Target, result.ImageBytes, result.AllocatedBytes),
+            snapshot
+        );
+    }
+}
+
+internal sealed record ExportSummary(
+    string MessageType,
+    string Snapshot,
+    string Format,
+    string Target,
+    long ImageBytes,
+    long AllocatedBytes
+)
+{
+    public string Describe() =>
+        $"Exported snapshot {Snapshot[..8]} to {NameText.ForPeople(Target)}: a {Format} disk of "
+        + $"{SizeText.Format(ImageBytes)} that takes {SizeText.Format(AllocatedBytes)}.";
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(ExportSummary))]
+internal sealed partial class ExportJson : JsonSerializerContext;

@@ -1,0 +1,280 @@
+using Holdfast.Blocks.ImageFiles;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Images;
+using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
+using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Volumes;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>Restores the files or the image of a snapshot, for the CLI and for restore jobs.</summary>
+/// <param name="directory">The directory in the snapshot to restore; empty for all of it.</param>
+internal sealed class SnapshotRestore(
+    VaultRepository vault,
+    Snapshot snapshot,
+    string directory,
+    IOperationReport report,
+    TimeProvider time
+)
+{
+    public Snapshot Snapshot => snapshot;
+
+    private string RepairNote =>
+        snapshot.HasTag(ReservedTags.Repaired) ? "; the snapshot was repaired and lacks data" : "";
+
+    /// <summary>Finds the snapshot, and warns if it is incomplete.</summary>
+    public static async Task<SnapshotRestore> FindAsync(
+        VaultRepository vault,
+        SnapshotChoice choice,
+        SnapshotFilter filter,
+        IOperationReport report,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var found = await SnapshotFiles.FindAsync(
+            vault,
+            choice,
+            filter,
+            VaultWarnings.LeftOut(report.Warn),
+            cancellationToken
+        );
+        RestoreChecks.CheckCompleteness(report.Warn, choice, found);
+        return new(vault, found, choice.Path, report, time);
+    }
+
+    public async Task<RestoreOutcome> RunAsync(SnapshotRestoreOptions options, CancellationToken cancellationToken) =>
+        options.Inside ? await RestoreInsideAsync(options, cancellationToken)
+        :
+        // A directory in an image snapshot selects the files that the image consists of.
+        directory.Length == 0
+        && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
+            ? await RestoreImageAsync(image, options, cancellationToken)
+        : await RestoreFilesAsync(options, inside: null, cancellationToken);
+
+    private async Task<RestoreOutcome> RestoreInsideAsync(
+        SnapshotRestoreOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.ConfirmDelete is not null)
+            throw new UsageException("invalid", "--delete cannot be combined with --inside.", "Remove --delete.");
+        await using var image = await OpenedImage.OpenAsync(
+            vault,
+            snapshot,
+            directory,
+            report.Warn,
+            time,
+            cancellationToken
+        );
+        var files = ImageFileTree.ForRestore(image, directory, options.Selection, report.Warn);
+        return await RestoreFilesAsync(options, files, cancellationToken);
+    }
+
+    private async Task<RestoreOutcome> RestoreImageAsync(
+        StoredImage image,
+        SnapshotRestoreOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.FileOption() is { } option)
+            throw new UsageException(
+                "image-option",
+                $"Snapshot {snapshot.ShortId} is a volume image, so {option} does not apply.",
+                "Remove the option."
+            );
+        var (target, source, started) = (options.Target, snapshot.Paths[0], time.GetTimestamp());
+        Utf8Values.RequireUtf8(target, "--target");
+        if (target.EndsWith('/'))
+            Directory.CreateDirectory(target);
+        if (Directory.Exists(target))
+            target = Path.Join(target, Path.GetFileName(source));
+
+        await options.ConfirmOverwrite(target == source, () => Task.FromResult(Path.Exists(target) ? target : null));
+        var meter = new ImageMeter(target, time);
+        var result = await report.WhileAsync(
+            () => new VolumeRestore(vault).RunAsync(image, target, options.Verify, meter, cancellationToken),
+            meter.Read
+        );
+
+        var (length, elapsed) = (image.Layout.Length, time.GetElapsedTime(started));
+        List<string> summary =
+        [
+            $"Restored the image of {source} ({SizeText.Format(length)}) from snapshot {snapshot.ShortId} to {target} in {Format(elapsed)}{RepairNote}",
+            $"Written: {SizeText.Format(result.WrittenBytes)}; zeroed: {SizeText.Format(result.ClearedBytes)}; unchanged: {SizeText.Format(result.KeptBytes)}.",
+        ];
+        if (options.Verify)
+            summary.Add($"Verified the whole image{RepairNote}.");
+        return new(
+            summary,
+            Image: new(
+                "summary",
+                snapshot.Id,
+                target,
+                length,
+                result.WrittenBytes,
+                result.ClearedBytes,
+                result.KeptBytes,
+                options.Verify,
+                elapsed.TotalSeconds
+            )
+        );
+    }
+
+    private async Task<RestoreOutcome> RestoreFilesAsync(
+        SnapshotRestoreOptions options,
+        ImageFileTree? inside,
+        CancellationToken cancellationToken
+    )
+    {
+        TreeRestore NewRestore() => inside is null ? new(vault, time) : new(inside, time);
+
+        FileIssue? firstIssue = null;
+        var request = new RestoreRequest
+        {
+            Tree = await TreeRestore.FindAsync(
+                inside ?? (IBlobSource)vault,
+                inside?.Root ?? snapshot.Tree,
+                directory,
+                cancellationToken
+            ),
+            Target = options.Target,
+            SourceDirectories = inside is not null
+                ? new HashSet<string>()
+                : RestoreChecks.SourceDirectoriesIn(options.Target, snapshot),
+            Selection = options.Selection,
+            DryRun = options.DryRun is not null,
+            DeleteIn = options.ConfirmDelete is null
+                ? null
+                : await DeleteScope.FindAsync(vault, snapshot, directory, options.Target, cancellationToken),
+            Verify = options.Verify,
+            Sparse = !options.NoSparse,
+            OnIssue = issue =>
+            {
+                firstIssue ??= issue;
+                report.Issue(issue);
+            },
+            OnAction = options.DryRun ?? options.OnAction,
+            Overwrite = options.Overwrite,
+        };
+        options.ConfirmDelete?.Invoke();
+        if (request.DeleteIn is { Paths.Count: 0 })
+            report.Warn("--delete has no effect: no directory here was backed up as a whole.");
+        if (!request.DryRun)
+        {
+            var inPlace = inside is null && BytePaths.Absolute(request.Target) == BytePaths.Absolute("/" + directory);
+            await options.ConfirmOverwrite(inPlace, async () =>
+                await NewRestore().FindConflictAsync(request, cancellationToken) is { } path
+                    ? request.Target.TrimEnd('/') + path
+                    : null
+            );
+        }
+
+        var (restore, started) = (NewRestore(), time.GetTimestamp());
+        var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
+        ReportUnmatched(report.Warn, snapshot, request, result, options.Inside ? " --inside" : "");
+        var relative =
+            inside is null && request is { DryRun: true, Target: "/" }
+                ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
+                : null;
+        var elapsed = time.GetElapsedTime(started);
+        return new(
+            [.. Summarize(request, result, elapsed)],
+            new(
+                "summary",
+                snapshot.Id,
+                result.Files,
+                result.Bytes,
+                result.WrittenBytes,
+                result.Deleted,
+                result.VerifiedFiles,
+                result.Failures,
+                elapsed.TotalSeconds,
+                request.DryRun,
+                result.Overwritten,
+                result.Preserved,
+                [.. result.Unmatched.Select(ByteText.ToPrintable)],
+                snapshot.Facts.IsIncomplete,
+                relative,
+                result.Skipped
+            ),
+            Failure: result.Failures == 0
+                ? null
+                : new HoldfastException(
+                    ErrorKind.Conflict,
+                    "restore.incomplete",
+                    $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.",
+                    NameText.ForPeople(
+                        $"Other files are not affected. First error: {firstIssue!.Path}: {firstIssue.Message}"
+                    )
+                )
+        );
+    }
+
+    public static void ReportUnmatched(
+        Action<string> warn,
+        Snapshot snapshot,
+        RestoreRequest request,
+        RestoreResult result,
+        string listOption = ""
+    )
+    {
+        if (request.Selection.IsAll)
+            return;
+        var what =
+            result.Unmatched.Count > 0
+                ? NameText.ForPeople($"'{string.Join("', '", result.Unmatched)}'")
+                : "the selection";
+        var message = $"No file in snapshot {snapshot.ShortId} matches {what}.";
+        if (!result.MatchedAny && result.Failures == 0)
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "restore.no-match",
+                message,
+                $"List its paths with 'holdfast ls {snapshot.ShortId}{listOption}'. With SNAPSHOT:DIR, patterns are relative to DIR."
+            );
+        if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
+            warn(message);
+    }
+
+    private IEnumerable<string> Summarize(RestoreRequest request, RestoreResult result, TimeSpan elapsed)
+    {
+        var amount = $"{Plural.Of(result.Files, "file")}, {SizeText.Format(result.Bytes)}";
+        var sideEffects =
+            (snapshot.Facts.IsIncomplete ? "; the snapshot is incomplete" : "")
+            + RepairNote
+            + (result.Overwritten > 0 ? $"; overwritten: {result.Overwritten}" : "")
+            + (result.Skipped > 0 ? $"; {DescribeSkipped(request.Overwrite)}: {result.Skipped}" : "")
+            + (result.Deleted > 0 ? $"; deleted: {result.Deleted}" : "")
+            + (result.Preserved > 0 ? $"; kept because the backup skipped them: {result.Preserved}" : "")
+            + (
+                result.Unmatched.Count > 0
+                    ? $"; not found: {NameText.ForPeople(string.Join(", ", result.Unmatched))}"
+                    : ""
+            );
+        yield return request.DryRun
+            ? $"Would restore {amount}{sideEffects}. Dry run: nothing was written."
+            : $"{(result.Failures > 0 ? "Incomplete restore of" : "Restored")} {amount} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {request.Target} in {Format(elapsed)}{sideEffects}.";
+        if (request.Verify && !request.DryRun)
+            yield return $"Verified {Plural.Of(result.VerifiedFiles, "file")}{RepairNote}.";
+    }
+
+    private static string Format(TimeSpan elapsed) =>
+        elapsed.ToString(@"h\:mm\:ss\.f", System.Globalization.CultureInfo.InvariantCulture);
+
+    /// <summary>Describes the files that a mode skips, for the summary.</summary>
+    private static string DescribeSkipped(OverwriteMode mode) =>
+        mode switch
+        {
+            OverwriteMode.IfChanged => "not compared because size and time match",
+            OverwriteMode.IfNewer => "skipped because the existing file is not older",
+            _ => "skipped because they exist",
+        };
+}

@@ -1,0 +1,66 @@
+using Holdfast.Protection.Restores;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>What to restore of a snapshot, and where to.</summary>
+internal sealed record SnapshotRestoreOptions
+{
+    public required string Target { get; init; }
+
+    /// <summary>Gets the guard that runs before the first write. It throws to refuse.</summary>
+    public required OverwriteGuard ConfirmOverwrite { get; init; }
+
+    public IReadOnlyList<string> Includes { get; init; } = [];
+    public IReadOnlyList<string> IncludesIgnoringCase { get; init; } = [];
+    public IReadOnlyList<string> Excludes { get; init; } = [];
+    public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
+    public bool Verify { get; init; }
+    public bool NoSparse { get; init; }
+    public OverwriteMode Overwrite { get; init; }
+
+    /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
+    public bool Inside { get; init; }
+
+    public RestoreSelection Selection =>
+        new()
+        {
+            Excludes = new(Excludes),
+            ExcludesIgnoringCase = new(ExcludesIgnoringCase, ignoreCase: true),
+            Includes = new(Includes),
+            IncludesIgnoringCase = new(IncludesIgnoringCase, ignoreCase: true),
+        };
+
+    /// <summary>Gets the guard for deleting files that are not in the snapshot. Without one, nothing is deleted.</summary>
+    public Action? ConfirmDelete { get; init; }
+
+    /// <summary>Gets what receives the actions of a dry run. Null for a real restore.</summary>
+    public Action<RestoreAction>? DryRun { get; init; }
+
+    /// <summary>Gets what receives the actions of a real restore.</summary>
+    public Action<RestoreAction>? OnAction { get; init; }
+
+    /// <summary>The first option that is set and does not apply to an image, as the CLI names it.</summary>
+    public string? FileOption() =>
+        Excludes.Count > 0 ? "--exclude"
+        : ExcludesIgnoringCase.Count > 0 ? "--iexclude"
+        : Includes.Count > 0 ? "--include"
+        : IncludesIgnoringCase.Count > 0 ? "--iinclude"
+        : ConfirmDelete is not null ? "--delete"
+        : NoSparse ? "--no-sparse"
+        : Overwrite != OverwriteMode.Always ? "--overwrite"
+        : DryRun is not null ? "--dry-run"
+        : null;
+}
+
+/// <param name="inPlace">Whether the target is the original location.</param>
+/// <param name="findConflict">Returns a file that the restore would overwrite, or null. It may read the whole target.</param>
+internal delegate Task OverwriteGuard(bool inPlace, Func<Task<string?>> findConflict);
+
+/// <summary>A restore that ran to its end: either <paramref name="Files"/> or <paramref name="Image"/> is set.</summary>
+/// <param name="Failure">Set if some files could not be restored.</param>
+internal sealed record RestoreOutcome(
+    IReadOnlyList<string> Summary,
+    RestoreSummaryLine? Files = null,
+    ImageRestoreSummaryLine? Image = null,
+    HoldfastException? Failure = null
+);

@@ -1,0 +1,45 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
+
+namespace Holdfast.Cli.DisasterRecovery;
+
+/// <summary><c>holdfast recover release ROLE</c></summary>
+internal static class ReleaseCommand
+{
+    public static Verb Create()
+    {
+        var (role, yes) = (Arguments.Role(), Confirmation.Option());
+        var force = new Option<bool>("--force")
+        {
+            Description = "Release it even if its disk is half-written. The role stays stopped.",
+        };
+        return new Verb(
+            "release",
+            "Release a role that an unfinished volume recovery holds. It needs neither the vault nor the journal.",
+            "holdfast recover release db"
+        )
+        {
+            role,
+            force,
+            yes,
+        }.Does(
+            async (run, stop) =>
+            {
+                if (run.Get(force))
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        $"Role {run.Get(role)} could then be started on a half-written disk. Release it?"
+                    );
+                run.Report.Done(
+                    await run.Agent.CallAsync(
+                        DisasterRecoveryApi.ReleaseRole.At(run.Get(role)).With("force", run.Get(force)),
+                        stop
+                    )
+                );
+            }
+        );
+    }
+}

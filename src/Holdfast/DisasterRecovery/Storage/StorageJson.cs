@@ -1,8 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Holdfast.Cli.DisasterRecovery.Storage;
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(StandIn))]
-[JsonSerializable(typeof(VolumeFailback))]
-internal sealed partial class StorageJson : JsonSerializerContext;
