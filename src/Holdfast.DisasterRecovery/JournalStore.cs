@@ -72,10 +72,10 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
         return probe is null;
     }
 
-    public RecoveryJournal? ReadCurrent() => Read(CurrentFile);
+    public DisasterRecoveryJournal? ReadCurrent() => Read(CurrentFile);
 
     /// <exception cref="HoldfastException">Code <c>recover.none</c>.</exception>
-    public RecoveryJournal RequireCurrent() =>
+    public DisasterRecoveryJournal RequireCurrent() =>
         ReadCurrent()
         ?? throw new HoldfastException(
             ErrorKind.NotFound,
@@ -84,18 +84,18 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
             "It has ended, or another machine started it."
         );
 
-    public RecoveryJournal? ReadPast(string id) => Read(PastFile(id));
+    public DisasterRecoveryJournal? ReadPast(string id) => Read(PastFile(id));
 
-    public void Save(RecoveryJournal journal) =>
+    public void Save(DisasterRecoveryJournal journal) =>
         Access(() =>
         {
-            var json = JsonSerializer.SerializeToUtf8Bytes(journal, RecoverJson.Default.RecoveryJournal);
+            var json = JsonSerializer.SerializeToUtf8Bytes(journal, DisasterDocumentJson.Default.DisasterRecoveryJournal);
             DurableFile.Write(CurrentFile, json, OwnerOnly);
             return true;
         });
 
     /// <summary>Moves the current journal to the past ones.</summary>
-    public void Close(RecoveryJournal journal)
+    public void Close(DisasterRecoveryJournal journal)
     {
         Save(journal);
         Access(() =>
@@ -108,15 +108,15 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
 
     private string PastFile(string id) => Path.Join(directory, $"{id}.json");
 
-    private RecoveryJournal? Read(string file) =>
+    private DisasterRecoveryJournal? Read(string file) =>
         Access(() =>
         {
             try
             {
                 return VersionedJson.Read(
                     File.ReadAllBytes(file),
-                    RecoveryJournal.CurrentVersion,
-                    RecoverJson.Default.RecoveryJournal
+                    DisasterRecoveryJournal.CurrentVersion,
+                    DisasterDocumentJson.Default.DisasterRecoveryJournal
                 );
             }
             catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)

@@ -24,9 +24,9 @@ internal static class PlanText
         + $"{snapshot.Kind}, {SizeText.Format(snapshot.Bytes)}, host {snapshot.Host}";
 
     /// <summary>The command that resumes a recovery, without its password option.</summary>
-    public static string CommandOf(RecoveryJournal journal)
+    public static string CommandOf(DisasterRecoveryJournal journal)
     {
-        var known = RecoveryScenarios.All.FirstOrDefault(one => one.Info.Name == journal.Plan.Scenario)?.Info.Options;
+        var known = DisasterScenarios.All.FirstOrDefault(one => one.Info.Name == journal.Plan.Scenario)?.Info.Options;
         var words =
             from option in known ?? []
             where journal.Options.ContainsKey(option.Name)

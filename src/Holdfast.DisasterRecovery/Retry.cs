@@ -8,7 +8,11 @@ internal static class Retry
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs a step, and repeats it during a short outage of the cluster, such as after a voter has joined.</summary>
-    public static Task StepAsync(RecoveryContext context, RecoveryStep step, CancellationToken cancellationToken)
+    public static Task StepAsync(
+        DisasterRecoveryContext context,
+        ScenarioStep step,
+        CancellationToken cancellationToken
+    )
     {
         string? shown = null;
         return WhileAsync(
@@ -31,7 +35,7 @@ internal static class Retry
 
     /// <summary>Repeats an action while it fails in an expected way. The limit counts from its first failure.</summary>
     public static async Task WhileAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         TimeSpan limit,
         Func<HoldfastException, bool> isExpected,
         Func<Task> action,

@@ -7,7 +7,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.DisasterRecovery;
 
 /// <summary>Waits for a role within a step, and reports what it does. It outlasts a restart of the agent or a failover.</summary>
-internal sealed class RoleWatch(RecoveryContext context, IClusterClient cluster)
+internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient cluster)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 

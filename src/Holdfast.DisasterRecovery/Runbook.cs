@@ -13,7 +13,7 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
         ClusterManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault,
-        IEnumerable<IRecoveryScenario> scenarios,
+        IEnumerable<IDisasterScenario> scenarios,
         DateTimeOffset now
     )
     {

@@ -37,7 +37,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private readonly List<IAgentFeature> _features;
     private readonly LeaseFeature _leases;
     private readonly RoleFeature _roles;
-    private readonly RecoveryFeature _recovery;
+    private readonly QuorumRecoveryFeature _recovery;
     private readonly Lazy<NodeRoutes> _routes; // Lazy, because the first renewal must not wait for the endpoints.
 
     /// <param name="node">The node; its <see cref="LocalNode"/> is disposed with this.</param>
@@ -62,7 +62,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
         var management = new ManagementFeature(node, membership.Secrets);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
-        _recovery = new RecoveryFeature(node, etcd, leases, membership, endAgent);
+        _recovery = new QuorumRecoveryFeature(node, etcd, leases, membership, endAgent);
 
         // Features start in this order. The lease is first, because a new agent has only what is left of it.
         _features =
@@ -71,7 +71,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),
-            new RecoveriesFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
+            new InstantRecoveryFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
             new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
         ];

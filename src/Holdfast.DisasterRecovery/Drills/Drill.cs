@@ -43,7 +43,7 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
 
     public static string ReportFile(string directory) => Path.Join(directory, "report.json");
 
-    public async Task RunAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task RunAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var (work, started) = (appliance.Directory, context.Time.GetUtcNow());
         var saved = Path.Join(
@@ -101,7 +101,7 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
         return report;
     }
 
-    private async Task<string?> RunIsolatedAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task<string?> RunIsolatedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         string[] arguments =
         [

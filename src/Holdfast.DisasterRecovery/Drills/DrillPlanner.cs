@@ -58,7 +58,7 @@ internal static class DrillPlanner
             Parameters = site
                 .Parameters.Append(
                     new(
-                        RecoveryRunner.DrillOption,
+                        DisasterRecoveryRunner.DrillOption,
                         JsonSerializer.Serialize(facts.Host.Appliance, DrillJson.Default.Appliance)
                     )
                 )
@@ -67,7 +67,7 @@ internal static class DrillPlanner
 
     /// <summary>Returns the temporary appliance of a drill; null if the plan is none.</summary>
     public static Appliance? ApplianceOf(RecoveryPlan plan) =>
-        plan.Parameters.TryGetValue(RecoveryRunner.DrillOption, out var json)
+        plan.Parameters.TryGetValue(DisasterRecoveryRunner.DrillOption, out var json)
             ? JsonSerializer.Deserialize(json, DrillJson.Default.Appliance)
             : null;
 

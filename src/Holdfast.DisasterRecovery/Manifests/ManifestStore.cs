@@ -57,7 +57,7 @@ internal static class ManifestStore
             var manifest = VersionedJson.Read(
                 content.ToArray(),
                 ClusterManifest.CurrentVersion,
-                RecoverJson.Default.ClusterManifest
+                DisasterDocumentJson.Default.ClusterManifest
             );
 
             // Any client of the vault can add a manifest, and these names become paths on the appliance.
@@ -90,7 +90,7 @@ internal static class ManifestStore
     {
         var path = PathOf(manifest.Layout);
         using var content = new MemoryStream(
-            JsonSerializer.SerializeToUtf8Bytes(manifest, RecoverJson.Default.ClusterManifest)
+            JsonSerializer.SerializeToUtf8Bytes(manifest, DisasterDocumentJson.Default.ClusterManifest)
         );
         var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
             content,

@@ -16,7 +16,7 @@ internal static class MachineBackups
     /// <param name="choice">An ID or ID prefix; null for the node's newest.</param>
     /// <exception cref="HoldfastException"><c>machine.*</c> or <c>snapshot.*</c>.</exception>
     public static async Task<MachineSnapshot> FindAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string node,
         string? choice,
         CancellationToken token
@@ -82,7 +82,7 @@ internal static class MachineBackups
 
     /// <summary>Opens the snapshot that a plan has fixed.</summary>
     public static async Task<MachineSnapshot> OpenAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoverySnapshot planned,
         CancellationToken token
     ) =>
@@ -111,7 +111,7 @@ internal static class MachineBackups
 
     /// <summary>The blocker for a backup whose data is not all in the vault, or null.</summary>
     public static async Task<string?> FindDamageAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         Snapshot snapshot,
         CancellationToken token
     )

@@ -20,7 +20,11 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
         Nodes?.Where(one => one is { Voter: true, Intent: not NodeIntent.Evicted }).Select(one => one.Name)
         ?? RecordedVoters;
 
-    public static async Task<NodePresence> ReadAsync(RecoveryContext context, MachineNode node, CancellationToken token)
+    public static async Task<NodePresence> ReadAsync(
+        DisasterRecoveryContext context,
+        MachineNode node,
+        CancellationToken token
+    )
     {
         var recorded = (await context.FindManifestAsync(node.ClusterId, token))?.Layout.Nodes ?? [];
         var probe = await TcpProbe.ConnectAsync(node.Address, node.ApiPort, ConnectLimit, context.Time, token);
@@ -58,7 +62,7 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
     }
 
     private static async Task<IReadOnlyList<NodeStatus>?> ListNodesAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         MachineNode node,
         CancellationToken token
     )

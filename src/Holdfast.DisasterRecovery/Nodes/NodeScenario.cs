@@ -13,7 +13,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Nodes;
 
 /// <summary><c>holdfast recover node</c>: restores a machine backup to bare metal or to a virtual disk.</summary>
-internal sealed class NodeScenario : IRecoveryScenario
+internal sealed class NodeScenario : IDisasterScenario
 {
     private const double BytesPerSecond = 100 << 20;
     private const double LayoutSeconds = 120;
@@ -58,7 +58,7 @@ internal sealed class NodeScenario : IRecoveryScenario
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -109,7 +109,7 @@ internal sealed class NodeScenario : IRecoveryScenario
             );
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) =>
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
         plan.Parameters.TryGetValue("file", out var file)
             ?
             [
@@ -130,7 +130,11 @@ internal sealed class NodeScenario : IRecoveryScenario
                 ),
             ];
 
-    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) =>
         Task.FromResult(
             plan.Parameters.TryGetValue("file", out var file)
                 ? $"{file} exists only if it was completed."
@@ -184,7 +188,7 @@ internal sealed class NodeScenario : IRecoveryScenario
         string.Join(", ", machine.Interfaces.Where(card => card.Physical).Select(card => $"{card.Name} {card.Mac}"));
 
     private static async Task<RecoveryPlan> PlanFileAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoveryPlan plan,
         MachineSnapshot machine,
         string file,
@@ -226,7 +230,7 @@ internal sealed class NodeScenario : IRecoveryScenario
     }
 
     private static async Task<RecoveryPlan> PlanDisksAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoveryPlan plan,
         MachineSnapshot machine,
         string text,
@@ -280,7 +284,7 @@ internal sealed class NodeScenario : IRecoveryScenario
     }
 
     private static async Task<BareMetalCheck> ReadCheckAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         MachineSnapshot machine,
         CancellationToken token
     )
@@ -317,7 +321,7 @@ internal sealed class NodeScenario : IRecoveryScenario
         MachineSnapshot Machine,
         BareMetalCheck Check,
         IReadOnlyList<DiskMapping> Disks
-    )> RequireDisksAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken token)
+    )> RequireDisksAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken token)
     {
         var machine = await MachineBackups.OpenAsync(context, plan.Snapshots[0], token);
         var check = await ReadCheckAsync(context, machine, token);
@@ -334,14 +338,22 @@ internal sealed class NodeScenario : IRecoveryScenario
         return (machine, check, disks);
     }
 
-    private static async Task CheckDisksAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken token)
+    private static async Task CheckDisksAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken token
+    )
     {
         var (_, check, disks) = await RequireDisksAsync(context, plan, token);
         foreach (var disk in disks)
             await check.CheckOf(disk, plan.Parameters["overwrite"] == "true").RequireAsync(disk.Target, token);
     }
 
-    private static async Task RestoreDisksAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken token)
+    private static async Task RestoreDisksAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken token
+    )
     {
         var (machine, _, disks) = await RequireDisksAsync(context, plan, token);
         var restore = new BareMetalRestore(machine, context.Time);
@@ -350,7 +362,11 @@ internal sealed class NodeScenario : IRecoveryScenario
         context.Say("Remove the recovery media and reboot.");
     }
 
-    private static async Task WriteFileAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken token)
+    private static async Task WriteFileAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken token
+    )
     {
         var machine = await MachineBackups.OpenAsync(context, plan.Snapshots[0], token);
         var disk = new MachineDisk(machine, context.Time)
@@ -366,11 +382,11 @@ internal sealed class NodeScenario : IRecoveryScenario
             );
     }
 
-    private static void Warn(RecoveryContext context, FileIssue issue) =>
+    private static void Warn(DisasterRecoveryContext context, FileIssue issue) =>
         context.Warn(NameText.ForPeople($"{issue.Path}: {issue.Message}"));
 
     public static ITimer ReportProgress(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoverySnapshot snapshot,
         Func<BackupProgress> progress
     )

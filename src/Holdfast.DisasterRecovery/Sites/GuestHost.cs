@@ -10,7 +10,7 @@ using Holdfast.Protection.Reporting;
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary>The appliance's disk and <c>snapshot-vm</c> role for one node.</summary>
-internal sealed class GuestHost(RecoveryContext context, Guest guest)
+internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest)
 {
     /// <summary>Long enough for a node to hand its roles over.</summary>
     private const int ShutdownSeconds = 150;

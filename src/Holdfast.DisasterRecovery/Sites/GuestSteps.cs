@@ -24,13 +24,13 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         FirstBoot.Join(guest.Node.Name, guest.Node.Address, guest.Node.Kind == NodeKind.Witness, token);
 
     public async Task<ClusterManifest> ReadManifestAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         CancellationToken cancellationToken
     ) =>
         await context.FindManifestAsync(plan.ClusterId, cancellationToken)
         ?? throw ManifestStore.NotFound(plan.ClusterId);
 
-    public RecoveryStep Boot(Guest guest, Func<RecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot) =>
+    public ScenarioStep Boot(Guest guest, Func<DisasterRecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot) =>
         new(
             $"boot:{guest.Node.Name}",
             $"Restore node {guest.Node.Name} and start it as {guest.Name}",
@@ -42,11 +42,11 @@ internal sealed class GuestSteps(RecoveryPlan plan)
                 )
         );
 
-    public RecoveryStep Await(string id, string description, IReadOnlyList<Guest> guests) =>
+    public ScenarioStep Await(string id, string description, IReadOnlyList<Guest> guests) =>
         new(id, description, (context, stop) => AwaitAsync(context, guests, stop));
 
     /// <summary>Evicts the originals, and has their virtual machines join under the same names.</summary>
-    public IEnumerable<RecoveryStep> Replace() =>
+    public IEnumerable<ScenarioStep> Replace() =>
         [
             new("evict", $"Evict the original {Names(Guests)}, with manual fencing confirmation", (context, stop) =>
                 EvictAsync(context, Guests, stop)
@@ -55,7 +55,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
             .. CompleteJoin(Guests),
         ];
 
-    public IEnumerable<RecoveryStep> CompleteJoin(IReadOnlyList<Guest> guests)
+    public IEnumerable<ScenarioStep> CompleteJoin(IReadOnlyList<Guest> guests)
     {
         if (guests.Count == 0)
             yield break;
@@ -64,7 +64,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
     }
 
     /// <summary>Describes what a cancelled recovery leaves. A node may already hold data, so none is deleted.</summary>
-    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         List<string> states = [];
         foreach (var guest in Guests)
@@ -112,7 +112,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
     }
 
     private async Task EvictAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyList<Guest> guests,
         CancellationToken cancellationToken
     )
@@ -132,7 +132,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         }
     }
 
-    private async Task<FirstBoot> InviteAsync(RecoveryContext context, Guest guest, CancellationToken cancellationToken)
+    private async Task<FirstBoot> InviteAsync(DisasterRecoveryContext context, Guest guest, CancellationToken cancellationToken)
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var request = new TokenRequest((int)ReplacementToken.Lifetime.TotalSeconds);
@@ -141,7 +141,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
     }
 
     private async Task AwaitAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyList<Guest> guests,
         CancellationToken cancellationToken
     )
@@ -185,7 +185,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
     }
 
     private async Task SetAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyList<Guest> guests,
         CancellationToken cancellationToken
     )

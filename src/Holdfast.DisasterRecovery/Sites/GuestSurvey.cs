@@ -29,7 +29,7 @@ internal static class GuestSurvey
 
     /// <param name="isDrill">Whether all nodes count as lost, without being contacted.</param>
     public static async Task<GuestFacts> ReadAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         ClusterManifest manifest,
         GuestOptions options,
         bool isDrill,
@@ -97,7 +97,7 @@ internal static class GuestSurvey
         };
 
     internal static async Task<NodeBackup?> FindBackupAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string clusterId,
         string node,
         Presence presence,

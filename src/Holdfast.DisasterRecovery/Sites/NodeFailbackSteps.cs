@@ -18,7 +18,7 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
 
     /// <summary>Gathers the facts for <see cref="NodeFailbackPlanner"/>.</summary>
     public static async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string node,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
@@ -27,7 +27,10 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         if (options.Keys.FirstOrDefault(name => name is "volumes" or "device") is { } other)
             throw ScenarioErrors.InvalidOption(other, "does not apply to --node. Fail back the storage separately.");
         if (options.GetValueOrDefault("to") is not { } to || !(Path.IsPathRooted(to) || IscsiLun.Parse(to) is not null))
-            throw ScenarioErrors.InvalidOption("to", $"must name the node's disk, as an absolute path or {IscsiLun.Form}.");
+            throw ScenarioErrors.InvalidOption(
+                "to",
+                $"must name the node's disk, as an absolute path or {IscsiLun.Form}."
+            );
         if (options.ContainsKey("chap-user") != options.ContainsKey("chap-secret-file"))
             throw ScenarioErrors.InvalidOption("chap-user", "needs chap-secret-file, and the other way round.");
 
@@ -36,7 +39,10 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         var name = Guest.NameOf(layout.Id, node);
         var directory = Path.Join(appliance.Guests, name);
         if (layout.Nodes.All(one => one.Name != node) || !GuestHost.HasState(directory))
-            throw ScenarioErrors.InvalidOption("node", $"this appliance runs no node '{node}' of cluster {layout.Name}.");
+            throw ScenarioErrors.InvalidOption(
+                "node",
+                $"this appliance runs no node '{node}' of cluster {layout.Name}."
+            );
 
         var target = new FailbackTarget(name, $"Node {node}", to, Guest.StateOf(directory))
         {
@@ -63,7 +69,7 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         );
     }
 
-    public IReadOnlyList<RecoveryStep> All() =>
+    public IReadOnlyList<ScenarioStep> All() =>
         [
             new("check", $"Check {failback.Target.Location} again", CheckAsync),
             new("copy", $"Copy node {failback.Node} to it while the node runs", CopyAsync),
@@ -71,7 +77,7 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
             new("clean-up", "Delete the appliance's copy", CleanUpAsync),
         ];
 
-    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         if (HasMoved)
             return $"Node {failback.Node} has moved to {failback.Target.Location}. Before you boot a machine from it, run 'holdfast recovery discard {Guest.RecoveryOf(Name)}'.";
@@ -98,17 +104,17 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         );
     }
 
-    private RecoveryMirror MirrorOf(RecoveryContext context) =>
+    private InstantRecoveryMirror MirrorOf(DisasterRecoveryContext context) =>
         new(context, Guest.RecoveryOf(Name), failback.Target.Item);
 
-    private async Task CheckAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task CheckAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var disk = await new RepairedDisk(failback.Target, context.Time).AttachAsync(cancellationToken);
         if (!HasMoved)
             await failback.Check().RequireAsync(disk.Path, cancellationToken);
     }
 
-    private async Task CopyAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task CopyAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         if (HasMoved)
             return;
@@ -117,7 +123,7 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
     }
 
     // A mirror ends with its machine, so the machine moves first, and writes its shutdown to the repaired disk.
-    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task SwitchAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         await CopyAsync(context, cancellationToken);
         if (!HasMoved)
@@ -126,9 +132,9 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         RequireCleanShutdown();
     }
 
-    private async Task CleanUpAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task CleanUpAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
-        var agent = RecoveryMirror.AgentOf(context);
+        var agent = InstantRecoveryMirror.AgentOf(context);
         if ((await agent.CallAsync(RoleApi.List, cancellationToken)).Any(role => role.Name == Name))
             await agent.CallAsync(
                 RecoveryApi.Discard.At(Guest.RecoveryOf(Name)),

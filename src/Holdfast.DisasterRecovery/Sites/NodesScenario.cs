@@ -6,7 +6,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary><c>holdfast recover nodes</c>: lost nodes run on the appliance, with the cluster's real storage.</summary>
-internal sealed class NodesScenario : IRecoveryScenario
+internal sealed class NodesScenario : IDisasterScenario
 {
     public ScenarioInfo Info { get; } =
         new(
@@ -26,7 +26,7 @@ internal sealed class NodesScenario : IRecoveryScenario
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -38,10 +38,10 @@ internal sealed class NodesScenario : IRecoveryScenario
         );
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan)
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan)
     {
         var steps = new GuestSteps(plan);
-        RecoveryStep[] quorum = plan.Parameters.TryGetValue(NodesPlanner.SurvivorParameter, out var survivor)
+        ScenarioStep[] quorum = plan.Parameters.TryGetValue(NodesPlanner.SurvivorParameter, out var survivor)
             ?
             [
                 new("quorum", $"Restore quorum on {survivor}", (context, stop) =>
@@ -52,11 +52,8 @@ internal sealed class NodesScenario : IRecoveryScenario
         return [.. quorum, .. steps.Replace(), RoleCheck.StepOf(plan)];
     }
 
-    public Task<string> CancelAsync(
-        DisasterRecoveryContext context,
-        RecoveryPlan plan,
-        CancellationToken cancellationToken
-    ) => new GuestSteps(plan).CancelAsync(context, cancellationToken);
+    public Task<string> CancelAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
+        new GuestSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
         ClusterManifest manifest,
@@ -74,7 +71,7 @@ internal sealed class NodesScenario : IRecoveryScenario
         ];
 
     private static async Task RestoreQuorumAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         GuestSteps steps,
         string survivor,
         CancellationToken stop

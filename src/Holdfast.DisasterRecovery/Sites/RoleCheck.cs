@@ -16,7 +16,7 @@ internal static class RoleCheck
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The last step of a recovery of nodes. It fails unless all roles that should run are online.</summary>
-    public static RecoveryStep StepOf(RecoveryPlan plan) => new("roles", "Wait for all roles", async (context, stop) =>
+    public static ScenarioStep StepOf(RecoveryPlan plan) => new("roles", "Wait for all roles", async (context, stop) =>
         {
             var cluster = await context.ConnectAsync(plan.ClusterId, stop);
             if (plan.Scenario == NodesPlanner.Scenario && (await cluster.CallAsync(ClusterApi.Get, stop)).Stopped)
@@ -35,7 +35,7 @@ internal static class RoleCheck
     /// <summary>Returns when all roles that should run are online or have failed, or after the limit.</summary>
     /// <param name="started">The timestamp from which the RTO is counted.</param>
     public static async Task<List<RoleResult>> RunAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string clusterId,
         long started,
         CancellationToken cancellationToken

@@ -13,7 +13,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary><c>holdfast recover site</c>: gathers the facts for <see cref="SitePlanner"/>, all from the vault.</summary>
-internal sealed class SiteScenario : IRecoveryScenario
+internal sealed class SiteScenario : IDisasterScenario
 {
     public ScenarioInfo Info { get; } =
         new(
@@ -22,7 +22,7 @@ internal sealed class SiteScenario : IRecoveryScenario
             "Serve the volumes and run the nodes on this appliance, then start the roles. A drill does so in isolation.",
             [
                 new(
-                    RecoveryRunner.DrillOption,
+                    DisasterRecoveryRunner.DrillOption,
                     "Drill",
                     "Rehearse on an isolated network, report RTO and RPO, and delete the copies. Production is not touched.",
                     null
@@ -39,12 +39,12 @@ internal sealed class SiteScenario : IRecoveryScenario
     ["holdfast recover site --vault office --dry-run", "holdfast recover site --vault office --drill --yes"];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
     {
-        var (chosen, isDrill) = (GuestOptions.Read(options), options.ContainsKey(RecoveryRunner.DrillOption));
+        var (chosen, isDrill) = (GuestOptions.Read(options), options.ContainsKey(DisasterRecoveryRunner.DrillOption));
         if (isDrill && chosen.Bridges.Count > 0)
             throw ScenarioErrors.InvalidOption("bridges", "does not apply to a drill, which has its own network.");
         var snapshot = ManifestStore.FindLatest(await context.SnapshotsAsync(cancellationToken), context.ClusterChoice)
@@ -78,13 +78,13 @@ internal sealed class SiteScenario : IRecoveryScenario
         return isDrill ? DrillPlanner.Plan(plan, facts, context.VaultLocation) : plan;
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) =>
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
         DrillPlanner.ApplianceOf(plan) is { } appliance
             ? [new("drill", "Recover the site on an isolated network, and report", new Drill(plan, appliance).RunAsync)]
             : [.. new SiteSteps(plan).All(), RoleCheck.StepOf(plan)];
 
     public async Task<string> CancelAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoveryPlan plan,
         CancellationToken cancellationToken
     ) =>
@@ -107,7 +107,7 @@ internal sealed class SiteScenario : IRecoveryScenario
         ];
 
     private static async Task<RecoveryPlan?> PlanStorageAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         GuestFacts facts,
         string? named,
         bool isDrill,

@@ -18,7 +18,7 @@ internal sealed class SiteSteps(RecoveryPlan plan)
 
     private string ManifestId => plan.Snapshots.Single(one => one.Kind == SitePlanner.ManifestKind).Id;
 
-    public IEnumerable<RecoveryStep> All()
+    public IEnumerable<ScenarioStep> All()
     {
         var hasVolumes = plan.Parameters.ContainsKey(StoragePlanner.StartParameter);
         var storage = (hasVolumes ? new StorageSteps(plan).All() : []).ToLookup(step => step.Id.Split(':')[0]);
@@ -36,7 +36,7 @@ internal sealed class SiteSteps(RecoveryPlan plan)
         ];
     }
 
-    private async Task<FirstBoot> SeedAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task<FirstBoot> SeedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         await Task.WhenAll(Others.Select(guest => new GuestHost(context, guest).RequireAbsentAsync(cancellationToken)));
         var manifest = await ReadManifestAsync(context, cancellationToken);
@@ -44,7 +44,7 @@ internal sealed class SiteSteps(RecoveryPlan plan)
         return FirstBoot.Recover(RestoredSettings.ForSite(manifest.Configuration), manifest.Keys.ClusterKey, tokens);
     }
 
-    private async Task<FirstBoot> JoinAsync(RecoveryContext context, Guest guest, CancellationToken stop) =>
+    private async Task<FirstBoot> JoinAsync(DisasterRecoveryContext context, Guest guest, CancellationToken stop) =>
         GuestSteps.Join(guest, TokenOf(guest, await ReadManifestAsync(context, stop)));
 
     private string TokenOf(Guest guest, ClusterManifest manifest) =>
@@ -55,14 +55,14 @@ internal sealed class SiteSteps(RecoveryPlan plan)
             $"{ManifestId} {guest.Directory}"
         );
 
-    private async Task<ClusterManifest> ReadManifestAsync(RecoveryContext context, CancellationToken stop)
+    private async Task<ClusterManifest> ReadManifestAsync(DisasterRecoveryContext context, CancellationToken stop)
     {
         var snapshot = (await context.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == ManifestId)
             ?? throw ManifestStore.NotFound(plan.ClusterId);
         return await ManifestStore.ReadAsync(context.Vault, snapshot, stop);
     }
 
-    private async Task StartClusterAsync(RecoveryContext context, CancellationToken cancellationToken) =>
+    private async Task StartClusterAsync(DisasterRecoveryContext context, CancellationToken cancellationToken) =>
         await (await context.ConnectAsync(plan.ClusterId, cancellationToken)).CallAsync(
             ClusterApi.Start,
             cancellationToken

@@ -11,12 +11,12 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary>Idempotent changes to the roles of a cluster, which may be the appliance's own.</summary>
-internal sealed class ClusterRoles(IClusterClient cluster, RecoveryContext context)
+internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryContext context)
 {
     public IClusterClient Api => cluster;
 
     public static async Task<ClusterRoles> ConnectAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string clusterId,
         CancellationToken cancellationToken
     ) => new(await context.ConnectAsync(clusterId, cancellationToken), context);

@@ -11,7 +11,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary><c>holdfast recover failback</c>: gathers the facts for <see cref="FailbackPlanner"/>.</summary>
-internal sealed class FailbackScenario : IRecoveryScenario
+internal sealed class FailbackScenario : IDisasterScenario
 {
     private const string RunbookIqn = "iqn.2026-01.invalid.holdfast:repaired";
     private const string RunbookLogin = "--chap-user holdfast --chap-secret-file /run/secret";
@@ -69,7 +69,7 @@ internal sealed class FailbackScenario : IRecoveryScenario
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -101,12 +101,16 @@ internal sealed class FailbackScenario : IRecoveryScenario
         return FailbackPlanner.Plan(layout, volumes);
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) =>
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
         NodeFailbackPlanner.Read(plan) is { } node
             ? new NodeFailbackSteps(node).All()
             : [.. new FailbackSteps(plan).All()];
 
-    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) =>
         NodeFailbackPlanner.Read(plan) is { } node
             ? new NodeFailbackSteps(node).CancelAsync(context, cancellationToken)
             : new FailbackSteps(plan).CancelAsync(context, cancellationToken);
@@ -168,7 +172,7 @@ internal sealed class FailbackScenario : IRecoveryScenario
     }
 
     private static async Task<RepairedVolume> InspectAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         ClusterRoles cluster,
         VolumeFailback failback,
         bool isDeviceNamed,

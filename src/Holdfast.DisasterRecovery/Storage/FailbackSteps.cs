@@ -16,7 +16,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
 
     private List<string> Roles => [.. _volumes.Select(one => one.StandIn.Volume.Role).Distinct()];
 
-    public IEnumerable<RecoveryStep> All()
+    public IEnumerable<ScenarioStep> All()
     {
         foreach (var one in _volumes)
         {
@@ -33,7 +33,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
         yield return new("clean-up", "Delete the appliance's copies", CleanUpAsync);
     }
 
-    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         if (await IsSwitchedAsync(cluster, cancellationToken))
@@ -65,7 +65,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
     }
 
     private static async Task CheckAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         VolumeFailback one,
         CancellationToken cancellationToken
     )
@@ -77,7 +77,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
 
     /// <summary>Returns when the mirror is in step. It starts one if there is none, as after a restart.</summary>
     private static async Task CopyAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         VolumeFailback one,
         CancellationToken cancellationToken
     )
@@ -104,7 +104,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
         }
     }
 
-    private static Task DetachAsync(RecoveryContext context, VolumeFailback one, CancellationToken stop) =>
+    private static Task DetachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop) =>
         new RepairedDisk(one, context.Time).DetachOrWarnAsync(context.Warn, stop);
 
     private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken)
@@ -143,7 +143,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
     }
 
     // One step, so that a resumed run stops the roles again if somebody has started them.
-    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task SwitchAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         if (await IsSwitchedAsync(cluster, cancellationToken))
@@ -196,7 +196,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
         }
     }
 
-    private async Task CleanUpAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task CleanUpAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         foreach (var one in _volumes)

@@ -18,7 +18,7 @@ namespace Holdfast.DisasterRecovery.Storage;
 /// Turns a file snapshot into an image snapshot in the volume's own vault, because only a disk that is based on a
 /// snapshot can be mirrored back (ADR 91).
 /// </summary>
-internal sealed class StandInImage(RecoveryContext context, StandIn standIn)
+internal sealed class StandInImage(DisasterRecoveryContext context, StandIn standIn)
 {
     // The password is random, so stretching it would only delay each start.
     private static readonly ScryptParameters KeyDerivation = new(1024, 8, 1);

@@ -9,16 +9,16 @@ using Holdfast.Contracts.Formatting;
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary>The appliance's <c>iscsi-target</c> role for one volume, and the job that backs it up.</summary>
-internal sealed class StandInTarget(RecoveryContext context, StandIn standIn)
+internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn standIn)
 {
     /// <summary>The subcommand of <c>holdfast recover</c> that a backup job runs.</summary>
     public const string BackupCommand = "save-volume";
 
-    public RecoveryMirror Mirror => new(context, standIn.Recovery, standIn.Volume.Id);
+    public InstantRecoveryMirror Mirror => new(context, standIn.Recovery, standIn.Volume.Id);
 
     private ClusterRoles Roles => new(Agent, context);
 
-    private NodeApiClient Agent => RecoveryMirror.AgentOf(context);
+    private NodeApiClient Agent => InstantRecoveryMirror.AgentOf(context);
 
     /// <summary>Whether a mirror was finished, so that the repaired disk has the only current data.</summary>
     public static bool HasMoved(StandIn standIn) => OverlayFiles.HasMoved(standIn.StateDirectory, disk: 0);

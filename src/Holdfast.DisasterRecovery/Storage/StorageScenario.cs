@@ -14,7 +14,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary><c>holdfast recover storage</c>: gathers the facts for <see cref="StoragePlanner"/>.</summary>
-internal sealed class StorageScenario : IRecoveryScenario
+internal sealed class StorageScenario : IDisasterScenario
 {
     public ScenarioInfo Info { get; } =
         new(
@@ -34,7 +34,7 @@ internal sealed class StorageScenario : IRecoveryScenario
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -73,10 +73,13 @@ internal sealed class StorageScenario : IRecoveryScenario
             : plan;
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) => [.. new StorageSteps(plan).All()];
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => [.. new StorageSteps(plan).All()];
 
-    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
-        new StorageSteps(plan).CancelAsync(context, cancellationToken);
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) => new StorageSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
         ClusterManifest manifest,
@@ -109,7 +112,7 @@ internal sealed class StorageScenario : IRecoveryScenario
     }
 
     private static async Task<LostVolume> SurveyAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         ClusterRoles cluster,
         LayoutVolume volume,
         List<RoleSpec> imageJobs,
@@ -129,7 +132,7 @@ internal sealed class StorageScenario : IRecoveryScenario
 
     /// <summary>Gathers what the vault knows about a volume.</summary>
     public static async Task<LostVolume> SurveyAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         LayoutVolume volume,
         DiskDeclaration declared,
         List<RoleSpec> imageJobs,

@@ -13,7 +13,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
     private List<string> Roles => [.. _standIns.Select(one => one.Volume.Role).Distinct()];
 
     /// <summary>Starts the roles that were set to online when the plan was made; null if there are none.</summary>
-    public static RecoveryStep? StartStep(RecoveryPlan plan) =>
+    public static ScenarioStep? StartStep(RecoveryPlan plan) =>
         plan.Parameters[StoragePlanner.StartParameter].Split(',', StringSplitOptions.RemoveEmptyEntries)
             is [_, ..] roles
             ? new("start", $"Start {string.Join(", ", roles)}", async (context, stop) =>
@@ -21,7 +21,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
             )
             : null;
 
-    public IEnumerable<RecoveryStep> All()
+    public IEnumerable<ScenarioStep> All()
     {
         // First, so that storage which returns during a long restore is neither used nor backed up.
         yield return new("stop", $"Stop {string.Join(", ", Roles)}{DescribePause()}", StopAsync);
@@ -38,7 +38,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
             yield return start;
     }
 
-    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         if (await IsSwitchedAsync(cluster, cancellationToken))
@@ -58,7 +58,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
             ? $", and pause the image jobs {string.Join(", ", jobs)}"
             : "";
 
-    private async Task StopAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task StopAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         var pause = new JobPauseRequest("its disk is lost, and the appliance stands in");
@@ -70,7 +70,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
             await cluster.Api.CallAsync(RoleApi.Stop.At(role), cancellationToken);
     }
 
-    private async Task ServeAsync(RecoveryContext context, StandIn standIn, CancellationToken cancellationToken)
+    private async Task ServeAsync(DisasterRecoveryContext context, StandIn standIn, CancellationToken cancellationToken)
     {
         StandInFiles.Create(standIn);
         var snapshot = await FindAsync(context, standIn, cancellationToken);
@@ -86,7 +86,11 @@ internal sealed class StorageSteps(RecoveryPlan plan)
         await target.DeclareAsync(standIn.ImageVault, standIn.SecretFile, "latest", cancellationToken);
     }
 
-    private static async Task<Snapshot> FindAsync(RecoveryContext context, StandIn standIn, CancellationToken stop) =>
+    private static async Task<Snapshot> FindAsync(
+        DisasterRecoveryContext context,
+        StandIn standIn,
+        CancellationToken stop
+    ) =>
         (await context.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == standIn.Snapshot.Id)
         ?? throw new HoldfastException(
             ErrorKind.NotFound,
@@ -97,7 +101,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
     private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken) =>
         (await cluster.ReadDiskAsync(_standIns[0].Volume, cancellationToken)).Disk.Device == _standIns[0].Url;
 
-    private async Task SwitchAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task SwitchAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         await new ClusterRoles(context.LocalAgent!, context).StartAsync(
@@ -129,7 +133,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
     }
 
     // 'holdfast recovery discard' leaves a volume's record and its backup job.
-    private async Task DeleteDiscardedAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task DeleteDiscardedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         foreach (var former in StandInFiles.List(await context.RequireApplianceAsync(cancellationToken)))
         {

@@ -6,7 +6,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary><c>holdfast recover volume</c></summary>
-internal sealed class VolumeScenario : IRecoveryScenario
+internal sealed class VolumeScenario : IDisasterScenario
 {
     public const string Name = "volume";
 
@@ -57,7 +57,7 @@ internal sealed class VolumeScenario : IRecoveryScenario
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -78,10 +78,13 @@ internal sealed class VolumeScenario : IRecoveryScenario
         return VolumePlanner.Plan(await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken));
     }
 
-    public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) => new VolumeSteps(plan).All;
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => new VolumeSteps(plan).All;
 
-    public Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
-        new VolumeSteps(plan).CancelAsync(context, cancellationToken);
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) => new VolumeSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
         ClusterManifest manifest,

@@ -15,7 +15,7 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
     private readonly string _dependents = plan.Parameters[VolumePlanner.DependentsKey];
     private readonly WriteBackOrder _order = VolumePlanner.OrderOf(plan);
 
-    public IReadOnlyList<RecoveryStep> All =>
+    public IReadOnlyList<ScenarioStep> All =>
         [
             new("stop", $"Stop {Roles}, and hold {_role} so that it cannot start", StopAsync),
             new("write", $"Write snapshot {_order.Snapshot[..8]} to {_order.Device} and verify it", WriteAsync),
@@ -24,7 +24,7 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
 
     private string Roles => _dependents.Length == 0 ? $"role {_role}" : $"{_dependents} and then volume {_role}";
 
-    public async Task<string> CancelAsync(RecoveryContext context, CancellationToken cancellationToken)
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var roles = await cluster.CallAsync(RoleApi.List, cancellationToken);
@@ -48,7 +48,7 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
 
     /// <summary>Repeats a request while the mounts and dependents of a shared volume are stopping.</summary>
     private static async Task<Done> WhenStoppedAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         Func<Task<Done>> request,
         CancellationToken cancellationToken
     )
@@ -68,13 +68,13 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
         }
     }
 
-    private async Task StopAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task StopAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         await cluster.CallAsync(DisasterRecoveryApi.HoldRole.At(_role), _order, cancellationToken);
     }
 
-    private async Task WriteAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task WriteAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var watch = new RoleWatch(context, cluster);
@@ -91,7 +91,7 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
         await watch.UntilAsync(_role, IsWritten, cancellationToken);
     }
 
-    private async Task StartAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private async Task StartAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var watch = new RoleWatch(context, cluster);

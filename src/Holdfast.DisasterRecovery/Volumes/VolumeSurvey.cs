@@ -10,13 +10,13 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary>Gathers the facts for a volume's recovery from the vault and the cluster. It changes nothing.</summary>
-internal sealed class VolumeSurvey(RecoveryContext context, IClusterClient cluster, CancellationToken cancellationToken)
+internal sealed class VolumeSurvey(DisasterRecoveryContext context, IClusterClient cluster, CancellationToken cancellationToken)
 {
     private readonly List<string> _problems = [];
     private List<string> _owners = [];
 
     public static async Task<VolumeFacts> RunAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         string name,
         VolumeOptions options,
         CancellationToken cancellationToken
@@ -52,7 +52,7 @@ internal sealed class VolumeSurvey(RecoveryContext context, IClusterClient clust
         [.. layout.Volumes.Where(volume => volume.Id == name || volume.Role == name)];
 
     // A machine whose own cluster has shared disks means that cluster, so a typing error never reaches another.
-    private static async Task<string> FindClusterAsync(RecoveryContext context, CancellationToken cancellationToken)
+    private static async Task<string> FindClusterAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var (local, choice) = (await context.FindLocalLayoutAsync(cancellationToken), context.ClusterChoice);
         if (

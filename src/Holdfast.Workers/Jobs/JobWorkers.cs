@@ -22,7 +22,7 @@ internal static class JobWorkers
             new ExportWorker(time),
             new SessionWorker(time),
             new ManifestWorker(time),
-            new RecoverWorker(time),
+            new DisasterRecoveryWorker(time),
         ];
 
     public static IWorker? Find(string kind, TimeProvider time) =>

@@ -46,7 +46,7 @@ internal sealed class TargetOptions
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
     public Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
-        DatabaseRecovery.ChainAsync(vault, Read(run, name), warning => run.Report.WarnAll([warning]), cancellationToken);
+        DatabaseRestorePoint.ChainAsync(vault, Read(run, name), warning => run.Report.WarnAll([warning]), cancellationToken);
 
     /// <summary>Gets the last snapshot to use.</summary>
     public string? Until(Invocation run) => run.Get(_until);
@@ -56,7 +56,7 @@ internal sealed class TargetOptions
 
     /// <summary>The target.</summary>
     /// <exception cref="UsageException">Two are named.</exception>
-    public RecoveryTarget Target(Invocation run) => DatabaseRecovery.TargetOf(Read(run, name: ""));
+    public RecoveryTarget Target(Invocation run) => DatabaseRestorePoint.TargetOf(Read(run, name: ""));
 
     /// <summary>The options that were given, as typed: a time without a date is another time tomorrow.</summary>
     public IEnumerable<string> AsTyped(Invocation run) =>

@@ -14,7 +14,7 @@ internal static class ConsoleQueries
             async (run, stop) =>
             {
                 var isAppliance = await Appliance.FindAsync(run.Agent, stop) is not null;
-                var scenarios = RecoveryScenarios.All.Select(one =>
+                var scenarios = DisasterScenarios.All.Select(one =>
                     one.Info.NeedsAppliance && !isAppliance
                         ? one.Info with
                         {
@@ -63,13 +63,13 @@ internal static class ConsoleQueries
             .AddTo(verb)
             .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, stop), stop));
 
-        async Task PrintAsync(Invocation run, RecoveryContext context, CancellationToken stop)
+        async Task PrintAsync(Invocation run, DisasterRecoveryContext context, CancellationToken stop)
         {
             Dictionary<string, string> given = [];
             foreach (var pair in run.Get(options).Select(text => text.Split('=', 2)))
                 given[pair[0]] = pair.ElementAtOrDefault(1) ?? "";
-            var runner = new RecoveryRunner(context, JournalStore.In(null, run.Surroundings.Environment));
-            run.Report.JsonLine(await runner.PlanAsync(RecoveryScenarios.Require(run.Get(scenario)), given, stop));
+            var runner = new DisasterRecoveryRunner(context, JournalStore.In(null, run.Surroundings.Environment));
+            run.Report.JsonLine(await runner.PlanAsync(DisasterScenarios.Require(run.Get(scenario)), given, stop));
         }
     }
 }

@@ -36,7 +36,7 @@ internal static class DrillCommand
                     var plan = JsonSerializer.Deserialize(json, DisasterRecoveryJson.Default.RecoveryPlan)!;
                     await shared.UseAsync(run, RunAndSaveAsync, stop, DrillPlanner.ApplianceOf(plan));
 
-                    async Task RunAndSaveAsync(RecoveryContext context) =>
+                    async Task RunAndSaveAsync(DisasterRecoveryContext context) =>
                         ApplianceSecrets.Write(
                             Drill.ReportFile(run.Get(directory)),
                             JsonSerializer.Serialize(await RunAsync(context, plan, stop), DrillJson.Default.DrillReport)
@@ -64,7 +64,7 @@ internal static class DrillCommand
     }
 
     private static async Task<DrillReport> RunAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         RecoveryPlan plan,
         CancellationToken cancellationToken
     )

@@ -29,7 +29,7 @@ internal static class ProtectCommand
                     var backup = new ManifestBackup(run.Agent, vault, run.Surroundings.Time, run.Report.Warn);
                     var snapshot = await backup.RunAsync(snapshots, host: null, stop);
                     var saved = await new SnapshotRecorder().WriteAsync(vault, locked.Lock, snapshot, stop);
-                    run.Report.Result(new ManifestSaved(saved.Id), RecoverJson.Default.ManifestSaved, _ =>
+                    run.Report.Result(new ManifestSaved(saved.Id), DisasterDocumentJson.Default.ManifestSaved, _ =>
                         run.Report.Info($"The cluster manifest is saved as snapshot {saved.ShortId}.")
                     );
                 }

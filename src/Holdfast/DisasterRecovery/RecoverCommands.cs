@@ -1,6 +1,6 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery;
 
 namespace Holdfast.Cli.DisasterRecovery;
@@ -16,7 +16,7 @@ internal static class RecoverCommands
             "holdfast recover volume db --vault /srv/vault --dry-run",
             "holdfast recover runbook --vault /srv/vault"
         );
-        foreach (var scenario in RecoveryScenarios.All)
+        foreach (var scenario in DisasterScenarios.All)
             group.Add(new ScenarioCommand(scenario).Create());
         group.Add(ProtectCommand.Create());
         group.Add(RunbookCommand.Create());
@@ -44,7 +44,7 @@ internal static class RecoverCommands
             {
                 var journals = RecoverOptions.Journals(run, directory);
                 if (journals.ReadCurrent() is { } journal)
-                    run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ =>
+                    run.Report.Result(journal, DisasterDocumentJson.Default.DisasterRecoveryJournal, _ =>
                         Write(run, journal, journals.IsRunning())
                     );
                 else if (run.Json)
@@ -56,7 +56,7 @@ internal static class RecoverCommands
         );
     }
 
-    private static void Write(Invocation run, RecoveryJournal journal, bool isRunning)
+    private static void Write(Invocation run, DisasterRecoveryJournal journal, bool isRunning)
     {
         foreach (var line in PlanText.Lines(journal.Plan, run.Surroundings.Time.GetUtcNow()))
             run.Report.Line(line);
@@ -90,14 +90,18 @@ internal static class RecoverCommands
                     shared.DefaultToVaultOf(journal);
                     await shared.UseAsync(run, CancelAsync, stop);
 
-                    async Task CancelAsync(RecoveryContext context)
+                    async Task CancelAsync(DisasterRecoveryContext context)
                     {
                         if (context.VaultLocation != journal.Vault)
                             context.Warn(
                                 $"The pin in {journal.Vault} stays. Remove it there: holdfast vault unpin {journal.Id}"
                             );
-                        var scenario = RecoveryScenarios.Require(journal.Plan.Scenario);
-                        var state = await new RecoveryRunner(context, journals).CancelAsync(scenario, journal, stop);
+                        var scenario = DisasterScenarios.Require(journal.Plan.Scenario);
+                        var state = await new DisasterRecoveryRunner(context, journals).CancelAsync(
+                            scenario,
+                            journal,
+                            stop
+                        );
                         run.Report.Done(new Done($"The recovery was cancelled. {state}"));
                     }
                 }

@@ -32,23 +32,23 @@ internal sealed class RecoverOptions
         return _access.AddTo(verb);
     }
 
-    public void DefaultToVaultOf(RecoveryJournal journal) =>
+    public void DefaultToVaultOf(DisasterRecoveryJournal journal) =>
         _access.Fallback = new(journal.VaultName ?? journal.Vault, "the recovery's journal");
 
     /// <summary>Opens the vault and runs an action with the context.</summary>
     public async Task UseAsync(
         Invocation run,
-        Func<RecoveryContext, Task> action,
+        Func<DisasterRecoveryContext, Task> action,
         CancellationToken cancellationToken,
         Appliance? drill = null
     )
     {
         var selected = await _access.SelectAsync(run, cancellationToken);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
-        using var context = new RecoveryContext
+        using var context = new DisasterRecoveryContext
         {
             Vault = await vault.LockedAsync(cancellationToken),
-            VaultLocation = RecoveryContext.Normalize(selected.Location),
+            VaultLocation = DisasterRecoveryContext.Normalize(selected.Location),
             VaultName = selected.Name,
             PasswordFile = selected.Password?.Reference,
             LocalAgent = File.Exists(run.Socket.Path) ? run.Agent : null,

@@ -20,7 +20,11 @@ internal static class RunbookCommand
             .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, stop), stop));
     }
 
-    private static async Task PrintAsync(Invocation run, RecoveryContext context, CancellationToken cancellationToken)
+    private static async Task PrintAsync(
+        Invocation run,
+        DisasterRecoveryContext context,
+        CancellationToken cancellationToken
+    )
     {
         var manifest = await context.RequireManifestAsync(cancellationToken);
         var appliance = await FindApplianceAsync(context, cancellationToken);
@@ -28,13 +32,13 @@ internal static class RunbookCommand
             manifest,
             await context.SnapshotsAsync(cancellationToken),
             RunbookVault.Of(manifest.Layout, context.VaultLocation, context.VaultName, appliance),
-            RecoveryScenarios.All,
+            DisasterScenarios.All,
             context.Time.GetUtcNow()
         );
-        run.Report.Result(runbook, RecoverJson.Default.Runbook, _ => run.Report.Line(runbook.Markdown));
+        run.Report.Result(runbook, DisasterDocumentJson.Default.Runbook, _ => run.Report.Line(runbook.Markdown));
     }
 
-    private static async Task<Appliance?> FindApplianceAsync(RecoveryContext context, CancellationToken stop)
+    private static async Task<Appliance?> FindApplianceAsync(DisasterRecoveryContext context, CancellationToken stop)
     {
         try
         {

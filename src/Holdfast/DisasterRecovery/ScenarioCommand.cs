@@ -6,7 +6,7 @@ using Holdfast.DisasterRecovery;
 namespace Holdfast.Cli.DisasterRecovery;
 
 /// <summary><c>holdfast recover SCENARIO</c>, generated from the scenario's description.</summary>
-internal sealed class ScenarioCommand(IRecoveryScenario scenario)
+internal sealed class ScenarioCommand(IDisasterScenario scenario)
 {
     private readonly RecoverOptions _shared = new();
     private readonly Option<string?> _journal = RecoverOptions.JournalDirectory();
@@ -54,12 +54,12 @@ internal sealed class ScenarioCommand(IRecoveryScenario scenario)
                 run.Report.Line(line);
         });
 
-    private async Task RunAsync(Invocation run, RecoveryContext context, CancellationToken cancellationToken)
+    private async Task RunAsync(Invocation run, DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var options = _readers
             .Where(reader => reader.Value(run) is not null)
             .ToDictionary(reader => reader.Key, reader => reader.Value(run)!);
-        var runner = new RecoveryRunner(context, RecoverOptions.Journals(run, _journal));
+        var runner = new DisasterRecoveryRunner(context, RecoverOptions.Journals(run, _journal));
         if (run.Get(_dryRun))
         {
             var plan = await runner.PlanAsync(scenario, options, cancellationToken);
@@ -70,9 +70,11 @@ internal sealed class ScenarioCommand(IRecoveryScenario scenario)
         }
 
         var journal = await runner.RunAsync(scenario, options, plan => Confirm(run, plan), null, cancellationToken);
-        run.Report.Result(journal, RecoverJson.Default.RecoveryJournal, _ =>
+        run.Report.Result(journal, DisasterDocumentJson.Default.DisasterRecoveryJournal, _ =>
             run.Report.Line(
-                options.ContainsKey(RecoveryRunner.DrillOption) ? "The drill passed." : "The recovery is complete."
+                options.ContainsKey(DisasterRecoveryRunner.DrillOption)
+                    ? "The drill passed."
+                    : "The recovery is complete."
             )
         );
     }

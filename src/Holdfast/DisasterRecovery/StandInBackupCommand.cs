@@ -15,7 +15,7 @@ internal static class StandInBackupCommand
         var verb = new Verb(
             StandInTarget.BackupCommand,
             "Back up a volume that this appliance serves, unless its role has left it.",
-            $"holdfast recover {Name} --help"
+            $"holdfast recover {StandInTarget.BackupCommand} --help"
         )
         {
             Hidden = true,
@@ -39,7 +39,11 @@ internal static class StandInBackupCommand
     }
 
     // An abandoned disk would become the volume's newest snapshot, which the next recovery restores.
-    private static async Task RequireDeclaredAsync(RecoveryContext context, string recovery, CancellationToken stop)
+    private static async Task RequireDeclaredAsync(
+        DisasterRecoveryContext context,
+        string recovery,
+        CancellationToken stop
+    )
     {
         var standIn = StandInFiles.List(await context.RequireApplianceAsync(stop)).Find(one => one.Recovery == recovery)
             ?? throw ScenarioErrors.InvalidOption(recovery, "is not a volume that this appliance serves.");

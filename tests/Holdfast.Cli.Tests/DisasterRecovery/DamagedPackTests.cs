@@ -33,7 +33,7 @@ public sealed class DamagedPackTests
         using var password = new VaultPassword("secret");
         await using var vault = await VaultRepository.OpenAsync(new DirectoryBackend(scratch.Vault), password, default);
         await vault.LoadIndexAsync(default);
-        using var context = new RecoveryContext
+        using var context = new DisasterRecoveryContext
         {
             Vault = vault,
             VaultLocation = scratch.Vault,

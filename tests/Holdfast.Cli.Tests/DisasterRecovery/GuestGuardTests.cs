@@ -41,7 +41,7 @@ public sealed class GuestGuardTests
         };
 
         // Without a vault or an agent, a step that gets past the guard fails in another way.
-        using var context = new RecoveryContext
+        using var context = new DisasterRecoveryContext
         {
             Vault = null!,
             VaultLocation = "",

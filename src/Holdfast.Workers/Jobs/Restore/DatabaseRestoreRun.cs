@@ -1,7 +1,7 @@
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
 using Holdfast.Workers.Databases;
@@ -22,8 +22,8 @@ internal sealed class DatabaseRestoreRun(
 
     public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
     {
-        var target = DatabaseRecovery.TargetOf(database);
-        var (chain, _) = await DatabaseRecovery.ChainAsync(vault, database, report.Warn, stop);
+        var target = DatabaseRestorePoint.TargetOf(database);
+        var (chain, _) = await DatabaseRestorePoint.ChainAsync(vault, database, report.Warn, stop);
         var engine = DatabaseEngines.Of(chain[0].Facts, job.Programs, time);
         var restored = await report.WhileAsync(
             () =>

@@ -9,7 +9,7 @@ namespace Holdfast.DisasterRecovery;
 /// <summary>Copies the disk of a running recovery on the appliance to a repaired disk.</summary>
 /// <param name="recovery">Its name in <c>holdfast recovery list</c>.</param>
 /// <param name="item">What messages call it.</param>
-internal sealed class RecoveryMirror(RecoveryContext context, string recovery, string item)
+internal sealed class InstantRecoveryMirror(DisasterRecoveryContext context, string recovery, string item)
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -18,7 +18,7 @@ internal sealed class RecoveryMirror(RecoveryContext context, string recovery, s
     private NodeApiClient Agent => AgentOf(context);
 
     /// <summary>The appliance's agent. Finishing a mirror and discarding a recovery take longer than other requests.</summary>
-    public static NodeApiClient AgentOf(RecoveryContext context)
+    public static NodeApiClient AgentOf(DisasterRecoveryContext context)
     {
         var agent = context.LocalAgent as NodeApiClient ?? throw Appliance.NotSetUp();
         agent.AnswerLimit = AnswerLimit;

@@ -9,7 +9,7 @@ using Holdfast.Workers.Vaults;
 namespace Holdfast.Workers.Databases;
 
 /// <summary>Chooses the backups and the recovery target of a database, for the CLI and for restore jobs.</summary>
-internal static class DatabaseRecovery
+internal static class DatabaseRestorePoint
 {
     /// <summary>The database's chain. An unreadable snapshot is a warning, because it may have the newest log.</summary>
     public static async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(

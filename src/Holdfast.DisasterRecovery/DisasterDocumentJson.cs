@@ -9,11 +9,11 @@ namespace Holdfast.DisasterRecovery;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectRequiredConstructorParameters = true
 )]
-[JsonSerializable(typeof(RecoveryJournal))]
+[JsonSerializable(typeof(DisasterRecoveryJournal))]
 [JsonSerializable(typeof(ClusterManifest))]
 [JsonSerializable(typeof(ManifestSaved))]
 [JsonSerializable(typeof(Runbook))]
-internal sealed partial class RecoverJson : JsonSerializerContext;
+internal sealed partial class DisasterDocumentJson : JsonSerializerContext;
 
 internal static class VersionedJson
 {

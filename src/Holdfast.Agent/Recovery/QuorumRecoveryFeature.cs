@@ -14,7 +14,7 @@ namespace Holdfast.Agent.Recovery;
 
 /// <summary>Detects a stale or replaced store, restores quorum, and moves an embedded store.</summary>
 /// <remarks>After a recovery or a move this agent ends, and the next one opens the new store.</remarks>
-internal sealed class RecoveryFeature : IAgentFeature, IDisposable
+internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
 {
     private readonly SemaphoreSlim _exclusive = new(1, 1);
     private readonly NodeContext _node;
@@ -22,10 +22,10 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
     private readonly Action _endAgent;
     private readonly LeftBehind _leftBehind;
     private readonly MemberStart? _memberStart;
-    private readonly ClusterRecovery _recovery;
+    private readonly QuorumRecovery _recovery;
     private readonly StoreMove _move;
 
-    public RecoveryFeature(
+    public QuorumRecoveryFeature(
         NodeContext node,
         EtcdFeature etcd,
         LeaseFeature leases,
@@ -44,7 +44,7 @@ internal sealed class RecoveryFeature : IAgentFeature, IDisposable
             time,
             node.Logger<LeftBehind>()
         );
-        _recovery = new ClusterRecovery(
+        _recovery = new QuorumRecovery(
             local,
             etcd.Member,
             leases.Keeper,

@@ -11,7 +11,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery;
 
 /// <summary>What planners and steps work with. A command and a job create the same context.</summary>
-internal sealed class RecoveryContext : IDisposable
+internal sealed class DisasterRecoveryContext : IDisposable
 {
     private readonly Dictionary<string, RemoteClusterClient> _remotes = [];
     private IReadOnlyList<Snapshot>? _snapshots;

@@ -5,7 +5,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery;
 
 /// <summary>One kind of disaster and the way back from it. See the README of this directory.</summary>
-internal interface IRecoveryScenario
+internal interface IDisasterScenario
 {
     ScenarioInfo Info { get; }
 
@@ -15,16 +15,16 @@ internal interface IRecoveryScenario
     /// <summary>Gathers facts and calls a pure planner. It changes nothing. The runner fills in the plan's steps.</summary>
     /// <param name="options">The values of <see cref="ScenarioInfo.Options"/> that were given, by name.</param>
     Task<RecoveryPlan> PlanAsync(
-        RecoveryContext context,
+        DisasterRecoveryContext context,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     );
 
     /// <summary>The steps of a plan without blockers, in order. They depend on nothing but the plan.</summary>
-    IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan);
+    IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan);
 
     /// <summary>Leaves an unfinished recovery in a safe state, and returns sentences that describe that state.</summary>
-    Task<string> CancelAsync(RecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken);
+    Task<string> CancelAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken);
 
     /// <summary>This scenario's section of a cluster's runbook, as lines of Markdown without a heading.</summary>
     IEnumerable<string> RunbookSection(ClusterManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault);
@@ -33,8 +33,8 @@ internal interface IRecoveryScenario
 /// <summary>A step of a recovery. It must be idempotent: after an interruption, it runs again from its start.</summary>
 /// <param name="Id">Unique within the plan, and the same in later versions.</param>
 /// <param name="Description">An imperative phrase, such as <c>Stop role db</c>.</param>
-internal sealed record RecoveryStep(
+internal sealed record ScenarioStep(
     string Id,
     string Description,
-    Func<RecoveryContext, CancellationToken, Task> RunAsync
+    Func<DisasterRecoveryContext, CancellationToken, Task> RunAsync
 );

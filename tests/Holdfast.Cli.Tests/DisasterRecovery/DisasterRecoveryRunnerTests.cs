@@ -13,7 +13,7 @@ using Holdfast.Workers.Jobs;
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
 [Tier(Tier.Quick), Area(Area.Disaster)]
-public sealed class RecoveryRunnerTests : IAsyncLifetime
+public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
 {
     private static readonly Dictionary<string, string> Options = new() { ["volume"] = "db" };
 
@@ -23,7 +23,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
 
     private JournalStore Journals => new(_scratch["journal"]);
 
-    private RecoveryRunner Runner =>
+    private DisasterRecoveryRunner Runner =>
         new(
             new()
             {
@@ -165,8 +165,8 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         var now = DateTimeOffset.UnixEpoch;
         var job = JobOf(plan, now);
 
-        RecoverWorker.RequireConfirmed(job, "id", plan, now);
-        RecoverWorker.RequireConfirmed(
+        DisasterRecoveryWorker.RequireConfirmed(job, "id", plan, now);
+        DisasterRecoveryWorker.RequireConfirmed(
             job,
             "id",
             plan with
@@ -178,14 +178,14 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         Assert.Equal(
             "recover.expired",
             Assert
-                .Throws<HoldfastException>(() => RecoverWorker.RequireConfirmed(job, "id", plan, now.AddSeconds(1)))
+                .Throws<HoldfastException>(() => DisasterRecoveryWorker.RequireConfirmed(job, "id", plan, now.AddSeconds(1)))
                 .Code
         );
         Assert.Equal(
             "recover.plan-changed",
             Assert
                 .Throws<HoldfastException>(() =>
-                    RecoverWorker.RequireConfirmed(job, "id", plan with { Snapshots = [] }, now)
+                    DisasterRecoveryWorker.RequireConfirmed(job, "id", plan with { Snapshots = [] }, now)
                 )
                 .Code
         );
@@ -199,8 +199,8 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         await FailAtSecondStepAsync();
         var unfinished = await Runner.PlanAsync(_scenario, Options, default);
         var second = JobOf(unfinished, now);
-        RecoverWorker.RequireConfirmed(first, "id", unfinished, now);
-        RecoverWorker.RequireConfirmed(second, "second", unfinished, now);
+        DisasterRecoveryWorker.RequireConfirmed(first, "id", unfinished, now);
+        DisasterRecoveryWorker.RequireConfirmed(second, "second", unfinished, now);
         await RunAsync(Options);
 
         await RefusedAsync(
@@ -208,7 +208,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
             Runner.RunAsync(
                 _scenario,
                 Options,
-                plan => RecoverWorker.RequireConfirmed(second, "second", plan, now),
+                plan => DisasterRecoveryWorker.RequireConfirmed(second, "second", plan, now),
                 "second",
                 default
             )
@@ -224,9 +224,9 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         var (plan, now) = (Journals.RequireCurrent().PlanToResume(), DateTimeOffset.UnixEpoch);
         var job = JobOf(plan, now) with { Cancel = true };
 
-        RecoverWorker.RequireConfirmed(job, "cancel", plan, now);
+        DisasterRecoveryWorker.RequireConfirmed(job, "cancel", plan, now);
         var error = Assert.Throws<HoldfastException>(() =>
-            RecoverWorker.RequireConfirmed(job, "cancel", plan, now.AddSeconds(1))
+            DisasterRecoveryWorker.RequireConfirmed(job, "cancel", plan, now.AddSeconds(1))
         );
 
         Assert.Equal("recover.expired", error.Code);
@@ -262,7 +262,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         Assert.Contains("| a | member | yes | 10.0.0.1 | 7401 |", runbook.Out);
         Assert.Contains($"holdfast recover volume db/disk --vault {_scratch.Vault} --cluster c1", runbook.Out);
         Assert.Contains("no complete snapshot of this volume", runbook.Out);
-        Assert.All(RecoveryScenarios.All, scenario => Assert.Contains($"## {scenario.Info.Situation}", runbook.Out));
+        Assert.All(DisasterScenarios.All, scenario => Assert.Contains($"## {scenario.Info.Situation}", runbook.Out));
         Assert.DoesNotContain("PRIVATE", runbook.Out);
 
         await StoreManifestAsync("branch", "c2");
@@ -288,7 +288,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
     private static RecoverJob JobOf(RecoveryPlan plan, DateTimeOffset startBy) =>
         new(new("/vault", "/key"), "test", Options, null, plan.Fingerprint, startBy);
 
-    private Task<RecoveryJournal> RunAsync(Dictionary<string, string> options) =>
+    private Task<DisasterRecoveryJournal> RunAsync(Dictionary<string, string> options) =>
         Runner.RunAsync(_scenario, options, _ => { }, "id", default);
 
     private async Task FailAtSecondStepAsync()
@@ -314,7 +314,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         );
     }
 
-    private sealed class TwoSteps : IRecoveryScenario
+    private sealed class TwoSteps : IDisasterScenario
     {
         public static readonly string First = new('a', 64);
 
@@ -341,7 +341,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
         public IReadOnlyList<string> Examples => [];
 
         public Task<RecoveryPlan> PlanAsync(
-            RecoveryContext context,
+            DisasterRecoveryContext context,
             IReadOnlyDictionary<string, string> options,
             CancellationToken cancellationToken
         ) =>
@@ -357,10 +357,10 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
                 }
             );
 
-        public IReadOnlyList<RecoveryStep> StepsOf(RecoveryPlan plan) => [Step("one", plan), Step("two", plan)];
+        public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => [Step("one", plan), Step("two", plan)];
 
         public Task<string> CancelAsync(
-            RecoveryContext context,
+            DisasterRecoveryContext context,
             RecoveryPlan plan,
             CancellationToken cancellationToken
         ) => Task.FromResult("");
@@ -371,7 +371,7 @@ public sealed class RecoveryRunnerTests : IAsyncLifetime
             RunbookVault vault
         ) => [];
 
-        private RecoveryStep Step(string id, RecoveryPlan plan) => new(id, id, (_, _) =>
+        private ScenarioStep Step(string id, RecoveryPlan plan) => new(id, id, (_, _) =>
             {
                 Ran.Add($"{id}:{plan.Snapshots[0].Id[0]}");
                 OnStep?.Invoke();

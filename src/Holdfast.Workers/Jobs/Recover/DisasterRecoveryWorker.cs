@@ -10,7 +10,7 @@ using Holdfast.Workers.Vaults;
 namespace Holdfast.Workers.Jobs;
 
 /// <summary>Runs a confirmed recovery. A later attempt or run resumes it, but never repeats it.</summary>
-internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(RecoverJob.Kind)
+internal sealed class DisasterRecoveryWorker(TimeProvider time) : Worker<RecoverJob>(RecoverJob.Kind)
 {
     protected override bool ConflictsArePermanent => true;
 
@@ -29,7 +29,7 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
     }
 
     protected override void Validate(RecoverJob job, JobOptionsReader reader) =>
-        reader.Try("scenario", () => RecoveryScenarios.Require(job.Scenario));
+        reader.Try("scenario", () => DisasterScenarios.Require(job.Scenario));
 
     protected override async Task<WorkerMessage.Result> RunAsync(
         RecoverJob job,
@@ -53,10 +53,10 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
         using var agent = new NodeApiClient(AgentSocket.Find(null, talk.Environment), time);
         await using var vault = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Read, talk, time, stop);
         await OpenedVault.LoadIndexAsync(vault.Repository, report.Warn, stop);
-        using var context = new RecoveryContext
+        using var context = new DisasterRecoveryContext
         {
             Vault = vault.Repository,
-            VaultLocation = RecoveryContext.Normalize(job.Vault.Location),
+            VaultLocation = DisasterRecoveryContext.Normalize(job.Vault.Location),
             VaultName = await FindVaultNameAsync(agent, job.Vault.Location, stop),
             PasswordFile = job.Vault.PasswordFile,
             LocalAgent = agent,
@@ -65,17 +65,17 @@ internal sealed class RecoverWorker(TimeProvider time) : Worker<RecoverJob>(Reco
             Say = Say,
             Warn = report.Warn,
         };
-        var runner = new RecoveryRunner(context, journals);
+        var runner = new DisasterRecoveryRunner(context, journals);
         if (job.Cancel)
         {
             using var exclusive = journals.Lock();
             var current = journals.RequireCurrent();
             RequireConfirmed(job, assignment.Job, current.PlanToResume(), time.GetUtcNow());
-            var state = await runner.CancelAsync(RecoveryScenarios.Require(current.Plan.Scenario), current, stop);
+            var state = await runner.CancelAsync(DisasterScenarios.Require(current.Plan.Scenario), current, stop);
             return report.Completed($"{current.Plan.Title}: given up. {state}");
         }
 
-        var scenario = RecoveryScenarios.Require(job.Scenario);
+        var scenario = DisasterScenarios.Require(job.Scenario);
         var journal = await runner.RunAsync(scenario, job.Options, Confirm, assignment.Job, stop);
         return report.Completed(
             $"{journal.Plan.Title}: completed.",

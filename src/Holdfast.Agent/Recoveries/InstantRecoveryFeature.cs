@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Recoveries;
 
 /// <summary>Lists the mounts, instant restores, iSCSI targets and virtual machines, and controls them.</summary>
-internal sealed class RecoveriesFeature(
+internal sealed class InstantRecoveryFeature(
     NodeContext node,
     OperationsFeature operations,
     VaultFeature vaults,

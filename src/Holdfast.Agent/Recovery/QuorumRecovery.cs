@@ -21,7 +21,7 @@ namespace Holdfast.Agent.Recovery;
 /// Lets the cluster go on when the majority of its voters is gone for good: this voter's copy of the store begins anew as another
 /// store, with this node as its only voter (leases rule 17; docs/design/recovery.md). Until the last step nothing of the old store is changed.
 /// </summary>
-internal sealed class ClusterRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
+internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
 {
     /// <summary>How long the store must have been silent: an election, or a member that starts, must not look like the end.</summary>
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);

@@ -6,7 +6,7 @@ using Holdfast.Vault.Locks;
 namespace Holdfast.DisasterRecovery;
 
 /// <summary>Plans, runs, resumes and cancels recoveries. The command and the job both use it.</summary>
-internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journals)
+internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, JournalStore journals)
 {
     /// <summary>The flag that makes a scenario a drill, which is never resumed.</summary>
     public const string DrillOption = "drill";
@@ -14,7 +14,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
     /// <summary>Returns the plan of the unfinished recovery, or else a new one. It changes nothing.</summary>
     /// <exception cref="HoldfastException">Code <c>recover.unfinished</c> if another recovery is unfinished.</exception>
     public async Task<RecoveryPlan> PlanAsync(
-        IRecoveryScenario scenario,
+        IDisasterScenario scenario,
         IReadOnlyDictionary<string, string> options,
         CancellationToken cancellationToken
     )
@@ -39,8 +39,8 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
 
     /// <param name="confirm">Receives the plan before any change, and throws to refuse it.</param>
     /// <param name="id">The ID for a new recovery; random by default.</param>
-    public async Task<RecoveryJournal> RunAsync(
-        IRecoveryScenario scenario,
+    public async Task<DisasterRecoveryJournal> RunAsync(
+        IDisasterScenario scenario,
         IReadOnlyDictionary<string, string> options,
         Action<RecoveryPlan> confirm,
         string? id,
@@ -48,7 +48,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
     )
     {
         if (options.ContainsKey(DrillOption))
-            return await new RecoveryRunner(context, journals.Drills).DrillAsync(
+            return await new DisasterRecoveryRunner(context, journals.Drills).DrillAsync(
                 scenario,
                 options,
                 confirm,
@@ -98,8 +98,8 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
     /// <summary>Gives up the unfinished recovery. The caller holds the journal's lock.</summary>
     /// <returns>The state that it leaves.</returns>
     public async Task<string> CancelAsync(
-        IRecoveryScenario scenario,
-        RecoveryJournal journal,
+        IDisasterScenario scenario,
+        DisasterRecoveryJournal journal,
         CancellationToken cancellationToken
     )
     {
@@ -127,7 +127,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
             new(ErrorKind.Invalid, "recover.option", message, $"See 'holdfast recover {info.Name} --help'.");
     }
 
-    private static HoldfastException Unfinished(RecoveryJournal journal) =>
+    private static HoldfastException Unfinished(DisasterRecoveryJournal journal) =>
         new(
             ErrorKind.Conflict,
             "recover.unfinished",
@@ -136,8 +136,8 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         );
 
     private bool Resumes(
-        RecoveryJournal journal,
-        IRecoveryScenario scenario,
+        DisasterRecoveryJournal journal,
+        IDisasterScenario scenario,
         IReadOnlyDictionary<string, string> options
     ) =>
         journal.Plan.Scenario == scenario.Info.Name
@@ -150,8 +150,8 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         && journal.Options.Count == options.Count
         && !journal.Options.Except(options).Any();
 
-    private async Task<RecoveryJournal> DrillAsync(
-        IRecoveryScenario scenario,
+    private async Task<DisasterRecoveryJournal> DrillAsync(
+        IDisasterScenario scenario,
         IReadOnlyDictionary<string, string> options,
         Action<RecoveryPlan> confirm,
         CancellationToken cancellationToken
@@ -164,7 +164,13 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         if (journals.ReadCurrent() is { } killed)
             await CloseAsync(killed, cancellationToken);
 
-        var journal = new RecoveryJournal(NewId(), context.Time.GetUtcNow(), options, context.VaultLocation, plan);
+        var journal = new DisasterRecoveryJournal(
+            NewId(),
+            context.Time.GetUtcNow(),
+            options,
+            context.VaultLocation,
+            plan
+        );
         journals.Save(journal);
         try
         {
@@ -178,9 +184,9 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         return journal;
     }
 
-    private async Task<RecoveryJournal> RunStepsAsync(
-        IRecoveryScenario scenario,
-        RecoveryJournal journal,
+    private async Task<DisasterRecoveryJournal> RunStepsAsync(
+        IDisasterScenario scenario,
+        DisasterRecoveryJournal journal,
         CancellationToken cancellationToken
     )
     {
@@ -197,7 +203,7 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         return journal;
     }
 
-    private async Task PinAsync(RecoveryJournal journal, CancellationToken cancellationToken)
+    private async Task PinAsync(DisasterRecoveryJournal journal, CancellationToken cancellationToken)
     {
         if (journal.Plan.Snapshots.Count == 0)
             return;
@@ -213,7 +219,10 @@ internal sealed class RecoveryRunner(RecoveryContext context, JournalStore journ
         }
     }
 
-    private async Task<RecoveryJournal> CloseAsync(RecoveryJournal journal, CancellationToken cancellationToken)
+    private async Task<DisasterRecoveryJournal> CloseAsync(
+        DisasterRecoveryJournal journal,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -1,9 +1,9 @@
 namespace Holdfast.DisasterRecovery;
 
 /// <summary>Every scenario, in the order in which help, the console and the runbook list them.</summary>
-internal static class RecoveryScenarios
+internal static class DisasterScenarios
 {
-    public static IReadOnlyList<IRecoveryScenario> All { get; } =
+    public static IReadOnlyList<IDisasterScenario> All { get; } =
     [
         new Nodes.NodeScenario(),
         new Sites.NodesScenario(),
@@ -14,7 +14,7 @@ internal static class RecoveryScenarios
     ];
 
     /// <exception cref="HoldfastException">Code <c>recover.scenario-unknown</c>.</exception>
-    public static IRecoveryScenario Require(string name) =>
+    public static IDisasterScenario Require(string name) =>
         All.FirstOrDefault(scenario => scenario.Info.Name == name)
         ?? throw new HoldfastException(
             ErrorKind.Invalid,

@@ -6,7 +6,7 @@ namespace Holdfast.DisasterRecovery;
 /// <param name="Id">Also the ID of its pin in the vault.</param>
 /// <param name="Options">The options as given. The same ones resume it.</param>
 /// <param name="Vault">The vault's location, without credentials.</param>
-internal sealed record RecoveryJournal(
+internal sealed record DisasterRecoveryJournal(
     string Id,
     DateTimeOffset Started,
     IReadOnlyDictionary<string, string> Options,
@@ -31,7 +31,7 @@ internal sealed record RecoveryJournal(
 
     public RecoveryPlan PlanToResume() => Plan with { Resumes = Id };
 
-    public RecoveryJournal WithDone(string stepId) =>
+    public DisasterRecoveryJournal WithDone(string stepId) =>
         this with
         {
             Error = null,
