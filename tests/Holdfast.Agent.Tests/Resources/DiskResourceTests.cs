@@ -9,6 +9,7 @@ using Holdfast.Linux.Mounts;
 namespace Holdfast.Agent.Tests.Resources;
 
 /// <summary>With real ext4 file systems on loop devices; needs root.</summary>
+[Collection(MountsAlone.Name)]
 [Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class DiskResourceTests
 {
