@@ -30,6 +30,7 @@ using Holdfast.Cli.Syncs;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.VirtualMachines;
 using Holdfast.Cli.Volumes;
+using Holdfast.Contracts.Helpers;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -61,6 +62,7 @@ internal static class HoldfastCommandLine
             CalendarCommands.Create(),
             PolicyCommands.Create(),
             WorkerCommand.Create(),
+            HelperCommand.Create(),
             ConfigCommands.Create(),
             ApplyCommand.Create(),
             DiffCommand.Create(),
@@ -141,7 +143,8 @@ internal static class HoldfastCommandLine
         {
             // I/O is paused while a volume's server starts, and the whole tree costs time and memory.
             var isVolumeWorker = arguments is ["volume-worker", _, _, _, _, var last] && last.StartsWith("--run-dir=", StringComparison.Ordinal);
-            parsed = Parse(isVolumeWorker ? [VolumeWorkerCommand.Create(), GlobalOptions.Json, GlobalOptions.RunDirectory] : Build(), arguments);
+            var only = isVolumeWorker ? VolumeWorkerCommand.Create() : arguments is [HelperHandler.Command, _, ['/', ..]] ? HelperCommand.Create() : null;
+            parsed = Parse(only is null ? Build() : [only, GlobalOptions.Json, GlobalOptions.RunDirectory], arguments);
             using var run = Invocation.Begin(parsed, surroundings);
             // Help asked for anywhere wins over whatever else is wrong with the line.
             if (parsed.Action is not HelpWithExamples && UsageErrors.Of(parsed) is { } usage) throw usage;

@@ -2,7 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace Holdfast.Contracts.Helpers.Postgres;
 
-/// <summary>What <c>holdfast database member</c> does to a data directory.</summary>
+/// <summary>The work in the data directory of a replicated database's member.</summary>
+public static class MemberHelpers
+{
+    /// <summary>Gets the call for one step. It runs as the database's account.</summary>
+    public static HelperCall<MemberRequest, MemberAnswer> Step => new("member-step", MemberJson.Default);
+}
+
+/// <summary>What a step does to a data directory.</summary>
 public enum DirectoryStep
 {
     Inspect,
@@ -16,9 +23,9 @@ public enum DirectoryStep
     Clone,
 }
 
-/// <summary>The input of <c>holdfast database member</c>. It holds passwords, so it travels in the environment.</summary>
 public sealed record MemberRequest
 {
+    /// <summary>The variable in which <c>holdfast database member</c> takes it.</summary>
     public const string Variable = "HOLDFAST_MEMBER_REQUEST";
 
     /// <summary>What is appended to the data directory's path to name the directory for diverged WAL.</summary>
@@ -61,7 +68,6 @@ public sealed record MemberSource(
     public const string SlotPrefix = "holdfast_member_";
 }
 
-/// <summary>The last line that <c>holdfast database member</c> prints.</summary>
 public sealed record MemberAnswer
 {
     public DataDirectory? Directory { get; init; }
@@ -72,6 +78,7 @@ public sealed record MemberAnswer
     /// <summary>Gets how the directory relates to the source after the step.</summary>
     public Lineage? Lineage { get; init; }
 
+    /// <summary>Gets the error of <c>holdfast database member</c>. A helper sends its error apart.</summary>
     public MemberError? Error { get; init; }
 }
 

@@ -4,7 +4,7 @@ using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
-// The steps that change the data directory. They run in `holdfast database member`.
+// The steps that change the data directory. They run in a helper.
 public sealed partial class PostgresServer
 {
     private static readonly TimeSpan StopBeforeStep = TimeSpan.FromMinutes(1);

@@ -41,7 +41,7 @@ public sealed partial class PostgresServer : IPostgresServer
         _files = new(options);
         _saved = new(options);
         _settings = new(options, _files);
-        _unit = new(options);
+        _unit = new(options, _files);
         _connection = new(options, _files.SocketDirectory);
         _sampler = new(_connection, options.Credentials.ReplicationUser);
         _configurator = new(options, _files, _saved, _settings, _connection);

@@ -43,11 +43,19 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
 
     public string PathOf(string name) => Path.Combine(_directory, name);
 
+    /// <summary>Creates the directory, which the database's account can search, and returns it.</summary>
+    public string EnsureDirectory()
+    {
+        foreach (var directory in new[] { Path.GetDirectoryName(_directory)!, _directory })
+            Directory.CreateDirectory(directory).UnixFileMode = Searchable;
+        return _directory;
+    }
+
     /// <summary>Creates the directories and what a connection to another member needs.</summary>
     public void Prepare()
     {
-        foreach (var directory in new[] { Path.GetDirectoryName(_directory)!, _directory, SocketDirectory })
-            Directory.CreateDirectory(directory).UnixFileMode = Searchable;
+        EnsureDirectory();
+        Directory.CreateDirectory(SocketDirectory).UnixFileMode = Searchable;
         GiveToOwner(SocketDirectory);
         var credentials = options.Credentials;
         var password = credentials.ReplicationPassword.Replace(@"\", @"\\").Replace(":", @"\:");

@@ -1,11 +1,13 @@
-using System.Text.Json;
+using Holdfast.Agent.Helpers;
+using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Runs programs through the leash, as the database's account.</summary>
-internal sealed class ServerUnit(PostgresServerOptions options)
+internal sealed class ServerUnit(PostgresServerOptions options, RuntimeFiles files)
 {
     public static readonly TimeSpan ShortLimit = TimeSpan.FromMinutes(1);
 
@@ -56,7 +58,6 @@ internal sealed class ServerUnit(PostgresServerOptions options)
     public async Task<HeldUnit?> FindAsync(CancellationToken cancellationToken) =>
         (await options.Leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(held => held.Unit == options.Unit);
 
-    /// <summary>Runs <c>holdfast database member</c>.</summary>
     public async Task<MemberAnswer> StepAsync(MemberRequest request, CancellationToken cancellationToken)
     {
         var answer = await TryStepAsync(request, cancellationToken);
@@ -76,27 +77,39 @@ internal sealed class ServerUnit(PostgresServerOptions options)
             answer = await TryStepAsync(request, cancellationToken);
         }
 
-        return answer.Error is { } error
-            ? throw new HoldfastException(error.Kind, error.Code, error.Message, error.Hint)
-            : answer;
-    }
+        return answer.Error is { Code: HelperError.Unexpected } bug
+            ? throw Failed(bug.Message)
+            : answer.Require(process =>
+                Failed($"exit code {process.ExitCode}: {ResourceFailure.LastLine(process.Output)}")
+            );
 
-    private async Task<MemberAnswer> TryStepAsync(MemberRequest request, CancellationToken cancellationToken)
-    {
-        var json = JsonSerializer.Serialize(request, MemberJson.Default.MemberRequest);
-        string[] environment = [$"{MemberRequest.Variable}={json}", "DOTNET_EnableDiagnostics=0"];
-        if (Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } runtime)
-            environment = [.. environment, $"DOTNET_ROOT={runtime}"];
-        var command = Request([.. options.Holdfast, "database", "member"]);
-        var result = await RunAsync(command with { Environment = environment, Timeout = StepLimit }, cancellationToken);
-        return result.ExitCode == 0 && result.Output.TrimEnd().Split('\n')[^1] is ['{', ..] line
-            ? JsonSerializer.Deserialize(line, MemberJson.Default.MemberAnswer)!
-            : throw new HoldfastException(
+        HoldfastException Failed(string cause) =>
+            new(
                 ErrorKind.Unavailable,
                 "database.step-failed",
-                $"The step '{request.Step}' on '{request.Data}' exited with {result.ExitCode}: "
-                    + ResourceFailure.LastLine(result.Output),
+                $"The step '{request.Step}' on '{request.Data}' failed: {cause}",
                 $"Check that the account '{options.User}' can run {options.Holdfast[0]}."
             );
+    }
+
+    private Task<HelperOutcome<MemberAnswer>> TryStepAsync(MemberRequest request, CancellationToken cancellationToken)
+    {
+        string[] environment = ["DOTNET_EnableDiagnostics=0"];
+        if (Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } runtime)
+            environment = [.. environment, $"DOTNET_ROOT={runtime}"];
+        var helper = new HelperClient(files.EnsureDirectory())
+        {
+            Account = Environment.IsPrivilegedProcess ? Account.Find(options.User) : null,
+        };
+        return helper.CallAsync(MemberHelpers.Step, request, arguments =>
+            RunAsync(
+                Request([.. options.Holdfast, .. arguments]) with
+                {
+                    Environment = environment,
+                    Timeout = StepLimit,
+                },
+                cancellationToken
+            )
+        );
     }
 }

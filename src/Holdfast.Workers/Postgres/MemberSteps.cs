@@ -1,0 +1,84 @@
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Postgres;
+
+namespace Holdfast.Workers.Postgres;
+
+/// <summary>Runs one step in a member's data directory, and inspects the result.</summary>
+internal static class MemberSteps
+{
+    public static HelperHandler[] Handlers() => [MemberHelpers.Step.HandledBy((request, context, stop) => RunAsync(request, context.Time, stop))];
+
+    public static async Task<MemberAnswer> RunAsync(
+        MemberRequest request,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        using var directory = new MemberStorage(request);
+        try
+        {
+            await directory.LockAsync(time, cancellationToken);
+            var lineage = await PerformAsync(request, directory, time, cancellationToken);
+            var (state, bin) = await directory.InspectAsync(cancellationToken);
+            return new()
+            {
+                Directory = state,
+                Bin = bin,
+                Lineage = lineage,
+            };
+        }
+        catch (HoldfastException failure)
+        {
+            throw Failed(failure.Kind, failure.Code, failure.Message, failure.Hint);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            var code = failure is IOException ? "database.directory-failed" : MemberError.DirectoryDenied;
+            var message = $"Cannot use the data directory '{request.Data}' on {request.Node}: {failure.Message}";
+            var hint =
+                $"Check the free space, and that '{Environment.UserName}' owns it and '{request.Data}{MemberRequest.SideSuffix}'.";
+            throw Failed(ErrorKind.Conflict, code, message, hint);
+        }
+
+        // What the step changed before it failed is reported too.
+        HoldfastException Failed(ErrorKind kind, string code, string message, string? hint) =>
+            new(kind, code, string.Join(' ', directory.Notes.Prepend(message)), hint);
+    }
+
+    private static async Task<Lineage?> PerformAsync(
+        MemberRequest request,
+        MemberStorage directory,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var rejoin = new Rejoin(request, directory, time);
+        switch (request.Step)
+        {
+            case DirectoryStep.Compare:
+                return await rejoin.CompareAsync(cancellationToken);
+            case DirectoryStep.Rewind:
+                return await rejoin.RewindAsync(cancellationToken);
+            case DirectoryStep.Stage when request.Source is null:
+                new Initialization(request, directory).Stage();
+                break;
+            case DirectoryStep.Stage:
+                await new Cloning(request, directory, rejoin).StageAsync(cancellationToken);
+                break;
+            case DirectoryStep.Clone:
+                await new Cloning(request, directory, rejoin).RunAsync(cancellationToken);
+                break;
+            case DirectoryStep.Initialize:
+                await new Initialization(request, directory).RunAsync(cancellationToken);
+                break;
+            case DirectoryStep.Adopt:
+                await new Adoption(request, directory).RunAsync(cancellationToken);
+                break;
+            case DirectoryStep.Inspect when directory.State is DataDirectoryState.Ready:
+                directory.RemoveStaging(); // A clone was given up, and the old copy stays in use.
+                break;
+        }
+
+        return null;
+    }
+}
