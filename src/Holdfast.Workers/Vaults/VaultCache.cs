@@ -12,6 +12,10 @@ internal static class VaultCache
     /// <summary>Our folder among an account's caches.</summary>
     public static string? FolderIn(string? caches) => caches is null ? null : Path.Join(caches, "holdfast");
 
+    /// <summary>The directory for this account; null if it has no home.</summary>
+    public static string? DefaultFolder(Func<string, string?> environment) =>
+        FolderIn(environment("XDG_CACHE_HOME") is { Length: > 0 } caches ? caches : environment("HOME") is { Length: > 0 } home ? Path.Join(home, ".cache") : null);
+
     /// <summary>Puts the cache before a vault.</summary>
     /// <param name="folder">Where it is kept; null for not at all.</param>
     public static IVaultBackend Before(IVaultBackend backend, VaultUrl place, string? folder, TimeProvider time) =>

@@ -13,6 +13,7 @@ internal static class HelperCommand
         new Func<HelperHandler[]>[]
         {
             MemberSteps.Handlers,
+            MemberSeeder.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

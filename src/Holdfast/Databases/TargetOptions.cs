@@ -67,6 +67,6 @@ internal sealed class TargetOptions
     /// <summary>Whether an option ends the recovery before the newest log.</summary>
     public bool HasEnd(Invocation run) => ((Option[])[_time, _place, _transaction, _immediate, _until]).Any(run.Has);
 
-    private DatabaseWanted Read(Invocation run, string name) =>
-        new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), UntilSnapshot: Until(run));
+    public DatabaseWanted Read(Invocation run, string name) =>
+        new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), Base(run), UntilSnapshot: Until(run));
 }

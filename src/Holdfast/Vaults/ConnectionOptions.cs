@@ -40,7 +40,7 @@ internal sealed class ConnectionOptions
         var url = vault.Location;
         var logins = vault.Login is { } login ? new Dictionary<string, VaultLogin> { [url] = login } : run.Surroundings.Logins;
         var place = VaultUrl.Parse(url);
-        var notice = new WaitNotice(run);
+        var notice = new WaitNotice(run.Report.Warn, run.Surroundings.Time);
         var backend = VaultBackends.Open(place, new()
         {
             CertificateAuthorityFile = run.Get(_authority),
@@ -89,8 +89,7 @@ internal sealed class ConnectionOptions
         if (run.Get(_noCache)) return null;
         if (run.Get(_cacheFolder) is { } named) return named;
         if (ResticDefaults.CacheDirectory(run) is { } shared) return VaultCache.FolderIn(shared);
-        if (run.Surroundings.Environment("XDG_CACHE_HOME") is { Length: > 0 } caches) return VaultCache.FolderIn(caches);
-        return run.Surroundings.Environment("HOME") is { Length: > 0 } home ? VaultCache.FolderIn(Path.Join(home, ".cache")) : null;
+        return VaultCache.DefaultFolder(run.Surroundings.Environment);
     }
 
     // A bare number is KiB, as in restic.

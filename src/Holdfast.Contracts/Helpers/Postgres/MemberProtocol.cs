@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Helpers.Postgres;
 
@@ -7,7 +8,17 @@ public static class MemberHelpers
 {
     /// <summary>Gets the call for one step. It runs as the database's account.</summary>
     public static HelperCall<MemberRequest, MemberAnswer> Step => new("member-step", MemberJson.Default);
+
+    /// <summary>Gets the call that fills an empty data directory from a vault. It starts as root.</summary>
+    public static HelperCall<MemberSeedRequest, NoContent> Seed => new("member-seed", MemberJson.Default);
 }
+
+public sealed record MemberSeedRequest(VaultTarget Vault, MemberSeedOptions Options);
+
+/// <param name="User">The account that owns the directory and does all work in it.</param>
+/// <param name="StandbyFrom">For a standby, the LSN from which its primary has WAL; null for a first primary.</param>
+/// <param name="Wait">Whether to wait for the WAL job to store WAL up to that position.</param>
+public sealed record MemberSeedOptions(DatabaseWanted Database, string Directory, string User, string? Programs, string? StandbyFrom = null, bool Wait = false);
 
 /// <summary>What a step does to a data directory.</summary>
 public enum DirectoryStep
@@ -94,4 +105,6 @@ public sealed record MemberError(ErrorKind Kind, string Code, string Message, st
 )]
 [JsonSerializable(typeof(MemberRequest))]
 [JsonSerializable(typeof(MemberAnswer))]
+[JsonSerializable(typeof(MemberSeedRequest))]
+[JsonSerializable(typeof(NoContent))]
 public sealed partial class MemberJson : JsonSerializerContext;

@@ -42,16 +42,28 @@ public static partial class RestoreSource
             yield return $"has more than one recovery target; set only one of {string.Join(", ", Targets)}.";
     }
 
-    /// <summary>The options and the argument of <c>database seed</c>, except those that say where to write.</summary>
-    internal static IEnumerable<string> Arguments(IReadOnlyDictionary<string, string> map) =>
-        [
-            .. from entry in map
-            where entry.Key is not (Database or Immediate or ReplaceSource)
-            select $"--{entry.Key}={entry.Value}",
-            .. from key in (string[])[Immediate, ReplaceSource] where IsOn(map, key) select $"--{key}",
-            "--",
+    /// <summary>The database and recovery target of a valid map.</summary>
+    internal static DatabaseWanted DatabaseOf(IReadOnlyDictionary<string, string> map)
+    {
+        return new(
             map[Database],
-        ];
+            map.GetValueOrDefault(Id),
+            Parse<DateTimeOffset>(TargetTime),
+            map.GetValueOrDefault(TargetLsn),
+            Parse<ulong>(TargetXid),
+            IsOn(map, Immediate),
+            Parse<uint>(Timeline),
+            map.GetValueOrDefault(Base),
+            ReplaceSource: IsOn(map, ReplaceSource),
+            UntilSnapshot: map.GetValueOrDefault(UntilSnapshot)
+        );
+
+        T? Parse<T>(string key)
+            where T : struct, IParsable<T> =>
+            !map.TryGetValue(key, out var text) ? null
+            : T.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value
+            : throw ResourceFailure.Of("restore-failed", $"restore: {key} is out of range.");
+    }
 
     private static bool IsOn(IReadOnlyDictionary<string, string> map, string key) =>
         Booleans.Parse(map.GetValueOrDefault(key)) == true;

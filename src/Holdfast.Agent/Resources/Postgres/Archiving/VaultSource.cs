@@ -1,12 +1,15 @@
-using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Agent.Helpers;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Postgres;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Resources.Postgres.Archiving;
 
-/// <summary>Fills an empty data directory from a vault. The agent loads no vault code, so a command does the work.</summary>
-/// <param name="context">The member instance's context. The command ends with its unit.</param>
+/// <summary>Fills an empty data directory from a vault. The agent loads no vault code, so a helper does the work.</summary>
+/// <param name="context">The member instance's context. The helper ends with its unit.</param>
 /// <param name="addEvent">Records an event from its kind and message.</param>
 internal sealed class VaultSource(ResourceContext context, PostgresSettings settings, Action<string, string> addEvent)
 {
@@ -21,10 +24,8 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         CancellationToken cancellationToken
     ) =>
         RunAsync(
-            restore[RestoreSource.Vault],
-            restore[RestoreSource.PasswordFile],
-            directory,
-            RestoreSource.Arguments(restore),
+            new(restore[RestoreSource.Vault], restore[RestoreSource.PasswordFile]),
+            new(RestoreSource.DatabaseOf(restore), directory, settings.User, settings.Bin),
             cancellationToken
         );
 
@@ -44,60 +45,54 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         // A primary that waits for this standby must not wait for a backup job as well.
         var mayWait =
             view.ReportOf(settings.Role, record.Primary.Node) is { AdmitsClients: true, WritesBlocked: false };
-        string[] arguments =
-        [
-            $"--vault={job.Vault.Location}",
-            $"--password-file={job.Vault.PasswordFile}",
-            $"--id={record.SystemId}",
-            $"--timeline={record.Timeline}",
-            $"--standby-from={Lsn.Of(neededLsn)}",
-            .. mayWait ? (string[])["--wait"] : [],
-            "--",
-            job.Name,
-        ];
-        return RunAsync(job.Vault.Location, job.Vault.PasswordFile, directory, arguments, cancellationToken);
+        var database = new DatabaseWanted(job.Name, record.SystemId, Timeline: (uint)record.Timeline);
+        return RunAsync(
+            new(job.Vault.Location, job.Vault.PasswordFile),
+            new(database, directory, settings.User, settings.Bin, Lsn.Of(neededLsn).ToString(), mayWait),
+            cancellationToken
+        );
     }
 
-    private async Task RunAsync(
-        string vault,
-        string passwordFile,
-        string directory,
-        IEnumerable<string> arguments,
-        CancellationToken cancellationToken
-    )
+    private async Task RunAsync(VaultTarget vault, MemberSeedOptions options, CancellationToken cancellationToken)
     {
-        // The database user cannot read the vault's password. The command becomes that user once the vault is open.
-        var request = new RunRequest
+        HashSet<string> reported = []; // The wait for WAL repeats its warnings.
+        var helper = new HelperClient(context.RunDirectory)
         {
-            Unit = context.Unit,
-            Warrant = context.Warrant,
-            Command =
-            [
-                Environment.ProcessPath!,
-                "database",
-                "seed",
-                "--no-cache",
-                $"--target={directory}",
-                $"--user={settings.User}",
-                .. settings.Bin is null ? [] : (string[])[$"--programs={settings.Bin}"],
-                .. arguments,
-            ],
-            Environment = await RecoveryResource.FindSecretsAsync(context, vault, passwordFile, cancellationToken),
-            Timeout = Timeout,
+            Logins = context.Logins is { } find
+                ? await find([vault.Location, vault.PasswordFile], cancellationToken)
+                : null,
+            OnWarning = warning =>
+            {
+                if (reported.Add(warning.Message))
+                    addEvent(
+                        "database.restore-warning",
+                        $"Restoring {settings.Role} on {context.Node}: {warning.Message}"
+                    );
+            },
         };
-        var result = await context
-            .Leash.RunAsync(request, cancellationToken)
-            .AsEffectOf("restore-failed", "The restore could not be started");
-        var lines = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        if (result.ExitCode != 0)
-        {
-            throw ResourceFailure.Of(
-                "restore-failed",
-                $"{settings.Role} cannot be restored from {vault}: {lines.LastOrDefault() ?? $"exit code {result.ExitCode}"}"
-            );
-        }
 
-        foreach (var line in lines)
-            addEvent("database.restore-warning", $"Restoring {settings.Role} on {context.Node}: {line}");
+        // The database user cannot read the vault's password. The helper becomes that user once the vault is open.
+        var outcome = await helper.CallAsync(MemberHelpers.Seed, new(vault, options), arguments => context
+                .Leash.RunAsync(
+                    new()
+                    {
+                        Unit = context.Unit,
+                        Warrant = context.Warrant,
+                        Command = [Environment.ProcessPath!, .. arguments],
+                        Timeout = Timeout,
+                    },
+                    cancellationToken
+                )
+                .AsEffectOf("restore-failed", "The restore could not be started"));
+        if (outcome.Result is not null)
+            return;
+
+        var cause = outcome.Error is { } error
+            ? $"{error.Message} {error.Hint} [{error.Code}]"
+            : $"exit code {outcome.Process.ExitCode}: {ResourceFailure.LastLine(outcome.Process.Output)}";
+        throw ResourceFailure.Of(
+            "restore-failed",
+            $"{settings.Role} cannot be restored from {vault.Location}: {cause}"
+        );
     }
 }

@@ -1,9 +1,7 @@
-using Holdfast.Cli.CommandLine;
-
-namespace Holdfast.Cli.Vaults;
+namespace Holdfast.Workers.Vaults;
 
 /// <summary>Tells a person now and then why a command waits for its vault.</summary>
-internal sealed class WaitNotice(Invocation run)
+internal sealed class WaitNotice(Action<string> warn, TimeProvider time)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(10);
 
@@ -13,12 +11,11 @@ internal sealed class WaitNotice(Invocation run)
     /// <summary>Tells it, unless it was told just now: many requests wait at once, all for the same reason.</summary>
     public void Tell(HoldfastException error, TimeSpan wait)
     {
-        var time = run.Surroundings.Time;
         lock (_gate)
         {
             if (_told is { } before && time.GetElapsedTime(before) < TellEvery) return;
             _told = time.GetTimestamp();
-            run.Report.Warn($"{error.Message.TrimEnd('.')}. Retrying.");
+            warn($"{error.Message.TrimEnd('.')}. Retrying.");
         }
     }
 }
