@@ -73,10 +73,9 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
 
     private static string Describe(RoleSummary role)
     {
-        var detail = role.Resources.FirstOrDefault(resource =>
-            resource.Reason.StartsWith("starting: ", StringComparison.Ordinal)
-        );
-        return $"{role.Name}{(role.Owner is null ? "" : $" on {role.Owner}")}: {detail?.Reason["starting: ".Length..] ?? $"{role.State} ({role.Reason.TrimEnd('.')})"}";
+        var starting = role.Resources.Where(one => one.State == "starting").Select(one => $"{one.Name} {one.Reason}");
+        var detail = string.Join("; ", starting.DefaultIfEmpty($"{role.State} ({role.Reason.TrimEnd('.')})"));
+        return $"{role.Name}{(role.Owner is null ? "" : $" on {role.Owner}")}: {detail}";
     }
 
     private static HoldfastException Stuck(RoleSummary role, string code, string state) =>

@@ -1,5 +1,7 @@
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Vaults;
 
@@ -17,6 +19,9 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
         _held = await ReadLock.TakeAsync(Repository, warn, time, cancellationToken);
         return await LoadedAsync(cancellationToken);
     }
+
+    /// <summary>Lists the snapshots, and warns of each one that cannot be read.</summary>
+    public Task<IReadOnlyList<Snapshot>> SnapshotsAsync(CancellationToken cancellationToken) => SnapshotFiles.ListAsync(Repository, VaultWarnings.LeftOut(warn), cancellationToken);
 
     /// <summary>Reads the index, and returns the vault, ready to read blobs. An index file that cannot be read is named and left out: what others list can still be read.</summary>
     public async Task<VaultRepository> LoadedAsync(CancellationToken cancellationToken)

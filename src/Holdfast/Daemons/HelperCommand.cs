@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Helpers;
+using Holdfast.Workers.DisasterRecovery;
 using Holdfast.Workers.Postgres;
 
 namespace Holdfast.Cli.Daemons;
@@ -14,6 +15,7 @@ internal static class HelperCommand
         {
             MemberSteps.Handlers,
             MemberSeeder.Handlers,
+            VolumeWriter.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

@@ -1,8 +1,8 @@
 using Holdfast.Agent.Resources.Disks;
-using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Cluster.Roles;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Volumes;
+using Holdfast.Workers.DisasterRecovery;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
 
@@ -33,18 +33,18 @@ public sealed class TargetDiskTests
 
         var disk = await DiskInspector.InspectAsync(image, default);
         Assert.Equal((type, Uuid, "my data"), (disk.Content, disk.Uuid, disk.Label));
-        await WriteBackCommand.RequireTargetAsync(order, bytes, default);
+        await VolumeWriter.RequireTargetAsync(order, bytes, default);
         await RefusedAsync(
             "holds other data",
-            WriteBackCommand.RequireTargetAsync(order with { Uuid = "other" }, 0, default)
+            VolumeWriter.RequireTargetAsync(order with { Uuid = "other" }, 0, default)
         );
         await RefusedAsync(
             "not the planned disk",
-            WriteBackCommand.RequireTargetAsync(order with { DeviceBytes = 1 }, 0, default)
+            VolumeWriter.RequireTargetAsync(order with { DeviceBytes = 1 }, 0, default)
         );
         await RefusedAsync(
             "not the planned disk",
-            WriteBackCommand.RequireTargetAsync(order with { Wwid = "w1" }, 0, default)
+            VolumeWriter.RequireTargetAsync(order with { Wwid = "w1" }, 0, default)
         );
     }
 

@@ -220,7 +220,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         }
     }
 
-    private static bool IsFilesPhase(string[] arguments) => arguments is [_, "write-back", "files", ..];
+    private static bool IsFilesPhase(string[] arguments) => arguments is [_, "helper", "write-back-files", ..];
 
     private static bool IsRestoring(LabHost host) => host.Find(IsFilesPhase).Count > 0;
 

@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.DisasterRecovery;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -32,12 +33,12 @@ internal sealed partial class DiskResource
     {
         var (order, path, attempt) = (held.Order, held.Order.Device, held.Attempt);
         context.ReportWaiting($"checking snapshot {order.Snapshot[..8]} and {path}");
-        var problem = await _worker.RunAsync("check", order, cancellationToken);
+        var problem = await _worker.RunAsync(WriteBackPhase.Check, order, cancellationToken);
         if (
             problem is not null
             && (problem.Code.StartsWith("vault.", StringComparison.Ordinal) || problem.Code == "disk.not-found")
         )
-            throw ResourceFailure.Of("write-back-failed", problem.Detail); // Another owner may succeed.
+            throw ResourceFailure.Of("write-back-failed", problem.Message); // Another owner may succeed.
 
         if (problem is null)
         {
@@ -59,7 +60,7 @@ internal sealed partial class DiskResource
             problem = await WriteAsync(order, cancellationToken);
         }
 
-        var error = problem is null ? null : $"{problem.Detail} [{problem.Code}]";
+        var error = problem is null ? null : $"{problem.Message} [{problem.Code}]";
         context.Tell(
             error is null ? "write-back.completed" : "write-back.failed",
             error ?? $"Snapshot {order.Snapshot[..8]} was written to {path} and verified."
@@ -67,11 +68,15 @@ internal sealed partial class DiskResource
         await records.EndAttemptAsync(context.Role.Name, attempt, error, cancellationToken);
     }
 
-    private async Task<ApiProblem?> WriteAsync(WriteBackOrder order, CancellationToken cancellationToken)
+    private async Task<HelperError?> WriteAsync(WriteBackOrder order, CancellationToken cancellationToken)
     {
         context.ReportWaiting($"writing snapshot {order.Snapshot[..8]} to {order.Device}");
         if (
-            await _worker.RunAsync(order.FileSystem is null ? "image" : "format", order, cancellationToken) is
+            await _worker.RunAsync(
+                order.FileSystem is null ? WriteBackPhase.Image : WriteBackPhase.Format,
+                order,
+                cancellationToken
+            ) is
             { } problem
         )
             return problem;
@@ -86,7 +91,7 @@ internal sealed partial class DiskResource
             var target = Path.Join(_worker.Directory, Path.GetFileName(order.Path));
             var options = string.Join(',', Options(fileSystem).Split(',').Where(option => option != "ro"));
             await MountAsync(header, order.Device, fileSystem, new(target, options, WriteBackTag), cancellationToken);
-            problem = await _worker.RunAsync("files", order, cancellationToken);
+            problem = await _worker.RunAsync(WriteBackPhase.Files, order, cancellationToken);
             await context
                 .Leash.UnmountAsync(context.Unit, cancellationToken)
                 .AsEffectOf("stop-failed", $"{target} could not be unmounted");

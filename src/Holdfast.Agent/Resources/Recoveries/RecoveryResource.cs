@@ -70,7 +70,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     // In the environment, which only root can read.
-    internal static async Task<string[]> FindSecretsAsync(
+    private static async Task<string[]> FindSecretsAsync(
         ResourceContext context,
         string vault,
         string passwordFile,
