@@ -1,10 +1,17 @@
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Rehearsals;
+
 namespace Holdfast.Agent.Rehearsals;
 
 /// <summary>Where the process that rehearses begins.</summary>
 public static class RehearsalEntry
 {
-    /// <summary>Rehearses what its environment holds, inside the isolation that the agent made.</summary>
-    /// <returns>The outcome, as JSON in one line.</returns>
-    public static Task<string> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken) =>
-        RehearsalRun.OfEnvironmentAsync(environment(RehearsalScript.Variable), cancellationToken);
+    public static HelperHandler[] Handlers() => [RehearsalHelpers.Rehearse.HandledBy((script, _, stop) => RunAsync(script, stop))];
+
+    /// <summary>Rehearses a role, inside the isolation that the agent made.</summary>
+    public static async Task<RehearsalOutcome> RunAsync(RehearsalScript script, CancellationToken cancellationToken)
+    {
+        using var run = new RehearsalRun(script);
+        return await run.RunAsync(cancellationToken);
+    }
 }

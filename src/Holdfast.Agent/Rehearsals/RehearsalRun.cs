@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
@@ -7,6 +6,7 @@ using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Rehearsals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Processes;
@@ -23,19 +23,10 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     private readonly ProbeRunner _probes = new(TimeProvider.System);
     private readonly Dictionary<ResourceName, Task<RehearsedResource>> _resources = [];
 
-    /// <summary>Rehearses what <see cref="RehearsalScript.Variable"/> holds.</summary>
-    /// <returns>The outcome, as JSON in one line.</returns>
-    public static async Task<string> OfEnvironmentAsync(string? script, CancellationToken cancellationToken)
-    {
-        if (script is null) throw new HoldfastException(ErrorKind.Invalid, "rehearsal.no-script", "There is nothing to rehearse.", "This command is internal. Use 'holdfast rehearse ROLE'.");
-        using var run = new RehearsalRun(JsonSerializer.Deserialize(script, RehearsalJson.Default.RehearsalScript)!);
-        return JsonSerializer.Serialize(await run.RunAsync(cancellationToken), RehearsalJson.Default.RehearsalOutcome);
-    }
-
     /// <inheritdoc/>
     public void Dispose() => _probes.Dispose();
 
-    private async Task<RehearsalOutcome> RunAsync(CancellationToken cancellationToken)
+    public async Task<RehearsalOutcome> RunAsync(CancellationToken cancellationToken)
     {
         if (script.Frozen) await new RehearsalDoor(RehearsalDoor.Inside, TimeProvider.System).AskAsync(cancellationToken);
         var begun = Stopwatch.GetTimestamp();

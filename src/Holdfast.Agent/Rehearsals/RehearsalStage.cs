@@ -1,4 +1,4 @@
-using System.Text.Json;
+using Holdfast.Agent.Helpers;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
@@ -10,6 +10,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Rehearsals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 
@@ -117,20 +118,19 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         var disturbed = EndWhenPlacedAsync(role.Name, unit, placement, over.Token);
         var held = owner is null ? Task.FromResult((Frozen: false, Problem: (HoldfastException?)null)) : HoldDisksAsync(role.Name, unit, placement, owner, freeze, new RehearsalDoor(door, TimeProvider.System), over.Token);
         PeerThawAnswer? thawed = null;
-        RunResult result;
+        HelperOutcome<RehearsalOutcome> outcome;
         bool frozen;
         HoldfastException? problem;
         try
         {
             var script = new RehearsalScript(role, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
-            result = await leash.RunAsync(
+            outcome = await new HelperClient(door) { DirectoryInHelper = RehearsalDoor.Inside }.CallAsync(RehearsalHelpers.Rehearse, script, arguments => leash.RunAsync(
                 new RunRequest
                 {
                     Unit = unit, Warrant = new Warrant(null, 0, default), Timeout = Limit,
-                    Command = ["unshare", "--net", "--ipc", "--mount", "--propagation", "private", "--", "sh", "-euc", Stage, "rehearsal", stage, door, Environment.ProcessPath!, "rehearsal"],
-                    Environment = [$"{RehearsalScript.Variable}={JsonSerializer.Serialize(script, RehearsalJson.Default.RehearsalScript)}"],
+                    Command = ["unshare", "--net", "--ipc", "--mount", "--propagation", "private", "--", "sh", "-euc", Stage, "rehearsal", stage, door, Environment.ProcessPath!, .. arguments],
                 },
-                cancellationToken).AsEffectOf("rehearsal-failed", $"{role.Name} could not be rehearsed");
+                cancellationToken).AsEffectOf("rehearsal-failed", $"{role.Name} could not be rehearsed"));
         }
         finally
         {
@@ -144,10 +144,10 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         if (problem is not null) throw problem;
         // Asked after the last probe had passed: so nothing was written while anything of the copy was read.
         if (frozen && thawed is { Held: false }) throw Void(role.Name, thawed.Reason);
-        var last = result.Output.TrimEnd().Split('\n')[^1];
-        if (result.ExitCode != 0 || !last.StartsWith('{'))
-            throw new HoldfastException(ErrorKind.Conflict, "rehearsal.failed", $"The rehearsal of {role.Name} {(result.TimedOut ? $"did not end within {Limit.TotalSeconds:0} s" : $"ended with {result.ExitCode}")}: {ResourceFailure.LastLine(result.Output)}", "Check that unshare, findmnt, ip and setpriv are installed and that the role is not starting.");
-        return (JsonSerializer.Deserialize(last, RehearsalJson.Default.RehearsalOutcome)!, thawed);
+        if (outcome.Result is { } rehearsed) return (rehearsed, thawed);
+
+        var result = outcome.Process;
+        throw new HoldfastException(ErrorKind.Conflict, "rehearsal.failed", $"The rehearsal of {role.Name} {(result.TimedOut ? $"did not end within {Limit.TotalSeconds:0} s" : outcome.Error is null ? $"ended with {result.ExitCode}" : "failed")}: {outcome.Error?.Message ?? ResourceFailure.LastLine(result.Output)}", "Check that unshare, findmnt, ip and setpriv are installed and that the role is not starting.");
     }
 
     private static HoldfastException Void(RoleName role, string reason) => new(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Agent.Rehearsals;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Workers.DisasterRecovery;
@@ -16,6 +17,7 @@ internal static class HelperCommand
             MemberSteps.Handlers,
             MemberSeeder.Handlers,
             VolumeWriter.Handlers,
+            RehearsalEntry.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

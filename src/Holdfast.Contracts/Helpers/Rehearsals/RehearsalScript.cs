@@ -3,25 +3,30 @@ using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 
-namespace Holdfast.Agent.Rehearsals;
+namespace Holdfast.Contracts.Helpers.Rehearsals;
 
 /// <summary>What is rehearsed, as it is handed to the process that does so.</summary>
 /// <param name="Role">The role's declaration.</param>
 /// <param name="Node">The node it is rehearsed on.</param>
 /// <param name="Disks">For each disk of the role the device to copy; null when another node may be using it.</param>
-/// <param name="Frozen">Whether the owner has to hold the disks still first: it is asked through <see cref="RehearsalDoor"/>.</param>
-internal sealed record RehearsalScript(RoleSpec Role, string Node, IReadOnlyDictionary<string, string?> Disks, bool Frozen)
+/// <param name="Frozen">Whether the owner has to hold the disks still first.</param>
+public sealed record RehearsalScript(RoleSpec Role, string Node, IReadOnlyDictionary<string, string?> Disks, bool Frozen)
 {
-    /// <summary>The variable that it is handed over in: unlike arguments, nobody else can read it.</summary>
+    /// <summary>The variable in which <c>holdfast rehearsal</c> takes it.</summary>
     public const string Variable = "HOLDFAST_REHEARSAL";
 }
 
-/// <summary>What a rehearsal prints at its end.</summary>
-internal sealed record RehearsalOutcome(double StartMs, IReadOnlyList<RehearsedResource> Resources);
+public static class RehearsalHelpers
+{
+    public static HelperCall<RehearsalScript, RehearsalOutcome> Rehearse => new("rehearse", RehearsalJson.Default);
+}
+
+/// <summary>The result of a rehearsal.</summary>
+public sealed record RehearsalOutcome(double StartMs, IReadOnlyList<RehearsedResource> Resources);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     Converters = [typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter)])]
 [JsonSerializable(typeof(RehearsalScript))]
 [JsonSerializable(typeof(RehearsalOutcome))]
-internal sealed partial class RehearsalJson : JsonSerializerContext;
+public sealed partial class RehearsalJson : JsonSerializerContext;
