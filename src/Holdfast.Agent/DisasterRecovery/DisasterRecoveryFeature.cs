@@ -1,5 +1,4 @@
 using Holdfast.Agent.Features;
-using Holdfast.Agent.Looks;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
@@ -7,6 +6,8 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
 using static Holdfast.Contracts.Http.NodeApi;
@@ -69,15 +70,10 @@ internal sealed class DisasterRecoveryFeature(
 
     private async Task<string> FindSnapshotAsync(HttpContext http, FindSnapshotRequest request)
     {
-        var record = operations.Cluster.FindNode(http.Node()).Value;
         var look = new LookRequest(LookKind.Snapshots, request.Vault, request.PasswordFile, request.Snapshot);
-        var list = await (
-            peers.ClientFor(record) is { } peer
-                ? peer.LookAsync(record, look, http.RequestAborted)
-                : NodeLook.HereAsync(look, node.Options.RunDirectory, vaults.Logins, node.Time, http.RequestAborted)
-        );
-        return list.AsSpan().Contains((byte)'{')
-            ? $"Node {record.Name} can read the snapshot."
+        var snapshots = LookOutput.Read(ListingHelpers.ListSnapshots, await vaults.LookAtNodeAsync(http, look));
+        return snapshots.Length > 0
+            ? $"Node {http.Node()} can read the snapshot."
             : throw new HoldfastException(
                 ErrorKind.NotFound,
                 "snapshot.not-found",

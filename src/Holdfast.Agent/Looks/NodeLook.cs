@@ -1,52 +1,85 @@
 using System.Text.Json;
 using Holdfast.Agent.Logins;
-using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Looks;
 
-/// <summary>Looks at volumes and vaults with the product's own commands.</summary>
-internal static class NodeLook
+/// <summary>Answers <c>POST /v1/nodes/{node}/look</c> on this node.</summary>
+internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
 {
-    /// <summary>Looks here.</summary>
-    /// <param name="runDirectory">Where this agent's socket is: what the cluster knows of shared volumes is asked there.</param>
-    /// <returns>JSON, or JSON lines.</returns>
-    /// <exception cref="HoldfastException">What the command says, or codes <c>look.invalid</c>, <c>look.too-long</c>, <c>look.timeout</c>, <c>look.incomplete</c>.</exception>
-    public static async Task<byte[]> HereAsync(LookRequest request, string runDirectory, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
+    private VaultTarget Vault => new(Given(look.Vault, "vault"), Given(look.PasswordFile, "passwordFile"));
+
+    private string Snapshot => Given(look.Snapshot, "snapshot");
+
+    /// <returns>A <see cref="LookOutput"/>.</returns>
+    /// <exception cref="HoldfastException">The helper's error, or a code <c>look.*</c>.</exception>
+    public Task<byte[]> RunAsync() =>
+        look.Kind switch
+        {
+            LookKind.Directories => ListDirectoriesAsync(),
+            LookKind.DatabaseServers => Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(RunningDatabases.Find("/proc"), ApiJson.Default.IReadOnlyListRunningDatabase)),
+            LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
+            LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
+            LookKind.Snapshots => ListSnapshotsAsync(),
+            LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, Vault),
+            LookKind.Keys => CallAsync(ListingHelpers.ListKeys, Vault),
+            LookKind.Statistics => CallAsync(ListingHelpers.CountSnapshots, Vault),
+            LookKind.Files => CallAsync(ListingHelpers.ListFiles, new(Vault, Snapshot, look.Path ?? "/", look.Inside)),
+            LookKind.Find => CallAsync(ListingHelpers.FindFiles, new(Vault, Given(look.Path, "path"))),
+            LookKind.Differences => CallAsync(ListingHelpers.CompareSnapshots, new(Vault, Given(look.Other, "other"), Snapshot)),
+            _ => RunCommandAsync(),
+        };
+
+    /// <summary>Refuses a partial list, because its reader would forget the snapshots that it lacks.</summary>
+    /// <exception cref="HoldfastException">Code <c>look.incomplete</c>.</exception>
+    internal static void RequireAll(IEnumerable<HelperWarning> warnings)
     {
-        if (request.Kind == LookKind.Directories)
-            return JsonSerializer.SerializeToUtf8Bytes(await DirectoryLister.ListAsync(request.Path ?? "/", request.User, time, cancellationToken), ApiJson.Default.DirectoryListing);
-        if (request.Kind == LookKind.DatabaseServers) return JsonSerializer.SerializeToUtf8Bytes(RunningDatabases.Find("/proc"), ApiJson.Default.IReadOnlyListRunningDatabase);
-        var (answer, warnings) = await OwnCommand.RunAsync(ArgumentsOf(request, runDirectory), logins, time, cancellationToken);
-        if (request is { Kind: LookKind.Snapshots, Snapshot: null }) RequireAll(warnings);
-        return answer;
+        if (warnings.Where(warning => warning.Kind == HelperWarningKind.ItemOmitted).ToList() is not [var first, ..] missing)
+            return;
+        throw new HoldfastException(ErrorKind.Conflict, "look.incomplete", $"{(missing.Count == 1 ? "A snapshot" : $"{missing.Count} snapshots")} cannot be read: {first.Message.TrimEnd('.')}.",
+            "The previous snapshot list is kept. Run 'holdfast vault check' to find the damage.");
     }
+
+    private static string Given(string? value, string name) => string.IsNullOrEmpty(value) ? throw Invalid($"{name}: is missing.") : value;
+
+    private static HoldfastException Invalid(string message) => new(ErrorKind.Invalid, "look.invalid", message);
+
+    private async Task<byte[]> ListDirectoriesAsync() =>
+        JsonSerializer.SerializeToUtf8Bytes(await DirectoryLister.ListAsync(look.Path ?? "/", look.User, time, cancellationToken), ApiJson.Default.DirectoryListing);
+
+    private async Task<byte[]> ListSnapshotsAsync()
+    {
+        List<HelperWarning> warnings = [];
+        var list = await CallAsync(ListingHelpers.ListSnapshots, new(Vault, look.Snapshot), warnings.Add);
+        if (look.Snapshot is null)
+            RequireAll(warnings);
+        return list;
+    }
+
+    private Task<byte[]> CallAsync<TRequest, TResult>(HelperCall<TRequest, TResult> call, TRequest request, Action<HelperWarning>? onWarning = null)
+        where TResult : class =>
+        helpers.CallAsync(call, request, [look.Vault, look.PasswordFile, look.Work?.From, look.Work?.FromPasswordFile], onWarning, cancellationToken);
+
+    private async Task<byte[]> RunCommandAsync() => (await OwnCommand.RunAsync(ArgumentsOf(look, helpers.RunDirectory), logins, time, cancellationToken)).Answer;
 
     /// <summary>The command line of a look.</summary>
     /// <exception cref="HoldfastException">Code <c>look.invalid</c>.</exception>
     internal static string[] ArgumentsOf(LookRequest request, string runDirectory)
     {
-        if (request.Kind == LookKind.Volumes) return ["volumes", "--json", "--run-dir", runDirectory];
         if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json", "--run-dir", runDirectory];
         if (request.Kind == LookKind.UnfinishedRecoveries) return ["recover", "unfinished", "--json"];
-        if (request.Kind == LookKind.Probe) return ["vault", "probe", "--json", "--give-up-after", "5s", "--vault", Given(request.Vault, "vault")];
         string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
         string[] inside = request.Inside ? ["--inside"] : [];
         return request.Kind switch
         {
-            LookKind.Snapshots => ["snapshots", "--trash", .. vault, .. request.Snapshot is { } only ? (string[])["--", only] : []],
-            LookKind.Databases => ["database", "list", .. vault],
-            LookKind.Find => ["find", .. vault, "--", Given(request.Path, "path")],
-            LookKind.Differences => ["diff", .. vault, "--", Given(request.Other, "other"), Given(request.Snapshot, "snapshot")],
-            LookKind.Keys => ["vault", "key", "list", .. vault],
             LookKind.WorkPreview when request.Work is { } work => [.. work.Command(vault, rehearse: true)],
             LookKind.RecoveryPlan when request.Recovery is { } recovery =>
             [
                 "recover", "plan", .. vault, "--run-dir", runDirectory, .. recovery.Cluster is { } cluster ? (string[])[$"--cluster={cluster}"] : [],
                 .. recovery.Options?.Select(option => $"--set={option.Key}={option.Value}") ?? [], "--", Given(recovery.Scenario, "scenario"),
             ],
-            LookKind.Statistics => ["stats", .. vault],
-            LookKind.Files => ["ls", .. vault, .. inside, "--", Given(request.Snapshot, "snapshot"), request.Path ?? "/"],
             LookKind.RestorePreview when request.Database is { } database => [.. database.Command(Given(request.Target, "target")), .. vault, "--dry-run", .. database.Names()],
             LookKind.RestorePreview =>
             [
@@ -55,19 +88,5 @@ internal static class NodeLook
             ],
             _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: is not supported."),
         };
-    }
-
-    private static string Given(string? value, string name) => !string.IsNullOrEmpty(value) ? value : throw new HoldfastException(ErrorKind.Invalid, "look.invalid", $"{name}: is missing.");
-
-    /// <summary>Refuses half a list: somebody takes it for the whole, and would forget what is not in it.</summary>
-    /// <param name="warnings">What the command said on standard error.</param>
-    /// <exception cref="HoldfastException">Code <c>look.incomplete</c>.</exception>
-    internal static void RequireAll(string warnings)
-    {
-        var missing = warnings.Split('\n').Where(line => line.Contains(LookRequest.LeftOut, StringComparison.Ordinal)).ToList();
-        if (missing is not [var first, ..]) return;
-        throw new HoldfastException(
-            ErrorKind.Conflict, "look.incomplete", $"{(missing.Count == 1 ? "A snapshot" : $"{missing.Count} snapshots")} cannot be read: {first.Replace("warning: ", "", StringComparison.Ordinal).TrimEnd('.')}.",
-            "The previous snapshot list is kept. Run 'holdfast vault check' to find the damage.");
     }
 }

@@ -34,7 +34,7 @@ internal static class OwnCommand
         }
         catch (TimeoutException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Run the command directly on the node.");
+            throw TimedOut();
         }
     }
 
@@ -61,6 +61,10 @@ internal static class OwnCommand
             await from.CopyToAsync(to, token);
         }
     }
+
+    public static HoldfastException TimedOut() => new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Run the command directly on the node.");
+
+    public static HoldfastException Failed(int exitCode, string text) => new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
 
     private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, string? input, RunOptions options, CancellationToken cancellationToken)
     {
@@ -94,6 +98,6 @@ internal static class OwnCommand
         {
         }
 
-        return new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
+        return Failed(exitCode, text);
     }
 }

@@ -27,13 +27,17 @@ internal sealed class VaultFeature(
                 : membership.ClusterKeys.CurrentAsync(stop)
         );
 
+    private LocalHelpers Helpers => new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time);
+
+    /// <summary>Runs a query on the node in the request's path.</summary>
+    public Task<byte[]> LookAtNodeAsync(HttpContext http, LookRequest request) =>
+        Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request);
+
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(NodeVaultApi.PutLogin, PutLoginAsync);
         new SealedPasswordEndpoints(node.Local, Logins).Map(routes);
-        routes.MapFile(NodeVaultApi.Look, (http, request) =>
-            Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request)
-        );
+        routes.MapFile(NodeVaultApi.Look, LookAtNodeAsync);
         routes.MapFile(NodeVaultApi.ChangeVault, (http, request) =>
             Remote(http) is var (peer, at)
                 ? peer.ActOnVaultAsync(at, request, http.RequestAborted)
@@ -75,7 +79,7 @@ internal sealed class VaultFeature(
     }
 
     private Task<byte[]> LookAsync(HttpContext http, LookRequest request) =>
-        NodeLook.HereAsync(request, node.Options.RunDirectory, Logins, node.Time, http.RequestAborted);
+        new NodeLook(request, Helpers, Logins, node.Time, http.RequestAborted).RunAsync();
 
     private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) =>
         VaultActs.HereAsync(request, Logins, node.Time, http.RequestAborted);

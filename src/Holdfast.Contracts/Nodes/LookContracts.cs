@@ -55,7 +55,7 @@ public enum LookKind
 }
 
 /// <summary>
-/// POST /v1/nodes/{node}/look: looks at something on a node, with the product's own commands there; answered with what they print, JSON lines. Changes nothing. For
+/// POST /v1/nodes/{node}/look: looks at something on a node, and answers with JSON or JSON lines. Changes nothing. For
 /// administrators, because vault and password file are whatever is named.
 /// </summary>
 /// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location; for all but volumes.</param>
@@ -82,7 +82,4 @@ public sealed record LookRequest(
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public DisasterRecovery.DisasterRecoveryRequest? Recovery { get; init; }
-
-    /// <summary>What commands say on standard error between the name of something that they cannot read and why: then their list is not the whole.</summary>
-    public const string LeftOut = " is left out: ";
 }

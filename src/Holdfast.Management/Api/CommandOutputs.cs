@@ -3,38 +3,6 @@ using System.Text.Json.Serialization;
 
 namespace Holdfast.Management.Api;
 
-// What the commands print, as far as it is used here.
-internal sealed record ListedSnapshot(
-    string Id,
-    DateTimeOffset Time,
-    string Hostname,
-    string[] Paths,
-    string[] Tags,
-    string? Type,
-    long? DeltaBytes,
-    long? UsedBytes,
-    bool Held,
-    string[]? SharedVolumes = null,
-    string? Node = null,
-    string? Original = null,
-    DateTimeOffset? DeleteAfter = null,
-    bool Incomplete = false
-);
-
-internal sealed record ListedDatabase(
-    string Snapshot,
-    string Database,
-    string Engine,
-    string Id,
-    string Type,
-    DateTimeOffset Time,
-    long Bytes
-)
-{
-    /// <summary>A restore reserves its timeline with an empty WAL snapshot, which nodes of every version list.</summary>
-    public bool IsTimelineReservation() => Type == "log" && Bytes == 0;
-}
-
 internal sealed record DatabasePreview(
     string Base,
     DateTimeOffset BaseTime,
@@ -48,17 +16,6 @@ internal sealed record DatabasePreview(
 internal sealed record ChangedSnapshot(string Before, string? After);
 
 internal sealed record ForgottenSnapshots(string[] Forgotten, DateTimeOffset? DeleteAfter);
-
-internal sealed record ListedFile(
-    string Path,
-    string Type,
-    long? Size,
-    int? Mode,
-    int? Uid,
-    int? Gid,
-    DateTimeOffset? ModifiedAt,
-    string? Snapshot = null
-);
 
 internal sealed record PreviewLine(
     [property: JsonPropertyName("message_type")] string MessageType,

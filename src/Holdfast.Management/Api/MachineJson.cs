@@ -1,20 +1,15 @@
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Policies;
-using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Management.Api;
 
 /// <summary>The output of vault commands, and the stored list of vaults, as JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(IReadOnlyList<PolicyVault>))]
-[JsonSerializable(typeof(ListedSnapshot[]))]
-[JsonSerializable(typeof(ListedFile))]
-[JsonSerializable(typeof(ListedDatabase[]))]
 [JsonSerializable(typeof(DatabasePreview))]
 [JsonSerializable(typeof(ChangedSnapshot[]))]
 [JsonSerializable(typeof(ForgottenSnapshots))]
 [JsonSerializable(typeof(PreviewLine))]
-[JsonSerializable(typeof(VaultKey[]))]
 [JsonSerializable(typeof(ChangedKey))]
 [JsonSerializable(typeof(MadeVault))]
 [JsonSerializable(typeof(Unlocked))]

@@ -3,6 +3,8 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -44,8 +46,8 @@ internal sealed class MachineWatch(AgentLink agent, ClusterFollower follower, Si
         try
         {
             var bytes = await agent.DownloadAsync(NodeVaultApi.Look.At(node), new LookRequest(LookKind.Volumes), cancellationToken);
-            var seen = JsonElement.Parse(bytes);
-            book.Saw(node, MachineSight.Of(node, time.GetUtcNow(), seen.GetProperty("local"), seen.GetProperty("shared")));
+            var seen = LookOutput.Read(ListingHelpers.ListVolumes, bytes);
+            book.Saw(node, MachineSight.Of(node, time.GetUtcNow(), seen.Local, seen.Shared));
         }
         catch (Exception exception) when (exception is HoldfastException or JsonException or KeyNotFoundException or FormatException)
         {

@@ -1,7 +1,6 @@
-using System.Text.Json;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
-using Holdfast.Management.Api;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Recoveries;
@@ -39,9 +38,9 @@ internal static class SnapshotKinds
         return IsMachine(snapshot) || await IsImageAsync(vaults, vault, node, snapshot, cancellationToken);
     }
 
-    private static bool IsMachine(ListedSnapshot snapshot) => snapshot.Paths.Contains(MachineMarker);
+    private static bool IsMachine(SnapshotLine snapshot) => snapshot.Paths.Contains(MachineMarker);
 
-    private static async Task<ListedSnapshot> FindAsync(
+    private static async Task<SnapshotLine> FindAsync(
         VaultDesk vaults,
         VaultRecord vault,
         string? node,
@@ -49,10 +48,16 @@ internal static class SnapshotKinds
         CancellationToken cancellationToken
     )
     {
-        var json = await vaults.LookAsync(vault, node, new(LookKind.Snapshots, Snapshot: id), cancellationToken);
-        return JsonSerializer
-            .Deserialize(json, MachineJson.Default.ListedSnapshotArray)!
-            .FirstOrDefault(one => one.Id.StartsWith(id, StringComparison.Ordinal) && one.DeleteAfter is null)
+        var snapshots = await vaults.LookAsync(
+            ListingHelpers.ListSnapshots,
+            vault,
+            node,
+            new(LookKind.Snapshots, Snapshot: id),
+            cancellationToken
+        );
+        return snapshots.FirstOrDefault(one =>
+            one.Id.StartsWith(id, StringComparison.Ordinal) && one.DeleteAfter is null
+        )
             ?? throw new HoldfastException(
                 ErrorKind.NotFound,
                 "snapshot.not-found",
@@ -64,7 +69,7 @@ internal static class SnapshotKinds
         VaultDesk vaults,
         VaultRecord vault,
         string? node,
-        ListedSnapshot snapshot,
+        SnapshotLine snapshot,
         CancellationToken cancellationToken
     )
     {
@@ -96,8 +101,13 @@ internal static class SnapshotKinds
             return new(SnapshotKind.Files) { Machine = true };
         if (await IsImageAsync(vaults, vault, node: null, snapshot, cancellationToken))
             return new(SnapshotKind.Image);
-        var json = await vaults.LookAsync(vault, node: null, new(LookKind.Databases), cancellationToken);
-        var backups = JsonSerializer.Deserialize(json, MachineJson.Default.ListedDatabaseArray)!;
+        var backups = await vaults.LookAsync(
+            ListingHelpers.ListDatabases,
+            vault,
+            node: null,
+            new(LookKind.Databases),
+            cancellationToken
+        );
         var isDatabase = backups.Any(backup => backup.Snapshot.StartsWith(id, StringComparison.Ordinal));
         return new(isDatabase ? SnapshotKind.Database : SnapshotKind.Files);
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
@@ -17,7 +18,7 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults, FormatGuard for
 
     /// <summary>The passwords that open a vault, without them.</summary>
     public async Task<IReadOnlyList<VaultKey>> ListAsync(string name, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(name), null, new LookRequest(LookKind.Keys), cancellationToken), MachineJson.Default.VaultKeyArray) ?? [];
+        [.. (await vaults.LookAsync(ListingHelpers.ListKeys, vaults.Require(name), null, new LookRequest(LookKind.Keys), cancellationToken)).Select(key => new VaultKey(key.Id, key.User, key.Host, key.Created, key.Current))];
 
     /// <summary>Adds a password that opens a vault too; with <see cref="KeyAsked.Use"/> the vault is opened with it from then on.</summary>
     /// <exception cref="HoldfastException">Code <c>key.invalid</c>, or what the vault says.</exception>

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
@@ -26,8 +27,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <summary>One folder of a snapshot.</summary>
     public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, bool inside, CancellationToken cancellationToken) =>
     [
-        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path) { Inside = await MayLookInsideAsync(inside, cancellationToken) }, cancellationToken)).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.ListedFile)!)
-            .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, file.Mode is { } mode ? Convert.ToString(mode, 8) : null, $"{file.Uid}:{file.Gid}")),
+        .. (await vaults.LookAsync(ListingHelpers.ListFiles, vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path) { Inside = await MayLookInsideAsync(inside, cancellationToken) }, cancellationToken))
+            .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, Convert.ToString(file.Mode, 8), $"{file.Uid}:{file.Gid}")),
     ];
 
     /// <summary>Reads a file out of a snapshot, or a folder as a tar archive.</summary>
@@ -44,23 +45,26 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <param name="pattern">Names with <c>*</c> and <c>?</c>; with a slash, whole paths.</param>
     public async Task<IReadOnlyList<FoundFile>> FindAsync(string vault, string pattern, CancellationToken cancellationToken) =>
     [
-        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Find, Path: pattern), cancellationToken)).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.ListedFile)!)
+        .. (await vaults.LookAsync(ListingHelpers.FindFiles, vaults.Require(vault), null, new LookRequest(LookKind.Find, Path: pattern), cancellationToken))
             .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt)),
     ];
 
     /// <summary>What differs between two snapshots of a vault.</summary>
     public async Task<IReadOnlyList<DifferentFile>> DifferencesAsync(string vault, string snapshot, string from, CancellationToken cancellationToken) =>
     [
-        .. Lines(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Differences, Snapshot: snapshot, Other: from), cancellationToken)).Select(line => JsonSerializer.Deserialize(line, RestJson.Default.DifferentFile)!),
+        .. (await vaults.LookAsync(ListingHelpers.CompareSnapshots, vaults.Require(vault), null, new LookRequest(LookKind.Differences, Snapshot: snapshot, Other: from), cancellationToken)).Select(line => new DifferentFile(line.Kind, line.Path)),
     ];
 
     /// <summary>What the snapshots of a vault hold, and take in it.</summary>
-    public async Task<VaultFigures> FiguresAsync(string vault, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Statistics), cancellationToken), RestJson.Default.VaultFigures)!;
+    public async Task<VaultFigures> FiguresAsync(string vault, CancellationToken cancellationToken)
+    {
+        var sum = await vaults.LookAsync(ListingHelpers.CountSnapshots, vaults.Require(vault), null, new LookRequest(LookKind.Statistics), cancellationToken);
+        return new(sum.Snapshots, sum.RestoreBytes, sum.RestoreFiles, sum.Blobs, sum.RawBytes, sum.UncompressedBytes);
+    }
 
     /// <summary>The databases in a vault, by name.</summary>
     public async Task<IReadOnlyList<DatabaseInVault>> DatabasesAsync(string vault, CancellationToken cancellationToken) =>
-        Databases(JsonSerializer.Deserialize(await vaults.LookAsync(vaults.Require(vault), null, new LookRequest(LookKind.Databases), cancellationToken), MachineJson.Default.ListedDatabaseArray) ?? []);
+        Databases(await vaults.LookAsync(ListingHelpers.ListDatabases, vaults.Require(vault), null, new LookRequest(LookKind.Databases), cancellationToken));
 
     /// <summary>Says what a restore would do, or has a node do it as a job of its own.</summary>
     /// <exception cref="HoldfastException">Code <c>restore.invalid</c>, or what the node says.</exception>
@@ -98,10 +102,10 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     }
 
     /// <summary>The databases that backups are of.</summary>
-    internal static IReadOnlyList<DatabaseInVault> Databases(IEnumerable<ListedDatabase> backups) =>
+    internal static IReadOnlyList<DatabaseInVault> Databases(IEnumerable<DatabaseBackupInfo> backups) =>
     [
         .. from backup in backups
-           where !backup.IsTimelineReservation()
+           where backup is not { Type: "log", Bytes: 0 } // A restore reserves its timeline with an empty WAL snapshot.
            group backup by (backup.Database, backup.Engine, backup.Id) into all
            orderby all.Key.Database, all.Max(backup => backup.Time) descending
            select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
@@ -18,7 +18,7 @@ using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Vaults;
 
-/// <summary>The vaults: who they are, and which snapshots are in them. That is looked at by a node, with the product's own commands.</summary>
+/// <summary>The vaults: who they are, and which snapshots are in them. A helper on a node reads them.</summary>
 internal sealed partial class VaultDesk(AgentLink agent, Documents documents, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, (DateTimeOffset At, string Reason)> _trouble = new(StringComparer.Ordinal);
@@ -151,6 +151,10 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
     public Task<byte[]> LookAsync(VaultRecord vault, string? node, LookRequest request, CancellationToken cancellationToken) =>
         agent.DownloadAsync(NodeVaultApi.Look.At(node ?? NodeFor(vault)), request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, cancellationToken);
 
+    /// <summary>Has a node look at a vault, and returns the result of the helper that answers there.</summary>
+    public async Task<TResult> LookAsync<TRequest, TResult>(HelperCall<TRequest, TResult> call, VaultRecord vault, string? node, LookRequest request, CancellationToken cancellationToken) =>
+        LookOutput.Read(call, await LookAsync(vault, node, request, cancellationToken));
+
     /// <summary>A vault by its name, or by where it is.</summary>
     /// <exception cref="HoldfastException">Code <c>vault.not-found</c>.</exception>
     public VaultRecord Require(string name) => All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)
@@ -168,7 +172,7 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
 
     private async Task<IReadOnlyList<CatalogueEntry>> ListEntriesAsync(VaultRecord vault, CancellationToken cancellationToken)
     {
-        var snapshots = JsonSerializer.Deserialize(await LookAsync(vault, null, new LookRequest(LookKind.Snapshots), cancellationToken), MachineJson.Default.ListedSnapshotArray) ?? [];
+        var snapshots = await LookAsync(ListingHelpers.ListSnapshots, vault, null, new LookRequest(LookKind.Snapshots), cancellationToken);
         return [.. snapshots.Select(snapshot => new CatalogueEntry
         {
             Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,

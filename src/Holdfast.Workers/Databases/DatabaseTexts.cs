@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Restores;
 
 namespace Holdfast.Workers.Vaults;

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Locks;
@@ -119,9 +120,7 @@ internal sealed class VaultRepair(
         if (forget)
             inventory.RequireUnpinned(named);
         var chosen =
-            named.Count > 0 && others.Length == 0
-                ? []
-                : SnapshotSelection.Choose(inventory.Readable, others, filter);
+            named.Count > 0 && others.Length == 0 ? [] : SnapshotSelection.Choose(inventory.Readable, others, filter);
         List<SnapshotChange> changes = [];
         foreach (var (index, before) in chosen.Index())
         {

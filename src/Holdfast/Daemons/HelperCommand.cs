@@ -3,7 +3,9 @@ using Holdfast.Agent.Rehearsals;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Workers.DisasterRecovery;
+using Holdfast.Workers.Machines;
 using Holdfast.Workers.Postgres;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Daemons;
 
@@ -18,6 +20,8 @@ internal static class HelperCommand
             MemberSeeder.Handlers,
             VolumeWriter.Handlers,
             RehearsalEntry.Handlers,
+            VaultListings.Handlers,
+            VolumeListing.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

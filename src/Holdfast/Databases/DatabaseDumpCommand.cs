@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;

@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;
 

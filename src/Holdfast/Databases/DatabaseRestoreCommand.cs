@@ -4,6 +4,7 @@ using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Formatting;
@@ -11,7 +12,6 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
-using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 

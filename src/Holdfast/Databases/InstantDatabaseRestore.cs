@@ -7,6 +7,7 @@ using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
@@ -14,7 +15,6 @@ using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
-using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 

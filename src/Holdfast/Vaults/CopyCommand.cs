@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;

@@ -1,9 +1,7 @@
 using System.CommandLine;
-using System.IO.Enumeration;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
-using Holdfast.Vault.Browsing;
-using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -24,16 +22,14 @@ internal static class FindCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(cancellationToken);
-                var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
-                var wanted = run.Get(patterns).Select(pattern => pattern.TrimEnd('/')).ToList();
+                var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
+                var all = await opened.SnapshotsAsync(cancellationToken);
                 var matched = false;
                 foreach (var snapshot in filter.Choose(run, all, run.Get(snapshots)))
                 {
                     var first = true;
-                    await foreach (var found in TreePath.WalkAsync(vault, snapshot.Tree, "", recursive: true, cancellationToken))
+                    await foreach (var found in browser.FindAsync(snapshot, run.Get(patterns), run.Get(ignoreCase), cancellationToken))
                     {
-                        if (!wanted.Any(pattern => Matches(pattern, found, run.Get(ignoreCase)))) continue;
                         if (first) run.Report.Line(run.Report.Palette.Bold($"snapshot {snapshot.ShortId} of {Phrases.Instant(snapshot.Time)}, {snapshot.Hostname}"));
                         (first, matched) = (false, true);
                         NodeText.Show(run, found, run.Get(details), snapshot.Id);
@@ -44,11 +40,5 @@ internal static class FindCommand
 
                 if (!matched) run.Report.Warn("No files match.");
             });
-    }
-
-    private static bool Matches(string pattern, FoundNode found, bool ignoreCase)
-    {
-        var name = pattern.Contains('/', StringComparison.Ordinal) ? found.Path : found.Node.Name;
-        return FileSystemName.MatchesSimpleExpression(pattern, ByteText.HasEscapes(pattern) ? name : ByteText.ToPrintable(name), ignoreCase);
     }
 }

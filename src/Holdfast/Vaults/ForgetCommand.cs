@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
@@ -116,9 +117,7 @@ internal static class ForgetCommand
 
     private static void Show(Invocation run, ForgetPlan plan, bool dryRun, PruneStatistics? pruned, List<string> warnings)
     {
-        var line = new ForgetLine(dryRun,
-            [.. plan.Groups.Select(group => new ForgetGroupLine(group.Key.ToString(), [.. group.Decisions.Where(decision => decision.Keep).Select(decision => new KeptLine(SnapshotLine.Of(decision.Snapshot), decision.Reasons))], [.. group.Decisions.Where(decision => !decision.Keep).Select(decision => SnapshotLine.Of(decision.Snapshot))]))],
-            [.. plan.Forget.Select(snapshot => snapshot.Id), .. plan.Damaged.Select(file => file.Name)], [.. plan.Purge.Select(snapshot => snapshot.Id)], plan.DeleteAfter, pruned, warnings);
+        var line = plan.ToLine(dryRun, pruned, warnings);
         run.Report.Result(line, KeepingJson.Default.ForgetLine, _ =>
         {
             if (run.Report.Quiet && !dryRun) return;

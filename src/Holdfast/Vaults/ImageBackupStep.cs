@@ -1,11 +1,11 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 

@@ -4,6 +4,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -14,7 +15,7 @@ internal static class NodeText
 
     public static void Show(Invocation run, FoundNode found, bool details, string? snapshot = null)
     {
-        if (run.Json) run.Report.JsonLine(NodeLine.Of(found, snapshot), BrowsingJson.Default.NodeLine);
+        if (run.Json) run.Report.JsonLine(found.ToLine(snapshot), BrowsingJson.Default.NodeLine);
         else run.Report.Line(details ? Long(run.Report, found) : run.Report.Name(found.Path));
     }
 

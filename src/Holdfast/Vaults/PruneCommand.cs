@@ -20,7 +20,7 @@ internal static class PruneCommand
                 var options = settings.Read(run);
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.Get(dryRun));
                 var statistics = await RunAsync(run, vault, options, run.Get(dryRun), cancellationToken);
-                run.Report.Result(new PruneLine(run.Get(dryRun), statistics, statistics.Freed, statistics.UnusedAfter), KeepingJson.Default.PruneLine, _ => Write(run.Report, statistics, run.Get(dryRun)));
+                run.Report.Result(statistics.ToLine(run.Get(dryRun)), KeepingJson.Default.PruneLine, _ => Write(run.Report, statistics, run.Get(dryRun)));
             });
     }
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Trees;
@@ -31,7 +32,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
     {
         Line(() =>
         {
-            if (run.Json) run.Report.JsonLine(new("error", ByteText.ToPrintable(issue.Path), issue.Kind.ToString(), issue.Message), RunLinesJson.Default.RunIssueLine);
+            if (run.Json) run.Report.JsonLine(issue.ToLine(), RunLinesJson.Default.RunIssueLine);
             else run.Report.Warn($"{NameText.ForPeople(issue.Path)}: {issue.Message}");
         });
     }

@@ -32,7 +32,7 @@ internal static class SeedCommand
     }
 
     private static void Show(Invocation run, SeedPlan plan) =>
-        run.Report.Result(new SeedLine(plan.Gaps.Count == 0, [.. plan.Snapshots.Select(snapshot => snapshot.Id)], [.. plan.Bases.Select(snapshot => snapshot.Id)], [.. plan.Gaps.Select(gap => gap.ToString())]), KeepingJson.Default.SeedLine, line =>
+        run.Report.Result(plan.ToLine(), KeepingJson.Default.SeedLine, line =>
         {
             SnapshotTable.Write(run.Report, plan.Snapshots, snapshot => plan.Bases.Contains(snapshot) ? "base" : "", "ROLE");
             foreach (var gap in line.Missing) run.Report.Line(run.Report.Palette.Removed("missing: ") + gap);

@@ -1,8 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Vault.Browsing;
-using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Trees;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -12,26 +11,16 @@ internal static class SnapshotDifferences
     public static async Task ShowAsync(Invocation run, VaultAccess access, string first, string second, bool metadata, CancellationToken cancellationToken)
     {
         await using var opened = await access.OpenAsync(run, cancellationToken);
-        var vault = await opened.LockedAsync(cancellationToken);
-        var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
-        var (before, after) = (SnapshotChoice.Parse(first), SnapshotChoice.Parse(second));
-        var (old, now) = (await RootAsync(before), await RootAsync(after));
+        var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
         var counts = new Dictionary<DifferenceKind, int>();
-        await foreach (var difference in TreeDifference.CompareAsync(vault, old, now, before.Path.TrimEnd('/'), metadata, cancellationToken))
+        await foreach (var difference in browser.CompareAsync(first, second, metadata, cancellationToken))
         {
             counts[difference.Kind] = counts.GetValueOrDefault(difference.Kind) + 1;
-            if (run.Json) run.Report.JsonLine(new DifferenceLine(difference.Kind.ToString().ToLowerInvariant(), ByteText.ToPrintable(difference.Path)), BrowsingJson.Default.DifferenceLine);
+            if (run.Json) run.Report.JsonLine(difference.ToLine(), BrowsingJson.Default.DifferenceLine);
             else run.Report.Line(Line(run.Report.Palette, difference.Kind, run.Report.Name(difference.Path)));
         }
 
         run.Report.Line($"{counts.GetValueOrDefault(DifferenceKind.Added)} added, {counts.GetValueOrDefault(DifferenceKind.Removed)} removed, {counts.GetValueOrDefault(DifferenceKind.Modified) + counts.GetValueOrDefault(DifferenceKind.Type) + counts.GetValueOrDefault(DifferenceKind.Metadata)} changed.");
-
-        async Task<Holdfast.Vault.Blobs.BlobId> RootAsync(SnapshotChoice choice)
-        {
-            var root = choice.Find(all, SnapshotFilter.All).Tree;
-            var node = await TreePath.FindAsync(vault, root, choice.Path, cancellationToken);
-            return node is null ? root : node.Subtree ?? throw new HoldfastException(ErrorKind.Invalid, "snapshot.not-directory", $"'{choice.Path}' is not a directory.", "Name directories to compare.");
-        }
     }
 
     private static string Line(Palette palette, DifferenceKind kind, string path) => kind switch

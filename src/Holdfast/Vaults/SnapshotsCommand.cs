@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -31,14 +32,14 @@ internal static class SnapshotsCommand
             });
     }
 
-    private static void Show(Invocation run, Snapshot[] snapshots) => run.Report.Result([.. snapshots.Select(SnapshotLine.Of)], KeepingJson.Default.SnapshotLineArray, _ =>
+    private static void Show(Invocation run, Snapshot[] snapshots) => run.Report.Result([.. snapshots.Select(VaultLines.ToLine)], KeepingJson.Default.SnapshotLineArray, _ =>
     {
         SnapshotTable.Write(run.Report, snapshots, compact: SnapshotTable.IsCompact(run));
         run.Report.Line(Phrases.Count(snapshots.Length, "snapshot", "snapshots"));
     });
 
     private static void ShowGroups(Invocation run, List<SnapshotGroup> groups) =>
-        run.Report.Result([.. groups.Select(group => new SnapshotGroupLine(group.Key.ToString(), [.. group.Snapshots.Select(SnapshotLine.Of)]))], KeepingJson.Default.SnapshotGroupLineArray, _ =>
+        run.Report.Result([.. groups.Select(group => new SnapshotGroupLine(group.Key.ToString(), [.. group.Snapshots.Select(VaultLines.ToLine)]))], KeepingJson.Default.SnapshotGroupLineArray, _ =>
         {
             foreach (var group in groups)
             {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;

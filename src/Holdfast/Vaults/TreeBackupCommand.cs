@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Snapshots;

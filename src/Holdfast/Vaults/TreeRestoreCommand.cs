@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Roles.InstantRestores;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;

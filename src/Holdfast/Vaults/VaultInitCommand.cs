@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
 
@@ -35,7 +36,7 @@ internal static class VaultInitCommand
                 var warning = VaultUrl.Parse(selected.Location) is VaultUrl.Directory directory ? WarningAbout(directory.Path) : null;
                 await using var vault = await VaultRepository.InitAsync(backend, password, new() { Version = run.Get(version) == "1" ? 1 : VaultConfig.NewestVersion, ChunkerPolynomial = polynomial }, cancellationToken);
                 if (warning is not null) run.Report.Warn(warning);
-                run.Report.Result(new VaultInfo(vault.Config.Id, backend.Location, vault.Config.Version, warning), VaultsJson.Default.VaultInfo, made =>
+                run.Report.Result(new CreatedVault(vault.Config.Id, backend.Location, vault.Config.Version, warning), VaultsJson.Default.CreatedVault, made =>
                     run.Report.Info($"Created vault {made.Id[..10]} at {made.Location}. Store the password safely: the data cannot be recovered without it."));
             });
     }

@@ -3,7 +3,9 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -25,8 +27,7 @@ internal static class VaultKeyCommands
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var keys = await vault.Repository.Keys.ListAsync(cancellationToken);
-                run.Report.Result([.. keys.Select(key => new VaultKeyLine(key.Name, key.User, key.Host, key.Created, key.IsCurrent))], VaultsJson.Default.VaultKeyLineArray, lines =>
+                run.Report.Result(await VaultListings.KeysAsync(vault.Repository, cancellationToken), VaultsJson.Default.VaultKeyLineArray, lines =>
                 {
                     var table = new TextTable("", "ID", "USER", "HOST", "CREATED");
                     foreach (var line in lines) table.Row(line.Current ? "*" : " ", line.Id[..10], line.User, line.Host, line.Created is { } made ? Phrases.Instant(made) : Phrases.Nothing);

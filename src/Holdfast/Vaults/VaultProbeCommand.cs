@@ -1,7 +1,5 @@
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Nodes;
-using Holdfast.Vault.Backends;
-using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -23,9 +21,7 @@ internal static class VaultProbeCommand
                 {
                     var selected = await access.SelectAsync(run, cancellationToken);
                     await using var backend = access.Connection.Open(run, selected, asItIs: true);
-                    if (await backend.LengthAsync(VaultFile.Config, cancellationToken) is null)
-                        throw VaultErrors.NotOne(backend);
-                    run.Report.Done(new Done($"The vault {backend.Location} is reachable."));
+                    run.Report.Done(await VaultListings.ProbeAsync(backend, cancellationToken));
                 }
             );
     }

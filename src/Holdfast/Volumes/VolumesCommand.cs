@@ -1,51 +1,21 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Inventory;
+using Holdfast.Workers.Machines;
 
 namespace Holdfast.Cli.Volumes;
 
 /// <summary><c>holdfast volumes</c></summary>
 internal static class VolumesCommand
 {
-    private const string ByGuid = "UUID=";
-
     public static Verb Create() => new Verb("volumes", "List this machine's volumes and the cluster's shared volumes.", "holdfast volumes", "holdfast volumes --json")
         .Does(async (run, cancellationToken) =>
         {
-            var volumes = await VolumeReader.ReadAsync(await SharedAsync(run, cancellationToken), run.Surroundings.Time, cancellationToken);
+            var volumes = await VolumeListing.ReadAsync(run.Agent, run.Surroundings.Time, cancellationToken);
             run.Report.Result(volumes, VolumesJson.Default.MachineVolumes, found => Write(found, run.Report));
         });
-
-    // The agent knows of them; a machine without one, or without a cluster, has none.
-    private static async Task<IReadOnlyList<SharedVolumeFacts>> SharedAsync(Invocation run, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return [.. (await run.Agent.CallAsync(AgentApi.ListSharedVolumes, cancellationToken)).Select(FactsOf)];
-        }
-        catch (HoldfastException nobody) when (nobody.Code is "agent.not-running" or "agent.forbidden" or "access.denied" or "node.unconfigured")
-        {
-            return [];
-        }
-    }
-
-    internal static SharedVolumeFacts FactsOf(SharedVolumeInfo told) => new()
-    {
-        Id = told.Id, Name = told.Id, Cluster = told.Cluster, FileSystemGuid = told.Device.StartsWith(ByGuid, StringComparison.OrdinalIgnoreCase) ? told.Device[ByGuid.Length..] : "",
-        Device = told.Device.StartsWith('/') ? told.Device : null, Target = told.Target, DiskTarget = told.DiskTarget,
-        Status = told.Status switch
-        {
-            SharedVolumePlace.AttachedHere => SharedVolumeStatus.AttachedHere,
-            SharedVolumePlace.OnlineElsewhere => SharedVolumeStatus.OnlineElsewhere,
-            SharedVolumePlace.Online => SharedVolumeStatus.Online,
-            SharedVolumePlace.Maintenance => SharedVolumeStatus.Maintenance,
-            _ => SharedVolumeStatus.Offline,
-        },
-        Owner = told.Owner, LastOnline = told.LastOnline, LastAttached = told.LastAttached, Fault = told.Fault, BackupState = told.BackupState, LastBackupHere = told.LastBackupHere, LastBackup = told.LastBackup,
-    };
 
     private static void Write(MachineVolumes found, Report report)
     {

@@ -1,7 +1,7 @@
 using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.Api;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Tests.Vaults;
@@ -56,7 +56,7 @@ public sealed class RestorePlaceTests
     public void Backups_are_told_by_database_and_two_that_had_one_name_apart()
     {
         var start = DateTimeOffset.UnixEpoch;
-        ListedDatabase Backup(string id, string type, int hour, string engine = "postgresql", string name = "shop") => new($"{id}{hour}", name, engine, id, type, start.AddHours(hour), hour);
+        DatabaseBackupInfo Backup(string id, string type, int hour, string engine = "postgresql", string name = "shop") => new($"{id}{hour}", name, engine, id, type, start.AddHours(hour), "", hour, 0, 0);
 
         var found = RestoreDesk.Databases([Backup("1", "full", 1), Backup("1", "log", 2), Backup("2", "full", 3), Backup("2", "incremental", 4), Backup("2", "log", 5), Backup("3", "full", 6, "mariadb", "mail")]);
 
@@ -67,7 +67,7 @@ public sealed class RestorePlaceTests
     [Fact]
     public void A_timeline_reservation_is_not_the_last_backup()
     {
-        var full = new ListedDatabase("a", "shop", "postgresql", "1", "full", DateTimeOffset.UnixEpoch, 4096);
+        var full = new DatabaseBackupInfo("a", "shop", "postgresql", "1", "full", DateTimeOffset.UnixEpoch, "", 4096, 0, 0);
         var wal = full with { Snapshot = "b", Type = "log", Time = full.Time.AddHours(1) };
         var reservation = wal with { Snapshot = "c", Time = full.Time.AddHours(2), Bytes = 0 };
 

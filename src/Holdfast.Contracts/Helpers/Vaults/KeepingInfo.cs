@@ -1,0 +1,40 @@
+using System.Text.Json;
+
+namespace Holdfast.Contracts.Helpers.Vaults;
+
+// A JsonElement holds one of the vault engine's own records, which the agent must not load and only passes on.
+
+/// <summary>A snapshot, as <c>--json</c> shows it.</summary>
+public sealed record SnapshotLine(
+    string Id, string ShortId, DateTimeOffset Time, string Hostname, string Username, IReadOnlyList<string> Paths, IReadOnlyList<string> Tags, string Tree, string? Parent, string? Original,
+    string? ProgramVersion, JsonElement? Summary, string? Type, long? DeltaBytes, long? UsedBytes, string? Node, IReadOnlyList<string> Volumes, IReadOnlyList<string> SharedVolumes, bool Held, DateTimeOffset? DeleteAfter,
+    bool Incomplete, IReadOnlyList<string> MissedSources, bool? Machine = null, IReadOnlyList<string>? LiveVolumes = null);
+
+/// <summary>A group of snapshots.</summary>
+public sealed record SnapshotGroupLine(string Group, IReadOnlyList<SnapshotLine> Snapshots);
+
+/// <summary>A change of tags, or a copy.</summary>
+public sealed record SnapshotChange(string Change, string Before, string? After);
+
+/// <summary>What forget did or would do.</summary>
+public sealed record ForgetLine(bool DryRun, IReadOnlyList<ForgetGroupLine> Groups, IReadOnlyList<string> Forgotten, IReadOnlyList<string> Purged, DateTimeOffset? DeleteAfter, JsonElement? Prune,
+    IReadOnlyList<string> Warnings);
+
+public sealed record ForgetGroupLine(string Group, IReadOnlyList<KeptLine> Keep, IReadOnlyList<SnapshotLine> Remove);
+
+public sealed record KeptLine(SnapshotLine Snapshot, IReadOnlyList<string> Reasons);
+
+/// <summary>What prune did or would do.</summary>
+public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, long UnusedAfter);
+
+/// <summary>What was unlocked.</summary>
+public sealed record UnlockLine(int Removed);
+
+/// <summary>What a repair did or would do.</summary>
+public sealed record RepairLine(bool Applied, IReadOnlyList<string> Found, IReadOnlyList<SnapshotChange> Snapshots, bool DataLost = false);
+
+/// <summary>What a copy did.</summary>
+public sealed record CopyLine(string Source, string Copy, bool WasThere, long Blobs, long AddedBytes);
+
+/// <summary>Whether a vault can seed another.</summary>
+public sealed record SeedLine(bool Complete, IReadOnlyList<string> Snapshots, IReadOnlyList<string> Bases, IReadOnlyList<string> Missing);

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Contracts.Helpers.Vaults;
+
+/// <summary>Reads a vault or a machine, and changes nothing.</summary>
+public static class ListingHelpers
+{
+    public static HelperCall<VaultTarget, Done> ProbeVault => new("probe-vault", ListingHelperJson.Default);
+
+    public static HelperCall<SnapshotsRequest, SnapshotLine[]> ListSnapshots =>
+        new("list-snapshots", ListingHelperJson.Default);
+
+    public static HelperCall<VaultTarget, DatabaseBackupInfo[]> ListDatabases =>
+        new("list-databases", ListingHelperJson.Default);
+
+    public static HelperCall<VaultTarget, VaultKeyLine[]> ListKeys => new("list-keys", ListingHelperJson.Default);
+
+    public static HelperCall<FilesRequest, NodeLine[]> ListFiles => new("list-files", ListingHelperJson.Default);
+
+    public static HelperCall<FindFilesRequest, NodeLine[]> FindFiles => new("find-files", ListingHelperJson.Default);
+
+    public static HelperCall<CompareRequest, DifferenceLine[]> CompareSnapshots =>
+        new("compare-snapshots", ListingHelperJson.Default);
+
+    public static HelperCall<VaultTarget, StatisticsLine> CountSnapshots =>
+        new("count-snapshots", ListingHelperJson.Default);
+
+    public static HelperCall<LocalAgentRequest, VolumeInventory> ListVolumes =>
+        new("list-volumes", ListingHelperJson.Default);
+}
+
+/// <param name="Snapshot">An ID, a prefix or <c>latest</c>; null for all, including those in the trash.</param>
+public sealed record SnapshotsRequest(VaultTarget Vault, string? Snapshot);
+
+/// <param name="Inside">Whether the path is one of the file systems inside an image.</param>
+public sealed record FilesRequest(VaultTarget Vault, string Snapshot, string Path, bool Inside);
+
+public sealed record FindFilesRequest(VaultTarget Vault, string Pattern);
+
+public sealed record CompareRequest(VaultTarget Vault, string Before, string After);
+
+/// <param name="RunDirectory">The directory of the agent's socket.</param>
+public sealed record LocalAgentRequest(string RunDirectory);
+
+public sealed record StatisticsLine(
+    int Snapshots,
+    long RestoreFiles,
+    long RestoreBytes,
+    long Blobs,
+    long RawBytes,
+    long UncompressedBytes,
+    double CompressionSaving
+);
+
+/// <summary>The two lists of <c>holdfast volumes --json</c>.</summary>
+public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
+)]
+[JsonSerializable(typeof(VaultTarget))]
+[JsonSerializable(typeof(Done))]
+[JsonSerializable(typeof(SnapshotsRequest))]
+[JsonSerializable(typeof(SnapshotLine[]))]
+[JsonSerializable(typeof(DatabaseBackupInfo[]))]
+[JsonSerializable(typeof(VaultKeyLine[]))]
+[JsonSerializable(typeof(FilesRequest))]
+[JsonSerializable(typeof(NodeLine[]))]
+[JsonSerializable(typeof(FindFilesRequest))]
+[JsonSerializable(typeof(CompareRequest))]
+[JsonSerializable(typeof(DifferenceLine[]))]
+[JsonSerializable(typeof(StatisticsLine))]
+[JsonSerializable(typeof(LocalAgentRequest))]
+[JsonSerializable(typeof(VolumeInventory))]
+public sealed partial class ListingHelperJson : JsonSerializerContext;

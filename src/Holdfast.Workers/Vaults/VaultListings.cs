@@ -1,0 +1,156 @@
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Databases;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>Handles the <see cref="ListingHelpers"/> for vaults.</summary>
+internal static class VaultListings
+{
+    public static HelperHandler[] Handlers() =>
+        [
+            ListingHelpers.ProbeVault.HandledBy(ProbeVaultAsync),
+            ListingHelpers.ListSnapshots.HandledBy(ListSnapshotsAsync),
+            ListingHelpers.ListDatabases.HandledBy(ListDatabasesAsync),
+            ListingHelpers.ListKeys.HandledBy(ListKeysAsync),
+            ListingHelpers.ListFiles.HandledBy(ListFilesAsync),
+            ListingHelpers.FindFiles.HandledBy(FindFilesAsync),
+            ListingHelpers.CompareSnapshots.HandledBy(CompareSnapshotsAsync),
+            ListingHelpers.CountSnapshots.HandledBy(CountSnapshotsAsync),
+        ];
+
+    public static async Task<Done> ProbeAsync(IVaultBackend backend, CancellationToken stop) =>
+        await backend.LengthAsync(VaultFile.Config, stop) is null
+            ? throw VaultErrors.NotOne(backend)
+            : new($"The vault {backend.Location} is reachable.");
+
+    public static async Task<VaultKeyLine[]> KeysAsync(VaultRepository vault, CancellationToken stop) =>
+        [
+            .. from key in await vault.Keys.ListAsync(stop)
+            select new VaultKeyLine(key.Name, key.User, key.Host, key.Created, key.IsCurrent),
+        ];
+
+    private static async Task<Done> ProbeVaultAsync(VaultTarget request, HelperContext context, CancellationToken stop)
+    {
+        var vaults = new HelperVaults(context)
+        {
+            UsesCaches = false,
+            Retry = new() { GiveUpAfter = TimeSpan.FromSeconds(5) },
+        };
+        await using var backend = vaults.Connect(request.Location);
+        return await ProbeAsync(backend, stop);
+    }
+
+    private static async Task<SnapshotLine[]> ListSnapshotsAsync(
+        SnapshotsRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
+        var all = await SnapshotFiles.ListAsync(vault.Repository, omit, stop);
+        var filter = SnapshotSelection.Any(context.Time) with { Trash = true };
+        var chosen = SnapshotSelection.Choose(all, request.Snapshot is { } name ? [name] : [], filter);
+        return [.. chosen.OrderBy(snapshot => snapshot.Time).Select(VaultLines.ToLine)];
+    }
+
+    private static async Task<DatabaseBackupInfo[]> ListDatabasesAsync(
+        VaultTarget request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request, stop);
+        return [.. DatabaseCatalog.Of(await vault.SnapshotsAsync(stop)).Select(DatabaseTexts.Info)];
+    }
+
+    private static async Task<VaultKeyLine[]> ListKeysAsync(
+        VaultTarget request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request, stop);
+        return await KeysAsync(vault.Repository, stop);
+    }
+
+    private static async Task<NodeLine[]> ListFilesAsync(
+        FilesRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
+        var (choice, filter) = (SnapshotChoice.Parse(request.Snapshot), SnapshotSelection.Any(context.Time));
+        var lines = new ResultList<NodeLine>(line => line.Path);
+        await foreach (var found in browser.ListAsync(choice, filter, request.Path, false, request.Inside, stop))
+            lines.Add(found.ToLine());
+        return lines.ToArray();
+    }
+
+    private static async Task<NodeLine[]> FindFilesAsync(
+        FindFilesRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
+        var lines = new ResultList<NodeLine>(line => line.Path);
+        foreach (var snapshot in (await vault.SnapshotsAsync(stop)).Where(SnapshotSelection.Any(context.Time).Matches))
+        {
+            await foreach (var found in browser.FindAsync(snapshot, [request.Pattern], ignoreCase: false, stop))
+                lines.Add(found.ToLine(snapshot.Id));
+        }
+
+        return lines.ToArray();
+    }
+
+    private static async Task<DifferenceLine[]> CompareSnapshotsAsync(
+        CompareRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
+        var lines = new ResultList<DifferenceLine>(line => line.Path);
+        await foreach (var difference in browser.CompareAsync(request.Before, request.After, metadata: false, stop))
+            lines.Add(difference.ToLine());
+        return lines.ToArray();
+    }
+
+    private static async Task<StatisticsLine> CountSnapshotsAsync(
+        VaultTarget request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request, stop);
+        var repository = await vault.LockedAsync(stop);
+        var snapshots = SnapshotSelection.Choose(
+            await vault.SnapshotsAsync(stop),
+            [],
+            SnapshotSelection.Any(context.Time)
+        );
+        var sum = await VaultStatistics.CountAsync(repository, snapshots, stop);
+        return new(
+            sum.Snapshots,
+            sum.RestoreFiles,
+            sum.RestoreBytes,
+            sum.Blobs,
+            sum.RawBytes,
+            sum.UncompressedBytes,
+            sum.CompressionSaving
+        );
+    }
+}
