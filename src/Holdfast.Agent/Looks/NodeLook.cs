@@ -29,6 +29,8 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogi
             LookKind.Files => CallAsync(ListingHelpers.ListFiles, new(Vault, Snapshot, look.Path ?? "/", look.Inside)),
             LookKind.Find => CallAsync(ListingHelpers.FindFiles, new(Vault, Given(look.Path, "path"))),
             LookKind.Differences => CallAsync(ListingHelpers.CompareSnapshots, new(Vault, Given(look.Other, "other"), Snapshot)),
+            LookKind.RestorePreview => PreviewRestoreAsync(Vault, Given(look.Target, "target")),
+            LookKind.WorkPreview when look.Work is { } work => PreviewWorkAsync(new(Vault, work)),
             _ => RunCommandAsync(),
         };
 
@@ -58,6 +60,24 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogi
         return list;
     }
 
+    private Task<byte[]> PreviewRestoreAsync(VaultTarget vault, string target) =>
+        look.Database switch
+        {
+            null => CallAsync(PreviewHelpers.PreviewRestore, new(vault, Snapshot, target, look.Paths ?? [], look.Inside)),
+            { Only: null } => CallAsync(PreviewHelpers.PreviewDatabaseRestore, new(vault, look.Database, target)),
+            _ => CallAsync(PreviewHelpers.PreviewDatabaseDump, new(vault, look.Database, target)),
+        };
+
+    private Task<byte[]> PreviewWorkAsync(WorkPreviewRequest request) =>
+        request.Work.Kind switch
+        {
+            VaultWorkKind.Forget => CallAsync(PreviewHelpers.PreviewForget, request),
+            VaultWorkKind.Prune => CallAsync(PreviewHelpers.PreviewPrune, request),
+            VaultWorkKind.Seed => CallAsync(PreviewHelpers.PreviewSeed, request),
+            VaultWorkKind.Copy => throw Invalid("work: a copy has no preview."),
+            _ => CallAsync(PreviewHelpers.PreviewRepair, request),
+        };
+
     private Task<byte[]> CallAsync<TRequest, TResult>(HelperCall<TRequest, TResult> call, TRequest request, Action<HelperWarning>? onWarning = null)
         where TResult : class =>
         helpers.CallAsync(call, request, [look.Vault, look.PasswordFile, look.Work?.From, look.Work?.FromPasswordFile], onWarning, cancellationToken);
@@ -71,20 +91,12 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogi
         if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json", "--run-dir", runDirectory];
         if (request.Kind == LookKind.UnfinishedRecoveries) return ["recover", "unfinished", "--json"];
         string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
-        string[] inside = request.Inside ? ["--inside"] : [];
         return request.Kind switch
         {
-            LookKind.WorkPreview when request.Work is { } work => [.. work.Command(vault, rehearse: true)],
             LookKind.RecoveryPlan when request.Recovery is { } recovery =>
             [
                 "recover", "plan", .. vault, "--run-dir", runDirectory, .. recovery.Cluster is { } cluster ? (string[])[$"--cluster={cluster}"] : [],
                 .. recovery.Options?.Select(option => $"--set={option.Key}={option.Value}") ?? [], "--", Given(recovery.Scenario, "scenario"),
-            ],
-            LookKind.RestorePreview when request.Database is { } database => [.. database.Command(Given(request.Target, "target")), .. vault, "--dry-run", .. database.Names()],
-            LookKind.RestorePreview =>
-            [
-                "restore", .. vault, .. inside, "--dry-run", "--target", Given(request.Target, "target"),
-                .. (request.Paths ?? []).SelectMany(path => (string[])["--include", path]), "--", Given(request.Snapshot, "snapshot"),
             ],
             _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: is not supported."),
         };

@@ -22,6 +22,11 @@ public static class LookOutput
             case DifferenceLine[] differences:
                 Append(differences, ListingHelperJson.Default.DifferenceLine);
                 break;
+            case RestorePreview preview:
+                Append(preview.Issues, RunLinesJson.Default.RunIssueLine);
+                Append(preview.Actions, RunLinesJson.Default.RestoreActionLine);
+                Append([preview.Summary], RunLinesJson.Default.RestoreSummaryLine);
+                break;
             default:
                 Append([result], type);
                 break;
@@ -41,14 +46,29 @@ public static class LookOutput
 
     /// <summary>Reads a call's result. Fields that an older node does not send are null or zero.</summary>
     public static TResult Read<TRequest, TResult>(HelperCall<TRequest, TResult> call, byte[] output) =>
-        (TResult)(call.ResultType switch
-        {
-            JsonTypeInfo<NodeLine[]> => Parse(Lines(output), ListingHelperJson.Default.NodeLine),
-            JsonTypeInfo<DifferenceLine[]> => Parse(Lines(output), ListingHelperJson.Default.DifferenceLine),
-            _ => (object)JsonSerializer.Deserialize(output, call.ResultType)!,
-        });
+        (TResult)(
+            call.ResultType switch
+            {
+                JsonTypeInfo<NodeLine[]> => Parse(Lines(output), ListingHelperJson.Default.NodeLine),
+                JsonTypeInfo<DifferenceLine[]> => Parse(Lines(output), ListingHelperJson.Default.DifferenceLine),
+                JsonTypeInfo<RestorePreview> => ReadPreview(output),
+                _ => (object)JsonSerializer.Deserialize(output, call.ResultType)!,
+            }
+        );
 
-    private static string[] Lines(byte[] output) => Encoding.UTF8.GetString(output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    private static RestorePreview ReadPreview(byte[] output)
+    {
+        var lines = Lines(output).ToLookup(line => JsonElement.Parse(line).GetProperty("message_type").GetString());
+        return new(
+            Parse(lines["action"], RunLinesJson.Default.RestoreActionLine),
+            Parse(lines["error"], RunLinesJson.Default.RunIssueLine),
+            Parse(lines["summary"], RunLinesJson.Default.RestoreSummaryLine)[^1]
+        );
+    }
 
-    private static T[] Parse<T>(IEnumerable<string> lines, JsonTypeInfo<T> type) => [.. lines.Select(line => JsonSerializer.Deserialize(line, type)!)];
+    private static string[] Lines(byte[] output) =>
+        Encoding.UTF8.GetString(output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private static T[] Parse<T>(IEnumerable<string> lines, JsonTypeInfo<T> type) =>
+        [.. lines.Select(line => JsonSerializer.Deserialize(line, type)!)];
 }

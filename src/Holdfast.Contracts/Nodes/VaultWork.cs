@@ -42,21 +42,18 @@ public sealed record VaultWork(
     VaultWorkKind Kind, IReadOnlyDictionary<string, string>? Keep = null, string? GroupBy = null, string? Host = null, string? MaxUnused = null, string? From = null, string? FromPasswordFile = null,
     IReadOnlyList<string>? Snapshots = null, IReadOnlyList<string>? Packs = null, IReadOnlyList<string>? Nodes = null, IReadOnlyList<string>? SharedVolumes = null, bool All = false)
 {
-    /// <summary>The command line, without the program.</summary>
+    /// <summary>The command line, without the program, for a node that lacks the job kind.</summary>
     /// <param name="vault">The options that name and open the vault.</param>
-    /// <param name="rehearse">Only says what it would do.</param>
-    public IReadOnlyList<string> Command(IReadOnlyList<string> vault, bool rehearse)
+    public IReadOnlyList<string> Command(IReadOnlyList<string> vault)
     {
         var repairs = Kind is VaultWorkKind.RepairIndex or VaultWorkKind.RepairPacks or VaultWorkKind.RepairSnapshots;
-        // A copy has no rehearsal: the snapshots that are named are what it copies.
-        string[] how = repairs ? (rehearse ? [] : ["--apply"]) : rehearse ? ["--dry-run"] : [];
+        string[] how = repairs ? ["--apply"] : [];
         return ["vault", .. Words(), .. vault, .. how, .. (Kind == VaultWorkKind.RepairPacks ? Packs : Snapshots) is { Count: > 0 } names ? ["--", .. names] : (string[])[]];
     }
 
     private IEnumerable<string> Words() => Kind switch
     {
-        VaultWorkKind.Forget => ["forget", .. (Keep ?? new Dictionary<string, string>()).Select(rule => $"--keep-{rule.Key}={rule.Value}"), .. Given("--group-by", GroupBy), .. Given("--host", Host)],
-        VaultWorkKind.Prune => ["prune", .. Given("--max-unused", MaxUnused)],
+        VaultWorkKind.Forget or VaultWorkKind.Prune => throw new InvalidOperationException("Every node runs this as a prune job."),
         VaultWorkKind.Copy => ["copy", .. Given("--from-vault", From), .. Given("--from-password-file", FromPasswordFile)],
         VaultWorkKind.Seed =>
         [

@@ -6,16 +6,10 @@ namespace Holdfast.Management.Api;
 /// <summary>The output of vault commands, and the stored list of vaults, as JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(IReadOnlyList<PolicyVault>))]
-[JsonSerializable(typeof(DatabasePreview))]
 [JsonSerializable(typeof(ChangedSnapshot[]))]
 [JsonSerializable(typeof(ForgottenSnapshots))]
-[JsonSerializable(typeof(PreviewLine))]
 [JsonSerializable(typeof(ChangedKey))]
 [JsonSerializable(typeof(MadeVault))]
 [JsonSerializable(typeof(Unlocked))]
-[JsonSerializable(typeof(ForgetPlanned))]
-[JsonSerializable(typeof(PrunePlanned))]
-[JsonSerializable(typeof(SeedPlanned))]
-[JsonSerializable(typeof(RepairPlanned))]
 [JsonSerializable(typeof(Vaults.VaultsRecord))]
 internal sealed partial class MachineJson : JsonSerializerContext;

@@ -46,8 +46,8 @@ internal static class JobTranslation
     private static IEnumerable<string> ArgumentsOf(IWritableJob job) =>
         job switch
         {
-            CopyJob copy => copy.ToWork().Command(Access(copy.Vault), rehearse: false),
-            RepairJob repair => repair.ToWork().Command(Access(repair.Vault), rehearse: false),
+            CopyJob copy => copy.ToWork().Command(Access(copy.Vault)),
+            RepairJob repair => repair.ToWork().Command(Access(repair.Vault)),
             RestoreJob { Database: { } database } restore =>
             [
                 .. database.Command(restore.Target),

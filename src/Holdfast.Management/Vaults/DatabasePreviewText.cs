@@ -1,5 +1,5 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Management.Api;
 
 namespace Holdfast.Management.Vaults;
 
@@ -7,19 +7,30 @@ namespace Holdfast.Management.Vaults;
 internal static class DatabasePreviewText
 {
     /// <exception cref="HoldfastException"><c>database.node-too-old</c>, which also stops the real restore.</exception>
-    public static string Describe(DatabaseWanted database, DatabasePreview plan)
+    public static string Describe(DatabaseWanted database, DatabaseRestoreInfo plan)
     {
-        var wal = plan.Logs == 1 ? "1 WAL file" : $"{plan.Logs} WAL files";
-        var source = $"from base backup {plan.Base[..8]} of {plan.BaseTime:u} and {wal}";
-        List<string> sentences = database.Only is { } only
-            ? [$"Database {only} of {database.Name} is dumped {source}, using a temporary server."]
-            : [$"{database.Name} is restored {source}.", .. plan.Notes ?? throw NodeTooOld()];
-        sentences.AddRange((plan.Warnings ?? []).Select(warning => "Warning: " + warning));
-        sentences.Add("Nothing was changed.");
-        if (plan.StartCommand is { } start)
-            sentences.Add($"After the restore, start the server with: {start}");
-        return string.Join(' ', sentences);
+        var summary = $"{database.Name} is restored {Source(plan.Base, plan.BaseTime, plan.Logs)}.";
+        var start = plan.StartCommand is { } command ? $" After the restore, start the server with: {command}" : "";
+        return Join([summary, .. plan.Notes ?? throw NodeTooOld()], plan.Warnings) + start;
     }
+
+    public static string Describe(DatabaseWanted database, DatabaseDumpInfo plan)
+    {
+        var source = Source(plan.Base, plan.BaseTime, plan.Logs);
+        return Join(
+            [$"Database {database.Only} of {database.Name} is dumped {source}, using a temporary server."],
+            plan.Warnings
+        );
+    }
+
+    private static string Source(string snapshot, DateTimeOffset time, int logs) =>
+        $"from base backup {snapshot[..8]} of {time:u} and {Plural.Of(logs, "WAL file")}";
+
+    private static string Join(string[] sentences, IReadOnlyList<string>? warnings) =>
+        string.Join(
+            ' ',
+            [.. sentences, .. (warnings ?? []).Select(text => "Warning: " + text), "Nothing was changed."]
+        );
 
     // A node of the first release sends no notes.
     private static HoldfastException NodeTooOld() =>

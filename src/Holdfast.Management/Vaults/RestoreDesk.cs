@@ -1,13 +1,11 @@
-using System.Text;
-using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.Api;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
@@ -122,29 +120,34 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     private async Task<RestoreAnswer> PreviewAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
     {
         var told = await vaults.LookAsync(vault, asked.Node, JobOf(vault, asked).ToPreview(), cancellationToken);
-        if (asked.Database is { } database)
+        if (asked.Database is { Only: null })
         {
-            var plan = JsonSerializer.Deserialize(told, MachineJson.Default.DatabasePreview)!;
-            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(database, plan), [new RestoreStep(asked.Target, "create", database.Only is null ? plan.Bytes : null)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
+            var plan = LookOutput.Read(PreviewHelpers.PreviewDatabaseRestore, told);
+            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", plan.Bytes)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
         }
 
-        var lines = Lines(told).Select(line => JsonSerializer.Deserialize(line, MachineJson.Default.PreviewLine)!).ToList();
-        var summary = lines.LastOrDefault(line => line.MessageType == "summary");
-        if (summary?.RelativeSources is { } relative) RefuseRelativeSources(asked.Paths ?? [], relative);
+        if (asked.Database is not null)
+        {
+            var plan = LookOutput.Read(PreviewHelpers.PreviewDatabaseDump, told);
+            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", null)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
+        }
+
+        var (actions, _, summary) = LookOutput.Read(PreviewHelpers.PreviewRestore, told);
+        if (summary.RelativeSources is { } relative) RefuseRelativeSources(asked.Paths ?? [], relative);
         // Overwrites come first, so that the limit cannot hide them.
-        var steps = lines.Where(line => line.MessageType == "action").OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path!, line.Action!, line.Bytes)).ToList();
-        var missing = (asked.Paths ?? []).Where(path => summary?.Unmatched?.Contains(PatternOf(path)) == true).ToList();
+        var steps = actions.OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path, line.Action, line.Bytes)).ToList();
+        var missing = (asked.Paths ?? []).Where(path => summary.Unmatched?.Contains(PatternOf(path)) == true).ToList();
         var warning = summary is { Incomplete: true } ? "The snapshot is incomplete: its backup missed some data. " : "";
         return new RestoreAnswer(null, null, warning + (missing.Count > 0 ? $"Not in the snapshot: {string.Join(", ", missing)}. " : "") + "Nothing was changed.", [.. steps.Take(MostChanges)],
             new Dictionary<string, long>
             {
-                ["files"] = summary?.FilesRestored ?? 0, ["bytes"] = summary?.BytesRestored ?? 0, ["deleted"] = summary?.Deleted ?? 0,
+                ["files"] = summary.FilesRestored, ["bytes"] = summary.BytesRestored, ["deleted"] = summary.Deleted,
                 ["overwritten"] = steps.Count(step => step.Action == "update"),
             });
     }
 
     /// <summary>A source that was backed up as <c>data</c> would land in <c>/data</c>, not in its original location.</summary>
-    private static void RefuseRelativeSources(IReadOnlyList<string> selected, Dictionary<string, string> sources)
+    private static void RefuseRelativeSources(IReadOnlyList<string> selected, IReadOnlyDictionary<string, string> sources)
     {
         foreach (var (location, source) in sources)
         {
@@ -192,8 +195,6 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     private static string PatternOf(string path) => string.Concat(path.Select(character => character is '\\' or '*' or '?' or '[' ? $"\\{character}" : $"{character}"));
 
     private static bool IsRoot(string path) => Path.GetFullPath(path) == "/";
-
-    private static IEnumerable<string> Lines(byte[] text) => Encoding.UTF8.GetString(text).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     private static HoldfastException Invalid(string message, string hint) => new(ErrorKind.Invalid, "restore.invalid", message, hint);
 }

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.Api;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.People;
 
@@ -90,10 +90,10 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
         var told = await vaults.LookAsync(vaults.Require(name), node, new LookRequest(LookKind.WorkPreview, Work: work), cancellationToken);
         return work.Kind switch
         {
-            VaultWorkKind.Forget => WorkPreviews.Of(JsonSerializer.Deserialize(told, MachineJson.Default.ForgetPlanned)!),
-            VaultWorkKind.Prune => WorkPreviews.Of(JsonSerializer.Deserialize(told, MachineJson.Default.PrunePlanned)!),
-            VaultWorkKind.Seed => WorkPreviews.Of(JsonSerializer.Deserialize(told, MachineJson.Default.SeedPlanned)!),
-            _ => WorkPreviews.Of(JsonSerializer.Deserialize(told, MachineJson.Default.RepairPlanned)!),
+            VaultWorkKind.Forget => WorkPreviews.Of(LookOutput.Read(PreviewHelpers.PreviewForget, told)),
+            VaultWorkKind.Prune => WorkPreviews.Of(LookOutput.Read(PreviewHelpers.PreviewPrune, told)),
+            VaultWorkKind.Seed => WorkPreviews.Of(LookOutput.Read(PreviewHelpers.PreviewSeed, told)),
+            _ => WorkPreviews.Of(LookOutput.Read(PreviewHelpers.PreviewRepair, told)),
         };
     }
 

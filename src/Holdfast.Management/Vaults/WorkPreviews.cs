@@ -1,5 +1,5 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.Api;
 
 namespace Holdfast.Management.Vaults;
 
@@ -8,12 +8,12 @@ internal static class WorkPreviews
 {
     private const string Nothing = "Nothing was changed.";
 
-    public static VaultWorkAnswer Of(ForgetPlanned plan)
+    public static VaultWorkAnswer Of(ForgetLine plan)
     {
         IReadOnlyList<JudgedSnapshot> all =
         [
             .. from chain in plan.Groups
-               from judged in (IEnumerable<(PlannedSnapshot Snapshot, IReadOnlyList<string>? Reasons)>)[.. chain.Keep.Select(kept => (kept.Snapshot, (IReadOnlyList<string>?)kept.Reasons)), .. chain.Remove.Select(gone => (gone, (IReadOnlyList<string>?)null))]
+               from judged in (IEnumerable<(SnapshotLine Snapshot, IReadOnlyList<string>? Reasons)>)[.. chain.Keep.Select(kept => (kept.Snapshot, (IReadOnlyList<string>?)kept.Reasons)), .. chain.Remove.Select(gone => (gone, (IReadOnlyList<string>?)null))]
                orderby judged.Snapshot.Time descending
                select new JudgedSnapshot(judged.Snapshot.Id, judged.Snapshot.Time, judged.Snapshot.Hostname, judged.Snapshot.Paths, judged.Reasons is not null, judged.Reasons ?? []),
         ];
@@ -21,13 +21,13 @@ internal static class WorkPreviews
         return new(null, null, gone == 0 ? $"No snapshot would be forgotten. {Nothing}" : $"{gone} of {Plural.Of(all.Count, "snapshot")} would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
     }
 
-    public static VaultWorkAnswer Of(PrunePlanned plan) =>
+    public static VaultWorkAnswer Of(PruneLine plan) =>
         new(null, null, Nothing, Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
 
-    public static VaultWorkAnswer Of(SeedPlanned plan) =>
-        new(null, null, plan.Complete ? $"{Plural.Of(plan.Snapshots.Length, "snapshot")} would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Length });
+    public static VaultWorkAnswer Of(SeedLine plan) =>
+        new(null, null, plan.Complete ? $"{Plural.Of(plan.Snapshots.Count, "snapshot")} would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Count });
 
-    public static VaultWorkAnswer Of(RepairPlanned plan) =>
-        new(null, null, plan.Found.Length + plan.Snapshots.Length == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be rewritten")],
-            Figures: new Dictionary<string, long> { ["found"] = plan.Found.Length, ["snapshots"] = plan.Snapshots.Length });
+    public static VaultWorkAnswer Of(RepairLine plan) =>
+        new(null, null, plan.Found.Count + plan.Snapshots.Count == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be rewritten")],
+            Figures: new Dictionary<string, long> { ["found"] = plan.Found.Count, ["snapshots"] = plan.Snapshots.Count });
 }

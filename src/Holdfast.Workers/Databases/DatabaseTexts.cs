@@ -17,6 +17,13 @@ internal static class DatabaseTexts
 
     public static DatabaseBackupInfo Info(DatabaseBackupResult result) => Info(result.Saved) with { ReadBytes = result.Counts.ReadBytes, AddedBytes = result.Counts.AddedPackedBytes, Warnings = Warnings(result) };
 
+    public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
+        new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
+            request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
+
+    public static DatabaseDumpInfo Info(string database, string file, bool dryRun, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
+        new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings]);
+
     public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
         result.ArchiveProblem is { } problem ? [.. result.Warnings, problem] : result.Warnings;
 

@@ -22,6 +22,8 @@ internal static class HelperCommand
             RehearsalEntry.Handlers,
             VaultListings.Handlers,
             VolumeListing.Handlers,
+            RestorePreviews.Handlers,
+            MaintenancePreviews.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
-using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;
@@ -35,7 +34,7 @@ internal static class DatabaseDumpCommand
                 var file = Path.GetFullPath(run.Get(output));
                 var restored = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).DumpAsync(chain, wanted, point.Base(run),
                     new(run.Get(database), file) { Tables = run.Get(tables), AsText = !run.Get(custom), DryRun = run.Get(dryRun) }, run.Get(scratch), cancellationToken);
-                var info = new DatabaseDumpInfo(run.Get(database), file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, run.Get(dryRun) ? restored.Bytes : new FileInfo(file).Length, run.Get(dryRun), [.. unreadable, .. restored.Warnings]);
+                var info = DatabaseTexts.Info(run.Get(database), file, run.Get(dryRun), restored, unreadable);
                 run.Report.WarnAll(restored.Warnings);
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
                     ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of WAL, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."

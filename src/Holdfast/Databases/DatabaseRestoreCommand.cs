@@ -4,14 +4,15 @@ using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -60,7 +61,7 @@ internal static class DatabaseRestoreCommand
                 var (request, unreadable) = await RequestAsync(await vault.LockedAsync(cancellationToken), cancellationToken);
                 var restored = await engine.Of(run, request.Chain[0].Facts).RestoreAsync(request, cancellationToken);
                 run.Report.WarnAll(restored.Warnings);
-                run.Report.Result(Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
+                run.Report.Result(DatabaseTexts.Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
                     done => Draw(run.Report, done, run.Surroundings.Environment(CommandJob.AttemptVariable) is not null));
                 return (int)ExitCode.Ok;
 
@@ -76,10 +77,6 @@ internal static class DatabaseRestoreCommand
                 }
             });
     }
-
-    public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
-        new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
-            request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
 
     private static void Draw(Report report, DatabaseRestoreInfo done, bool isJob)
     {

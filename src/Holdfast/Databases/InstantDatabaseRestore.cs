@@ -7,14 +7,15 @@ using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Recoveries;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
+using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
@@ -147,7 +148,7 @@ internal sealed class InstantDatabaseRestore(
         var restored = await plan.Restore.WriteAsync(new SkeletonFiles(skeleton), session.Source, cancellationToken);
         run.Report.WarnAll(restored.Warnings);
         skeleton.RecordDatabase(Name, restored.StartCommand);
-        _written = DatabaseRestoreCommand.Info(Name, plan.Request, restored, plan.Unreadable);
+        _written = DatabaseTexts.Info(Name, plan.Request, restored, plan.Unreadable);
         _planned = null; // The chain can be large, and this process runs for long.
     }
 

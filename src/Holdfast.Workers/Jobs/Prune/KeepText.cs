@@ -18,7 +18,10 @@ internal static class KeepText
 
     /// <summary>Reads one of them.</summary>
     /// <exception cref="HoldfastException"><c>prune.bad-keep</c>.</exception>
-    public static KeepRules With(KeepRules rules, string key, string text) => key switch
+    public static KeepRules With(KeepRules rules, string key, string text) => TryWith(rules, key, text) ?? throw Bad($"keep.{key} is not a retention rule.");
+
+    /// <summary>The same; null if there is no such rule.</summary>
+    public static KeepRules? TryWith(KeepRules rules, string key, string text) => key switch
     {
         "last" => rules with { Last = Count(key, text) },
         "hourly" => rules with { Hourly = Count(key, text) },
@@ -33,7 +36,7 @@ internal static class KeepText
         "within-monthly" => rules with { WithinMonthly = Span(key, text) },
         "within-yearly" => rules with { WithinYearly = Span(key, text) },
         "tag" => rules with { Tags = [SnapshotFilter.TagList(text)] },
-        _ => throw Bad($"keep.{key} is not a retention rule."),
+        _ => null,
     };
 
     private static int Count(string key, string text) => text == "unlimited" ? KeepRules.Unlimited

@@ -1,0 +1,124 @@
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+using Holdfast.Workers.Databases;
+
+namespace Holdfast.Workers.Vaults;
+
+/// <summary>Handles the <see cref="PreviewHelpers"/> for restores.</summary>
+internal static class RestorePreviews
+{
+    public static HelperHandler[] Handlers() =>
+        [
+            PreviewHelpers.PreviewRestore.HandledBy(PreviewRestoreAsync),
+            PreviewHelpers.PreviewDatabaseRestore.HandledBy(PreviewDatabaseRestoreAsync),
+            PreviewHelpers.PreviewDatabaseDump.HandledBy(PreviewDatabaseDumpAsync),
+        ];
+
+    private static async Task<RestorePreview> PreviewRestoreAsync(
+        RestorePreviewRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        if (request.Includes.Contains(""))
+            throw new UsageException("invalid", "paths: cannot contain an empty path.");
+
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var report = new PreviewReport(context);
+        var actions = new ResultList<RestoreActionLine>(line => line.Path);
+        var restore = await SnapshotRestore.FindAsync(
+            await vault.LockedAsync(stop),
+            SnapshotChoice.Parse(request.Snapshot),
+            SnapshotSelection.Any(context.Time),
+            report,
+            context.Time,
+            stop
+        );
+        var options = new SnapshotRestoreOptions
+        {
+            Target = request.Target,
+            Includes = request.Includes,
+            Inside = request.Inside,
+            ConfirmOverwrite = (_, _) => Task.CompletedTask,
+            DryRun = action =>
+                actions.Add(
+                    new(
+                        "action",
+                        action.Kind.ToString().ToLowerInvariant(),
+                        ByteText.ToPrintable(action.Path),
+                        action.Bytes
+                    )
+                ),
+        };
+        var outcome = await restore.RunAsync(options, stop);
+        var preview = new RestorePreview(actions.ToArray(), report.Issues.ToArray(), outcome.Files!);
+        return outcome.Failure is { } failure ? throw failure : preview;
+    }
+
+    private static async Task<DatabaseRestoreInfo> PreviewDatabaseRestoreAsync(
+        DatabasePreviewRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        var (database, target) = (request.Database, DatabaseRestorePoint.TargetOf(request.Database));
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var repository = await vault.LockedAsync(stop);
+        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(repository, database, context.Warn, stop);
+        var engine = DatabaseEngines.Of(chain[0].Facts, programs: null, context.Time);
+        var restore = new DatabaseRestoreRequest
+        {
+            Vault = repository,
+            Chain = chain,
+            Folder = request.Target,
+            Target = target,
+            Base = database.Base,
+            ReplaceSource = database.ReplaceSource,
+            DryRun = true,
+        };
+        return DatabaseTexts.Info(database.Name, restore, await engine.RestoreAsync(restore, stop), unreadable);
+    }
+
+    private static async Task<DatabaseDumpInfo> PreviewDatabaseDumpAsync(
+        DatabasePreviewRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        var (database, target) = (request.Database, DatabaseRestorePoint.TargetOf(request.Database));
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var repository = await vault.LockedAsync(stop);
+        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(repository, database, context.Warn, stop);
+        var engine = DatabaseEngines.Of(chain[0].Facts, programs: null, context.Time);
+        var file = Path.GetFullPath(request.Target);
+        var restored = await new DatabaseRehearsal(engine, repository, context.Time).DumpAsync(
+            chain,
+            target,
+            database.Base,
+            new(database.Only!, file)
+            {
+                Tables = [.. database.Tables ?? []],
+                AsText = true,
+                DryRun = true,
+            },
+            DatabaseEngines.DefaultScratch,
+            stop
+        );
+        return DatabaseTexts.Info(database.Only!, file, dryRun: true, restored, unreadable);
+    }
+
+    private sealed class PreviewReport(HelperContext context) : IOperationReport
+    {
+        public ResultList<RunIssueLine> Issues { get; } = new(line => line.Path);
+
+        public void Warn(string message) => context.Warn(message);
+
+        public void Issue(FileIssue issue) => Issues.Add(issue.ToLine());
+
+        public Task<T> WhileAsync<T>(Func<Task<T>> work, Func<BackupProgress> progress) => work();
+    }
+}
