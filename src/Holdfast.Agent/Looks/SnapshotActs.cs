@@ -1,33 +1,29 @@
-using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Looks;
 
-/// <summary>Changes snapshots with the product's own commands.</summary>
+/// <summary>Changes snapshots through helpers.</summary>
 internal static class SnapshotActs
 {
     /// <summary>Does it here.</summary>
     /// <returns>JSON.</returns>
-    /// <exception cref="HoldfastException">What the command says, or codes <c>snapshot-act.invalid</c>, <c>look.timeout</c>.</exception>
-    public static async Task<byte[]> HereAsync(string snapshot, SnapshotActRequest request, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken) =>
-        (await OwnCommand.RunAsync(ArgumentsOf(snapshot, request), logins, time, cancellationToken)).Answer;
-
-    /// <summary>The command line of an act.</summary>
-    /// <exception cref="HoldfastException">Code <c>snapshot-act.invalid</c>.</exception>
-    internal static string[] ArgumentsOf(string snapshot, SnapshotActRequest request)
+    /// <exception cref="HoldfastException">The helper's error, or codes <c>snapshot-act.invalid</c>, <c>look.timeout</c>.</exception>
+    public static Task<byte[]> HereAsync(string snapshot, SnapshotActRequest request, LocalHelpers helpers, CancellationToken cancellationToken)
     {
         // A name such as latest is another snapshot's as soon as there is a newer one.
         if (snapshot.Length == 0 || !snapshot.All(char.IsAsciiHexDigit)) throw Invalid("snapshot: is not a valid ID.");
         if (string.IsNullOrEmpty(request.Vault)) throw Invalid("vault: is missing.");
         if (string.IsNullOrEmpty(request.PasswordFile)) throw Invalid("passwordFile: is missing.");
-        string[] vault = ["--json", "--vault", request.Vault, "--password-file", request.PasswordFile, "--", snapshot];
+        if (request.Delay < TimeSpan.Zero) throw Invalid("delay: cannot be negative.");
+        var change = new SnapshotChangeRequest(new(request.Vault, request.PasswordFile), snapshot, request.Add ?? [], request.Remove ?? [], request.Delay ?? TimeSpan.Zero);
+        string[] secrets = [request.Vault, request.PasswordFile];
         return request.Act switch
         {
-            SnapshotAct.Tag => ["tag", .. (request.Add ?? []).Select(tag => $"--add={tag}"), .. (request.Remove ?? []).Select(tag => $"--remove={tag}"), .. vault],
-            SnapshotAct.Forget when request.Delay is { } delay => ["vault", "forget", "--delay", Durations.Format(delay), .. vault],
-            SnapshotAct.Forget => ["vault", "forget", .. vault],
-            SnapshotAct.BringBack => ["vault", "forget", "--undo", .. vault],
+            SnapshotAct.Tag => helpers.CallAsync(VaultChangeHelpers.TagSnapshot, change, secrets, null, cancellationToken),
+            SnapshotAct.Forget => helpers.CallAsync(VaultChangeHelpers.ForgetSnapshot, change, secrets, null, cancellationToken),
+            SnapshotAct.BringBack => helpers.CallAsync(VaultChangeHelpers.UndeleteSnapshot, change, secrets, null, cancellationToken),
             _ => throw Invalid("act: is not a supported action."),
         };
     }

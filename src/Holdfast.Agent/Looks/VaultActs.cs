@@ -1,33 +1,28 @@
-using Holdfast.Agent.Logins;
 using Holdfast.Cluster;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Looks;
 
-/// <summary>Changes vaults, and reads out of them, with the product's own commands.</summary>
+/// <summary>Changes vaults through helpers, and streams files out of them.</summary>
 internal static class VaultActs
 {
-    private const string FromInput = "/dev/stdin"; // The one way to a command that nobody else on the machine can see.
-
     /// <summary>Does it here.</summary>
     /// <returns>JSON.</returns>
-    /// <exception cref="HoldfastException">What the command says, or codes <c>vault-act.invalid</c>, <c>look.timeout</c>.</exception>
-    public static async Task<byte[]> HereAsync(VaultActRequest request, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken) =>
-        (await OwnCommand.RunAsync(ArgumentsOf(request), logins, time, cancellationToken, request.Password)).Answer;
-
-    /// <summary>The command line of an act.</summary>
-    /// <exception cref="HoldfastException">Code <c>vault-act.invalid</c>.</exception>
-    internal static string[] ArgumentsOf(VaultActRequest request)
+    /// <exception cref="HoldfastException">The helper's error, or codes <c>vault-act.invalid</c>, <c>look.timeout</c>.</exception>
+    public static Task<byte[]> HereAsync(VaultActRequest request, LocalHelpers helpers, CancellationToken cancellationToken)
     {
-        string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
+        string?[] secrets = [Given(request.Vault, "vault"), Given(request.PasswordFile, "passwordFile"), request.NewPasswordFile, request.Like, request.LikePasswordFile];
         return request.Act switch
         {
-            VaultAct.Create => ["vault", "init", .. vault, .. request.Like is { } like ? ["--copy-chunker-params-from", like, "--from-password-file", Given(request.LikePasswordFile, "likePasswordFile")] : (string[])[]],
+            VaultAct.Create when request is { Like: not null, LikePasswordFile: null or "" } => throw Invalid("likePasswordFile: is missing."),
+            VaultAct.Create => helpers.CallAsync(VaultChangeHelpers.CreateVault, request, secrets, null, cancellationToken),
             VaultAct.AddKey when request.Password is null == request.NewPasswordFile is null => throw Invalid("password: set exactly one of password and newPasswordFile."),
             VaultAct.AddKey when request.Password is { } password && string.IsNullOrWhiteSpace(password) => throw Invalid("password: is empty."),
-            VaultAct.AddKey => ["vault", "key", "add", .. vault, "--new-password-file", request.NewPasswordFile ?? FromInput],
-            VaultAct.RemoveKey => ["vault", "key", "remove", .. vault, "--", Given(request.Key, "key")],
-            VaultAct.Unlock => ["vault", "unlock", .. vault, .. request.All ? (string[])["--remove-all"] : []],
+            VaultAct.AddKey => helpers.CallAsync(VaultChangeHelpers.AddKey, request, secrets, null, cancellationToken),
+            VaultAct.RemoveKey when string.IsNullOrEmpty(request.Key) => throw Invalid("key: is missing."),
+            VaultAct.RemoveKey => helpers.CallAsync(VaultChangeHelpers.RemoveKey, request, secrets, null, cancellationToken),
+            VaultAct.Unlock => helpers.CallAsync(VaultChangeHelpers.UnlockVault, request, secrets, null, cancellationToken),
             _ => throw Invalid("act: is not a supported action."),
         };
     }

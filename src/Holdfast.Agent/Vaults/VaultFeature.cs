@@ -82,10 +82,10 @@ internal sealed class VaultFeature(
         new NodeLook(request, Helpers, Logins, node.Time, http.RequestAborted).RunAsync();
 
     private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) =>
-        VaultActs.HereAsync(request, Logins, node.Time, http.RequestAborted);
+        VaultActs.HereAsync(request, Helpers, http.RequestAborted);
 
     private Task<byte[]> ChangeSnapshotAsync(HttpContext http, SnapshotActRequest request) =>
-        SnapshotActs.HereAsync(Part(http, "snapshot"), request, Logins, node.Time, http.RequestAborted);
+        SnapshotActs.HereAsync(Part(http, "snapshot"), request, Helpers, http.RequestAborted);
 
     private Task DumpAsync(HttpContext http, DumpRequest request, (PeerClient, NodeRecord)? remote) =>
         FileAsync(http, begin =>

@@ -14,7 +14,7 @@ public enum SnapshotAct
 }
 
 /// <summary>
-/// POST /v1/nodes/{node}/snapshots/{snapshot}: changes a snapshot, with the product's own commands on that node; answered with what they print. For administrators, because vault and password file
+/// POST /v1/nodes/{node}/snapshots/{snapshot}: changes a snapshot from that node. For administrators, because vault and password file
 /// are whatever is named.
 /// </summary>
 /// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>

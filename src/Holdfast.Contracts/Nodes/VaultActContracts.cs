@@ -18,10 +18,10 @@ public enum VaultAct
     Unlock,
 }
 
-/// <summary>POST /v1/nodes/{node}/vault: changes a vault, with the product's own commands on that node; answered with what they print. For administrators, because vault and password file are whatever is named.</summary>
+/// <summary>POST /v1/nodes/{node}/vault: changes a vault from that node. For administrators, because vault and password file are whatever is named.</summary>
 /// <param name="Vault">The vault: a folder, or a <c>rest:</c>, <c>s3:</c>, <c>sftp:</c> or <c>rclone:</c> location.</param>
 /// <param name="PasswordFile">The file on that node with its password.</param>
-/// <param name="Password">The new password itself; for <see cref="VaultAct.AddKey"/>. It reaches the command on its standard input, and no record.</param>
+/// <param name="Password">The new password itself; for <see cref="VaultAct.AddKey"/>. It is never recorded.</param>
 /// <param name="NewPasswordFile">Or the file on that node which has it.</param>
 /// <param name="Key">The key, by its id; for <see cref="VaultAct.RemoveKey"/>.</param>
 /// <param name="All">Also locks of who may be at work; for <see cref="VaultAct.Unlock"/>.</param>

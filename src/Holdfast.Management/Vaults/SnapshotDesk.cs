@@ -1,16 +1,16 @@
-using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Vaults;
 
-/// <summary>Changes snapshots, in whose name it is asked: a node does it with the product's own commands, and the catalogue is made anew.</summary>
+/// <summary>Changes snapshots, in whose name it is asked: a helper on a node does it, and the catalogue is made anew.</summary>
 internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, ILogger<SnapshotDesk> logger)
 {
     private const string Hold = "hf:hold"; // As the vault writes it.
@@ -38,8 +38,8 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
     /// <exception cref="HoldfastException">Code <c>snapshot.held</c>, or what else the vault says.</exception>
     public async Task<SnapshotDone> ForgetAsync(string vault, string id, TimeSpan delay, Person by, CancellationToken cancellationToken)
     {
-        var told = JsonSerializer.Deserialize(await ActAsync(vault, id, new(SnapshotAct.Forget, "", "", Delay: delay > TimeSpan.Zero ? delay : null), by, cancellationToken), MachineJson.Default.ForgottenSnapshots)!;
-        return new SnapshotDone(told.Forgotten.Length == 0 ? $"Snapshot {Short(id)} was already forgotten." : $"Snapshot {Short(id)} is forgotten{(told.DeleteAfter is { } until ? $" and can be undeleted until {until.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "")}.", null);
+        var told = LookOutput.Read(VaultChangeHelpers.ForgetSnapshot, await ActAsync(vault, id, new(SnapshotAct.Forget, "", "", Delay: delay > TimeSpan.Zero ? delay : null), by, cancellationToken));
+        return new SnapshotDone(told.Forgotten.Count == 0 ? $"Snapshot {Short(id)} was already forgotten." : $"Snapshot {Short(id)} is forgotten{(told.DeleteAfter is { } until ? $" and can be undeleted until {until.UtcDateTime:yyyy-MM-dd HH:mm}Z" : "")}.", null);
     }
 
     /// <summary>Brings back one that was forgotten, while it still can be.</summary>
@@ -61,7 +61,7 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
         Changed(id, await ActAsync(vault, id, new(SnapshotAct.Tag, "", "", add, remove), by, cancellationToken), done, already);
 
     private static SnapshotDone Changed(string id, byte[] told, string done, string already) =>
-        JsonSerializer.Deserialize(told, MachineJson.Default.ChangedSnapshotArray) is [{ After: { } after }, ..] ? new($"Snapshot {Short(id)} {done}; its new ID is {Short(after)}.", after) : new($"Snapshot {Short(id)} {already}.", null);
+        LookOutput.Read(VaultChangeHelpers.TagSnapshot, told) is [{ After: { } after }, ..] ? new($"Snapshot {Short(id)} {done}; its new ID is {Short(after)}.", after) : new($"Snapshot {Short(id)} {already}.", null);
 
     private async Task<byte[]> ActAsync(string name, string id, SnapshotActRequest request, Person by, CancellationToken cancellationToken)
     {

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Text.Json;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
@@ -143,7 +144,7 @@ internal sealed partial class VaultDesk
                     cancellationToken,
                     by.Caller
                 );
-                return (vault.PasswordFile, JsonSerializer.Deserialize(made, MachineJson.Default.MadeVault)?.Warning);
+                return (vault.PasswordFile, LookOutput.Read(VaultChangeHelpers.CreateVault, made).Warning);
             }
 
             if (password is not null)

@@ -34,12 +34,17 @@ internal static class MaintenancePreviews
 
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
-        var all = await SnapshotFiles.ListForRemovalAsync(vault.Repository, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Hosts = work.Host is { } host ? [host] : [] };
         var plan = work.Snapshots is [_, ..] names
-            ? ForgetPlanner.ByName(all, SnapshotSelection.Choose(all, names, filter), now, TimeSpan.Zero)
+            ? SnapshotChanges.PlanForget(
+                await SnapshotInventory.ReadAsync(vault.Repository, stop),
+                filter,
+                [.. names],
+                TimeSpan.Zero,
+                now
+            )
             : DatabaseForget.ByRules(
-                all,
+                await SnapshotFiles.ListForRemovalAsync(vault.Repository, stop),
                 filter,
                 SnapshotGrouping.Parse(work.GroupBy ?? "host,paths"),
                 rules,

@@ -24,6 +24,8 @@ internal static class HelperCommand
             VolumeListing.Handlers,
             RestorePreviews.Handlers,
             MaintenancePreviews.Handlers,
+            VaultChanges.Handlers,
+            SnapshotChanges.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

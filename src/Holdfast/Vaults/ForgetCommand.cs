@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
@@ -42,12 +41,12 @@ internal static class ForgetCommand
                     : await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
                 if (chosen.Length == 0) ForgetHostGuards.Check(run, inventory.Readable);
                 var plan = chosen.Length > 0
-                    ? PlanByName(run, inventory, choice, chosen, run.Get(delay))
+                    ? SnapshotChanges.PlanForget(inventory, choice.Read(run), chosen, run.Get(delay), run.Surroundings.Time.GetUtcNow())
                     : DatabaseForget.ByRules(inventory.Readable, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, run.Surroundings.Time.GetUtcNow(), run.Get(delay));
                 if (chosen.Length > 0 && !rules.IsEmpty) run.Report.Warn("Keep rules do not apply to snapshots given by name.");
                 List<string> warnings = [.. ForgetPlanner.Warnings(plan, rules)];
                 foreach (var warning in warnings) run.Report.Warn(warning);
-                if (!run.Get(dryRun)) await CarryOutAsync(vault, plan, cancellationToken);
+                if (!run.Get(dryRun)) await SnapshotChanges.ForgetAsync(vault.Repository, vault.Lock, plan, cancellationToken);
                 PruneStatistics? pruned = null;
                 try
                 {
@@ -64,25 +63,6 @@ internal static class ForgetCommand
             });
     }
 
-    private static ForgetPlan PlanByName(
-        Invocation run, SnapshotInventory inventory, SnapshotChoiceOptions choice, string[] names, TimeSpan delay)
-    {
-        var (damaged, others) = inventory.Split(names);
-        inventory.RequireUnpinned(damaged);
-        if (damaged is [var file, ..] && delay > TimeSpan.Zero)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "vault.damaged",
-                $"Snapshot {file.Name[..8]} is damaged and cannot be moved to the trash. Nothing was removed.",
-                "To remove it permanently, forget it without a delay.");
-        }
-
-        var snapshots = others.Length == 0 ? [] : choice.Choose(run, inventory.Readable, others);
-        var now = run.Surroundings.Time.GetUtcNow();
-        return ForgetPlanner.ByName(inventory.Readable, snapshots, now, delay) with { Damaged = damaged };
-    }
-
     private static async Task<PruneStatistics> PruneAsync(
         Invocation run, LockedVault vault, ForgetPlan plan, PruneOptions options, bool dryRun, CancellationToken token)
     {
@@ -91,24 +71,9 @@ internal static class ForgetCommand
         return (await pruner.PlanAsync(options, [.. plan.Gone], token)).Plan.Statistics;
     }
 
-    private static async Task CarryOutAsync(LockedVault vault, ForgetPlan plan, CancellationToken cancellationToken)
-    {
-        await vault.Lock.EnsureHeldAsync(cancellationToken);
-        foreach (var file in plan.Damaged) await vault.Repository.Backend.RemoveAsync(file, cancellationToken);
-        foreach (var snapshot in plan.Gone) await SnapshotFiles.RemoveAsync(vault.Repository, snapshot, cancellationToken);
-        if (plan.DeleteAfter is not { } time) return;
-        foreach (var snapshot in plan.Forget) await SnapshotFiles.ReplaceAsync(vault.Repository, snapshot, ForgetPlanner.ToTrash(snapshot, time), cancellationToken);
-    }
-
     private static async Task UndoAsync(Invocation run, LockedVault vault, IReadOnlyList<Snapshot> chosen, bool dryRun, CancellationToken cancellationToken)
     {
-        List<SnapshotChange> done = [];
-        foreach (var snapshot in chosen.Where(snapshot => snapshot.DeleteAfter() is not null))
-        {
-            done.Add(new("restored", snapshot.Id, dryRun ? null : (await SnapshotFiles.ReplaceAsync(vault.Repository, snapshot, ForgetPlanner.FromTrash(snapshot), cancellationToken)).Id));
-        }
-
-        run.Report.Result([.. done], KeepingJson.Default.SnapshotChangeArray, changes =>
+        run.Report.Result(await SnapshotChanges.UndeleteAsync(vault.Repository, chosen, dryRun, cancellationToken), KeepingJson.Default.SnapshotChangeArray, changes =>
         {
             foreach (var (_, before, after) in changes) run.Report.Line(after is null ? $"{before[..8]} would be recovered from the trash." : $"Recovered {before[..8]} from the trash as {after[..8]}.");
             if (changes.Length == 0) run.Report.Line("No matching snapshot is in the trash.");

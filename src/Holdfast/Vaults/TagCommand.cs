@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -26,14 +25,8 @@ internal static class TagCommand
 
                 await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
-                List<SnapshotChange> done = [];
-                foreach (var before in choice.Choose(run, all, run.Get(names)))
-                {
-                    if (change.Apply(before) is not { } after) continue;
-                    done.Add(new("tagged", before.Id, (await SnapshotFiles.ReplaceAsync(vault.Repository, before, after, cancellationToken)).Id));
-                }
-
-                run.Report.Result([.. done], KeepingJson.Default.SnapshotChangeArray, changes =>
+                var done = await SnapshotChanges.TagAsync(vault.Repository, choice.Choose(run, all, run.Get(names)), change, cancellationToken);
+                run.Report.Result(done, KeepingJson.Default.SnapshotChangeArray, changes =>
                 {
                     foreach (var (_, before, after) in changes) run.Report.Info($"{before[..8]} is now {after![..8]}.");
                     run.Report.Info($"{Phrases.Count(changes.Length, "snapshot was", "snapshots were")} changed.");

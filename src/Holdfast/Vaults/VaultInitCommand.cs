@@ -1,8 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.Helpers.Vaults;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -33,20 +32,11 @@ internal static class VaultInitCommand
                 access.LogSelection(run, selected);
                 await using var backend = access.Connection.Open(run, selected);
                 using var password = await access.FirstPasswordAsync(run, selected, cancellationToken);
-                var warning = VaultUrl.Parse(selected.Location) is VaultUrl.Directory directory ? WarningAbout(directory.Path) : null;
-                await using var vault = await VaultRepository.InitAsync(backend, password, new() { Version = run.Get(version) == "1" ? 1 : VaultConfig.NewestVersion, ChunkerPolynomial = polynomial }, cancellationToken);
-                if (warning is not null) run.Report.Warn(warning);
-                run.Report.Result(new CreatedVault(vault.Config.Id, backend.Location, vault.Config.Version, warning), VaultsJson.Default.CreatedVault, made =>
+                var created = await VaultChanges.CreateAsync(backend, selected.Location, password, run.Get(version) == "1" ? 1 : VaultConfig.NewestVersion, polynomial, cancellationToken);
+                if (created.Warning is { } warning) run.Report.Warn(warning);
+                run.Report.Result(created, VaultsJson.Default.CreatedVault, made =>
                     run.Report.Info($"Created vault {made.Id[..10]} at {made.Location}. Store the password safely: the data cannot be recovered without it."));
             });
-    }
-
-    private static string? WarningAbout(string directory)
-    {
-        var everything = new EnumerationOptions { AttributesToSkip = 0 };
-        return Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory, "*", everything).Any(entry => Path.GetFileName(entry) != "lost+found")
-            ? $"{directory} was not empty, so the vault's files are now mixed with others. Prefer a directory of its own."
-            : null;
     }
 
     private static async Task<ulong> PolynomialOfAsync(Invocation run, OtherVault other, VaultAccess access, CancellationToken cancellationToken)

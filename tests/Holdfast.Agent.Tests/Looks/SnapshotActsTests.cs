@@ -4,20 +4,15 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Tests.Looks;
 
-/// <summary>Which command an act on a snapshot is.</summary>
+/// <summary>The requests that are refused before a helper starts.</summary>
 [Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SnapshotActsTests
 {
     private static readonly SnapshotActRequest Tag = new(SnapshotAct.Tag, "/srv/vault", "/etc/key", ["audit", "-x"], ["old"]);
 
     [Fact]
-    public void Each_act_is_the_command_that_a_person_would_write()
-    {
-        Assert.Equal("tag --add=audit --add=-x --remove=old --json --vault /srv/vault --password-file /etc/key -- 5c657874", Of("5c657874", Tag));
-        Assert.Equal("vault forget --delay 7d --json --vault /srv/vault --password-file /etc/key -- 5c657874", Of("5c657874", Tag with { Act = SnapshotAct.Forget, Delay = TimeSpan.FromDays(7) }));
-        Assert.Equal("vault forget --json --vault /srv/vault --password-file /etc/key -- 5c657874", Of("5c657874", Tag with { Act = SnapshotAct.Forget }));
-        Assert.Equal("vault forget --undo --json --vault /srv/vault --password-file /etc/key -- 5c657874", Of("5c657874", Tag with { Act = SnapshotAct.BringBack }));
-    }
+    public void A_negative_delay_does_not_forget_a_snapshot_for_good() =>
+        Assert.Equal("snapshot-act.invalid", Assert.Throws<HoldfastException>(() => Of("5c657874", Tag with { Act = SnapshotAct.Forget, Delay = TimeSpan.FromDays(-7) })).Code);
 
     [Theory]
     [InlineData("latest")] // Another snapshot's as soon as there is a newer one.
@@ -33,5 +28,5 @@ public sealed class SnapshotActsTests
         Assert.Throws<HoldfastException>(() => Of("5c657874", Tag with { PasswordFile = "" }));
     }
 
-    private static string Of(string snapshot, SnapshotActRequest request) => string.Join(' ', SnapshotActs.ArgumentsOf(snapshot, request));
+    private static void Of(string snapshot, SnapshotActRequest request) => _ = SnapshotActs.HereAsync(snapshot, request, helpers: null!, default);
 }
