@@ -1,13 +1,13 @@
 using System.Text.Json;
-using Holdfast.Agent.Logins;
 using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Looks;
 
 /// <summary>Answers <c>POST /v1/nodes/{node}/look</c> on this node.</summary>
-internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
+internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvider time, CancellationToken cancellationToken)
 {
     private VaultTarget Vault => new(Given(look.Vault, "vault"), Given(look.PasswordFile, "passwordFile"));
 
@@ -31,7 +31,11 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogi
             LookKind.Differences => CallAsync(ListingHelpers.CompareSnapshots, new(Vault, Given(look.Other, "other"), Snapshot)),
             LookKind.RestorePreview => PreviewRestoreAsync(Vault, Given(look.Target, "target")),
             LookKind.WorkPreview when look.Work is { } work => PreviewWorkAsync(new(Vault, work)),
-            _ => RunCommandAsync(),
+            LookKind.RecoveryScenarios => CallAsync(PlanningHelpers.ListScenarios, new(helpers.RunDirectory)),
+            LookKind.UnfinishedRecoveries => CallAsync(PlanningHelpers.ListUnfinished, new()),
+            LookKind.RecoveryPlan when look.Recovery is { Scenario: null or "" } => throw Invalid("scenario: is missing."),
+            LookKind.RecoveryPlan when look.Recovery is { } recovery => CallAsync(PlanningHelpers.PlanRecovery, new(Vault, recovery, helpers.RunDirectory)),
+            _ => throw Invalid("kind: is not supported."),
         };
 
     /// <summary>Refuses a partial list, because its reader would forget the snapshots that it lacks.</summary>
@@ -81,24 +85,4 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, VaultLogi
     private Task<byte[]> CallAsync<TRequest, TResult>(HelperCall<TRequest, TResult> call, TRequest request, Action<HelperWarning>? onWarning = null)
         where TResult : class =>
         helpers.CallAsync(call, request, [look.Vault, look.PasswordFile, look.Work?.From, look.Work?.FromPasswordFile], onWarning, cancellationToken);
-
-    private async Task<byte[]> RunCommandAsync() => (await OwnCommand.RunAsync(ArgumentsOf(look, helpers.RunDirectory), logins, time, cancellationToken)).Answer;
-
-    /// <summary>The command line of a look.</summary>
-    /// <exception cref="HoldfastException">Code <c>look.invalid</c>.</exception>
-    internal static string[] ArgumentsOf(LookRequest request, string runDirectory)
-    {
-        if (request.Kind == LookKind.RecoveryScenarios) return ["recover", "scenarios", "--json", "--run-dir", runDirectory];
-        if (request.Kind == LookKind.UnfinishedRecoveries) return ["recover", "unfinished", "--json"];
-        string[] vault = ["--json", "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile")];
-        return request.Kind switch
-        {
-            LookKind.RecoveryPlan when request.Recovery is { } recovery =>
-            [
-                "recover", "plan", .. vault, "--run-dir", runDirectory, .. recovery.Cluster is { } cluster ? (string[])[$"--cluster={cluster}"] : [],
-                .. recovery.Options?.Select(option => $"--set={option.Key}={option.Value}") ?? [], "--", Given(recovery.Scenario, "scenario"),
-            ],
-            _ => throw new HoldfastException(ErrorKind.Invalid, "look.invalid", "kind: is not supported."),
-        };
-    }
 }

@@ -9,28 +9,23 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Looks;
 
-/// <summary>Runs the product's own commands, each a process for its time: the agent itself never touches data.</summary>
+/// <summary>Runs the two commands that the agent uses as a user would: <c>dump</c> and <c>recovery discard</c>. Everything else is a helper.</summary>
 internal static class OwnCommand
 {
-    /// <summary>How much a command may answer, in bytes; a folder with more files than that has to be looked at on the node.</summary>
-    public const int LongestAnswer = 32 << 20;
-
     /// <summary>How long a command may take whose answer somebody waits for.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     /// <summary>Runs one.</summary>
     /// <param name="logins">The logins for the servers of the vaults that it names.</param>
-    /// <param name="input">What it reads on its standard input, such as a password; null for nothing.</param>
-    /// <returns>What it printed, JSON or JSON lines; and what it said on standard error.</returns>
-    /// <exception cref="HoldfastException">What the command says, or codes <c>look.too-long</c>, <c>look.timeout</c>, <c>look.failed</c>.</exception>
-    public static async Task<(byte[] Answer, string Warnings)> RunAsync(IReadOnlyList<string> arguments, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken, string? input = null)
+    /// <returns>What it printed.</returns>
+    /// <exception cref="HoldfastException">What the command says, or codes <c>look.timeout</c>, <c>look.failed</c>.</exception>
+    public static async Task<string> RunAsync(IReadOnlyList<string> arguments, VaultLogins logins, TimeProvider time, CancellationToken cancellationToken)
     {
-        byte[] answer = [];
-        var options = new RunOptions { ReadOutput = async (output, token) => answer = await ReadAsync(output, token), TimeLimit = Limit, Time = time };
+        var options = new RunOptions { TimeLimit = Limit, Time = time };
         try
         {
-            var result = await ExecuteAsync(arguments, logins, input, options, cancellationToken);
-            return result.ExitCode == 0 ? (answer, result.Errors) : throw ProblemOf(result.Errors, result.ExitCode);
+            var result = await ExecuteAsync(arguments, logins, options, cancellationToken);
+            return result.ExitCode == 0 ? result.Output : throw ProblemOf(result.Errors, result.ExitCode);
         }
         catch (TimeoutException)
         {
@@ -46,7 +41,7 @@ internal static class OwnCommand
     public static async Task PassAsync(IReadOnlyList<string> arguments, VaultLogins logins, Func<Stream> begin, CancellationToken cancellationToken)
     {
         var hasBegun = false;
-        var result = await ExecuteAsync(arguments, logins, input: null, new() { ReadOutput = CopyAsync }, cancellationToken);
+        var result = await ExecuteAsync(arguments, logins, new() { ReadOutput = CopyAsync }, cancellationToken);
         if (result.ExitCode != 0) throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : ProblemOf(result.Errors, result.ExitCode);
         if (!hasBegun) await begin().WriteAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
 
@@ -66,24 +61,11 @@ internal static class OwnCommand
 
     public static HoldfastException Failed(int exitCode, string text) => new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
 
-    private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, string? input, RunOptions options, CancellationToken cancellationToken)
+    private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, RunOptions options, CancellationToken cancellationToken)
     {
         var known = await logins.FindAsync([.. VaultPlace.AmongArguments(arguments), .. SealedPassword.AmongArguments(arguments)], cancellationToken);
         var spec = new ProcessSpec(Environment.ProcessPath!, arguments) { WorkingDirectory = "/", Environment = LoginInput.EnvironmentFor(known) };
-        return await ProcessRunner.RunAsync(spec, options with { Input = Encoding.UTF8.GetBytes(LoginInput.LineFor(known) + input) }, cancellationToken);
-    }
-
-    private static async Task<byte[]> ReadAsync(Stream stream, CancellationToken cancellationToken)
-    {
-        using var answer = new MemoryStream();
-        var buffer = new byte[64 << 10];
-        while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var read)
-        {
-            if (answer.Length + read > LongestAnswer) throw new HoldfastException(ErrorKind.Conflict, "look.too-long", $"The output exceeds {LongestAnswer >> 20} MiB.", "Run the command directly on the node.");
-            answer.Write(buffer, 0, read);
-        }
-
-        return answer.ToArray();
+        return await ProcessRunner.RunAsync(spec, options with { Input = Encoding.UTF8.GetBytes(LoginInput.LineFor(known)) }, cancellationToken);
     }
 
     // With --json a command tells its error as the node API would.

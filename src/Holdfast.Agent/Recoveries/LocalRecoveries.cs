@@ -108,7 +108,7 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
             "--",
             request.Target,
         ];
-        var (answer, _) = await OwnCommand.RunAsync(arguments, logins, time, cancellationToken);
+        var answer = await OwnCommand.RunAsync(arguments, logins, time, cancellationToken);
         return JsonSerializer.Deserialize(answer, ApiJson.Default.Done)!;
 
         static string[] Option(string name, string? value) => value is null ? [] : [name, value];

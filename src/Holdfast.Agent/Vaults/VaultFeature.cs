@@ -27,7 +27,8 @@ internal sealed class VaultFeature(
                 : membership.ClusterKeys.CurrentAsync(stop)
         );
 
-    private LocalHelpers Helpers => new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time);
+    private LocalHelpers Helpers =>
+        new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time);
 
     /// <summary>Runs a query on the node in the request's path.</summary>
     public Task<byte[]> LookAtNodeAsync(HttpContext http, LookRequest request) =>
@@ -79,7 +80,7 @@ internal sealed class VaultFeature(
     }
 
     private Task<byte[]> LookAsync(HttpContext http, LookRequest request) =>
-        new NodeLook(request, Helpers, Logins, node.Time, http.RequestAborted).RunAsync();
+        new NodeLook(request, Helpers, node.Time, http.RequestAborted).RunAsync();
 
     private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) =>
         VaultActs.HereAsync(request, Helpers, http.RequestAborted);

@@ -2,6 +2,8 @@ using System.Text.Json;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Api;
@@ -35,13 +37,11 @@ internal sealed class DisasterRecoveryService(
             DisasterRecoveryApi.Cancel.HandledBy((http, by, request) => CancelAsync(request, by, http.RequestAborted)),
         ];
 
-    private static T Parse<T>(byte[] json) => JsonSerializer.Deserialize(json, ContractJson.Of<T>())!;
-
     private async Task<IReadOnlyList<ScenarioInfo>> ListScenariosAsync(CancellationToken cancellationToken)
     {
         var self = await agent.CallAsync(AgentApi.Get, cancellationToken);
         var look = new LookRequest(LookKind.RecoveryScenarios);
-        var scenarios = Parse<IReadOnlyList<ScenarioInfo>>(
+        var scenarios = LookOutput.Read(PlanningHelpers.ListScenarios, 
             await agent.DownloadAsync(NodeVaultApi.Look.At(self.Node!), look, cancellationToken)
         );
         var layout = await agent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class DisasterRecoveryService(
         var vault = vaults.Require(request.Vault);
         var node = NodeName.Normalize(request.Node) ?? vaults.NodeFor(vault);
         var look = new LookRequest(LookKind.RecoveryPlan) { Recovery = request };
-        return new(Parse<RecoveryPlan>(await vaults.LookAsync(vault, node, look, cancellationToken)), node);
+        return new(await vaults.LookAsync(PlanningHelpers.PlanRecovery, vault, node, look, cancellationToken), node);
     }
 
     private async Task<DisasterRecoveryStarted> StartAsync(

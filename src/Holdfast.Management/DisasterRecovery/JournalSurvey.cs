@@ -1,7 +1,8 @@
-using System.Text.Json;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -29,8 +30,8 @@ internal sealed class JournalSurvey(AgentLink agent, VaultDesk vaults, ClusterFo
         var json = await agent.DownloadAsync(NodeVaultApi.Look.At(node), look, cancellationToken);
         return
         [
-            .. JsonSerializer
-                .Deserialize(json, ContractJson.Of<IReadOnlyList<UnfinishedRecovery>>())!
+            .. LookOutput
+                .Read(PlanningHelpers.ListUnfinished, json)
                 .Select(one => one with { Node = node, Vault = NameOf(one.Vault) }),
         ];
     }

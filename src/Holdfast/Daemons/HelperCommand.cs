@@ -26,18 +26,32 @@ internal static class HelperCommand
             MaintenancePreviews.Handlers,
             VaultChanges.Handlers,
             SnapshotChanges.Handlers,
+            PlanningQueries.Handlers,
         }.SelectMany(group => group());
 
     public static Verb Create()
     {
         var name = new Argument<string>("NAME") { Description = "The call." };
         var socket = new Argument<string>("SOCKET") { Description = "Where the agent waits with the request." };
-        var verb = new Verb(HelperHandler.Command, "Serve one request of the agent (internal).", "holdfast helper --help") { name, socket };
+        var verb = new Verb(
+            HelperHandler.Command,
+            "Serve one request of the agent (internal).",
+            "holdfast helper --help"
+        )
+        {
+            name,
+            socket,
+        };
         verb.Hidden = true;
         return verb.Does((run, stop) => Find(run.Get(name)).ServeAsync(run.Get(socket), run.Surroundings.Time, stop));
     }
 
     private static HelperHandler Find(string name) =>
         Handlers.FirstOrDefault(handler => handler.Name == name)
-        ?? throw new HoldfastException(ErrorKind.Invalid, "helper.unknown", $"This version has no helper '{name}'.", "Restart the agent if Holdfast was upgraded.");
+        ?? throw new HoldfastException(
+            ErrorKind.Invalid,
+            "helper.unknown",
+            $"This version has no helper '{name}'.",
+            "Restart the agent if Holdfast was upgraded."
+        );
 }

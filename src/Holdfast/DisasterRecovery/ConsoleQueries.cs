@@ -1,29 +1,16 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery;
-using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.Workers.DisasterRecovery;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
-/// <summary>The hidden commands that the agent runs for the REST API, which links no vault code.</summary>
+/// <summary>The released, hidden commands for the <see cref="PlanningHelpers"/>.</summary>
 internal static class ConsoleQueries
 {
     public static Verb Scenarios() =>
         new Verb("scenarios", "Describe the scenarios as JSON.", "holdfast recover scenarios") { Hidden = true }.Does(
-            async (run, stop) =>
-            {
-                var isAppliance = await Appliance.FindAsync(run.Agent, stop) is not null;
-                var scenarios = DisasterScenarios.All.Select(one =>
-                    one.Info.NeedsAppliance && !isAppliance
-                        ? one.Info with
-                        {
-                            Unavailable = "Available only in the console of a recovery appliance.",
-                        }
-                        : one.Info
-                );
-                run.Report.JsonLine<IReadOnlyList<ScenarioInfo>>([.. scenarios]);
-            }
+            async (run, stop) => run.Report.JsonLine(await PlanningQueries.ListScenariosAsync(run.Agent, stop))
         );
 
     public static Verb Unfinished() =>
@@ -33,19 +20,12 @@ internal static class ConsoleQueries
         }.Does(
             (run, _) =>
             {
-                run.Report.JsonLine(ListUnfinished(JournalStore.In(null, run.Surroundings.Environment)));
+                run.Report.JsonLine(
+                    PlanningQueries.ListUnfinished(JournalStore.In(null, run.Surroundings.Environment))
+                );
                 return Task.CompletedTask;
             }
         );
-
-    public static IReadOnlyList<UnfinishedRecovery> ListUnfinished(JournalStore journals)
-    {
-        if (journals.ReadCurrent() is not { } journal)
-            return [];
-        var (isRunning, vault) = (journals.IsRunning(), journal.VaultName ?? journal.Vault);
-        var error = isRunning ? null : journal.Error;
-        return [new(journal.Id, journal.Started, isRunning, error, vault, journal.Options, journal.PlanToResume())];
-    }
 
     /// <summary>Unlike <c>--dry-run</c>, it succeeds when the plan has blockers.</summary>
     public static Verb Plan()

@@ -1,4 +1,3 @@
-using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery;
@@ -8,6 +7,7 @@ using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.DisasterRecovery;
 using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery;
@@ -178,7 +178,9 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
         Assert.Equal(
             "recover.expired",
             Assert
-                .Throws<HoldfastException>(() => DisasterRecoveryWorker.RequireConfirmed(job, "id", plan, now.AddSeconds(1)))
+                .Throws<HoldfastException>(() =>
+                    DisasterRecoveryWorker.RequireConfirmed(job, "id", plan, now.AddSeconds(1))
+                )
                 .Code
         );
         Assert.Equal(
@@ -235,9 +237,9 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
     [Fact]
     public async Task An_unfinished_recovery_is_listed_with_its_state_and_the_options_that_resume_it()
     {
-        Assert.Empty(ConsoleQueries.ListUnfinished(Journals));
+        Assert.Empty(PlanningQueries.ListUnfinished(Journals));
         List<UnfinishedRecovery> duringSteps = [];
-        _scenario.OnStep = () => duringSteps.AddRange(ConsoleQueries.ListUnfinished(Journals));
+        _scenario.OnStep = () => duringSteps.AddRange(PlanningQueries.ListUnfinished(Journals));
 
         await FailAtSecondStepAsync();
 
@@ -245,7 +247,7 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
 
         // A process that another test is starting holds the lock's descriptor until it calls exec.
         await Wait.UntilAsync(() => !Journals.IsRunning());
-        var failed = Assert.Single(ConsoleQueries.ListUnfinished(Journals));
+        var failed = Assert.Single(PlanningQueries.ListUnfinished(Journals));
         Assert.Equal(("id", "The disk is gone.", "office"), (failed.Id, failed.Error, failed.Vault));
         var plan = await Runner.PlanAsync(_scenario, failed.Options, default);
         Assert.Equal(failed.Plan.Fingerprint, plan.Fingerprint);
