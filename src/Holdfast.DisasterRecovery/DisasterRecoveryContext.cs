@@ -38,6 +38,9 @@ internal sealed class DisasterRecoveryContext : IDisposable
     /// <summary>Gets the name or ID of the cluster that the user chose.</summary>
     public string? ClusterChoice { get; init; }
 
+    /// <summary>Gets the node whose job runs a confirmed plan; null while a plan is made for a user to review.</summary>
+    public string? ConfirmedOn { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     /// <summary>Gets what shows a line of progress.</summary>

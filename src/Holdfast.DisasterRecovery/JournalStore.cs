@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Files;
@@ -11,17 +10,14 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private string CurrentFile => Path.Join(directory, "current.json");
+    private string CurrentFile => Path.Join(directory, NodePaths.CurrentJournal);
 
     /// <summary>Gets the journals of drills. They are apart, so that a drill never keeps a recovery from starting.</summary>
     public JournalStore Drills => new(Path.Join(directory, "drills"), holdsDrills: true);
 
     /// <param name="directory">Null for the default, which is in the node's state directory.</param>
     public static JournalStore In(string? directory, Func<string, string?> environment) =>
-        new(
-            directory
-                ?? Path.Join(environment("HOLDFAST_STATE") ?? NodePaths.DefaultState, "recover")
-        );
+        new(directory ?? NodePaths.Journals(environment));
 
     /// <summary>Excludes other recoveries on this machine until disposed, or until the process ends.</summary>
     /// <exception cref="HoldfastException">Codes <c>recover.running</c>, <c>recover.journal</c>.</exception>
@@ -89,7 +85,10 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
     public void Save(DisasterRecoveryJournal journal) =>
         Access(() =>
         {
-            var json = JsonSerializer.SerializeToUtf8Bytes(journal, DisasterDocumentJson.Default.DisasterRecoveryJournal);
+            var json = JsonSerializer.SerializeToUtf8Bytes(
+                journal,
+                DisasterDocumentJson.Default.DisasterRecoveryJournal
+            );
             DurableFile.Write(CurrentFile, json, OwnerOnly);
             return true;
         });
@@ -133,9 +132,16 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
-            throw Unusable(error); } }
+            throw Unusable(error);
+        }
+    }
 
- private HoldfastException Unusable(Exception error) => new(ErrorKind.Conflict, "recover.journal",
-                $"The recovery journal in {directory} cannot be used: {error.Message}",
-                "Run the command as root, or choose another directory with --journal-dir.", error);
+    private HoldfastException Unusable(Exception error) =>
+        new(
+            ErrorKind.Conflict,
+            "recover.journal",
+            $"The recovery journal in {directory} cannot be used: {error.Message}",
+            "Run the command as root, or choose another directory with --journal-dir.",
+            error
+        );
 }

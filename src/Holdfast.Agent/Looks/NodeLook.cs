@@ -7,7 +7,12 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Looks;
 
 /// <summary>Answers <c>POST /v1/nodes/{node}/look</c> on this node.</summary>
-internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvider time, CancellationToken cancellationToken)
+internal sealed class NodeLook(
+    LookRequest look,
+    LocalHelpers helpers,
+    TimeProvider time,
+    CancellationToken cancellationToken
+)
 {
     private VaultTarget Vault => new(Given(look.Vault, "vault"), Given(look.PasswordFile, "passwordFile"));
 
@@ -19,7 +24,12 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvi
         look.Kind switch
         {
             LookKind.Directories => ListDirectoriesAsync(),
-            LookKind.DatabaseServers => Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(RunningDatabases.Find("/proc"), ApiJson.Default.IReadOnlyListRunningDatabase)),
+            LookKind.DatabaseServers => Task.FromResult(
+                JsonSerializer.SerializeToUtf8Bytes(
+                    RunningDatabases.Find("/proc"),
+                    ApiJson.Default.IReadOnlyListRunningDatabase
+                )
+            ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),
@@ -28,13 +38,21 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvi
             LookKind.Statistics => CallAsync(ListingHelpers.CountSnapshots, Vault),
             LookKind.Files => CallAsync(ListingHelpers.ListFiles, new(Vault, Snapshot, look.Path ?? "/", look.Inside)),
             LookKind.Find => CallAsync(ListingHelpers.FindFiles, new(Vault, Given(look.Path, "path"))),
-            LookKind.Differences => CallAsync(ListingHelpers.CompareSnapshots, new(Vault, Given(look.Other, "other"), Snapshot)),
+            LookKind.Differences => CallAsync(
+                ListingHelpers.CompareSnapshots,
+                new(Vault, Given(look.Other, "other"), Snapshot)
+            ),
             LookKind.RestorePreview => PreviewRestoreAsync(Vault, Given(look.Target, "target")),
             LookKind.WorkPreview when look.Work is { } work => PreviewWorkAsync(new(Vault, work)),
             LookKind.RecoveryScenarios => CallAsync(PlanningHelpers.ListScenarios, new(helpers.RunDirectory)),
-            LookKind.UnfinishedRecoveries => CallAsync(PlanningHelpers.ListUnfinished, new()),
-            LookKind.RecoveryPlan when look.Recovery is { Scenario: null or "" } => throw Invalid("scenario: is missing."),
-            LookKind.RecoveryPlan when look.Recovery is { } recovery => CallAsync(PlanningHelpers.PlanRecovery, new(Vault, recovery, helpers.RunDirectory)),
+            LookKind.UnfinishedRecoveries => ListUnfinishedAsync(),
+            LookKind.RecoveryPlan when look.Recovery is { Scenario: null or "" } => throw Invalid(
+                "scenario: is missing."
+            ),
+            LookKind.RecoveryPlan when look.Recovery is { } recovery => CallAsync(
+                PlanningHelpers.PlanRecovery,
+                new(Vault, recovery, helpers.RunDirectory)
+            ),
             _ => throw Invalid("kind: is not supported."),
         };
 
@@ -42,18 +60,29 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvi
     /// <exception cref="HoldfastException">Code <c>look.incomplete</c>.</exception>
     internal static void RequireAll(IEnumerable<HelperWarning> warnings)
     {
-        if (warnings.Where(warning => warning.Kind == HelperWarningKind.ItemOmitted).ToList() is not [var first, ..] missing)
+        if (
+            warnings.Where(warning => warning.Kind == HelperWarningKind.ItemOmitted).ToList()
+            is not [var first, ..] missing
+        )
             return;
-        throw new HoldfastException(ErrorKind.Conflict, "look.incomplete", $"{(missing.Count == 1 ? "A snapshot" : $"{missing.Count} snapshots")} cannot be read: {first.Message.TrimEnd('.')}.",
-            "The previous snapshot list is kept. Run 'holdfast vault check' to find the damage.");
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "look.incomplete",
+            $"{(missing.Count == 1 ? "A snapshot" : $"{missing.Count} snapshots")} cannot be read: {first.Message.TrimEnd('.')}.",
+            "The previous snapshot list is kept. Run 'holdfast vault check' to find the damage."
+        );
     }
 
-    private static string Given(string? value, string name) => string.IsNullOrEmpty(value) ? throw Invalid($"{name}: is missing.") : value;
+    private static string Given(string? value, string name) =>
+        string.IsNullOrEmpty(value) ? throw Invalid($"{name}: is missing.") : value;
 
     private static HoldfastException Invalid(string message) => new(ErrorKind.Invalid, "look.invalid", message);
 
     private async Task<byte[]> ListDirectoriesAsync() =>
-        JsonSerializer.SerializeToUtf8Bytes(await DirectoryLister.ListAsync(look.Path ?? "/", look.User, time, cancellationToken), ApiJson.Default.DirectoryListing);
+        JsonSerializer.SerializeToUtf8Bytes(
+            await DirectoryLister.ListAsync(look.Path ?? "/", look.User, time, cancellationToken),
+            ApiJson.Default.DirectoryListing
+        );
 
     private async Task<byte[]> ListSnapshotsAsync()
     {
@@ -64,10 +93,19 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvi
         return list;
     }
 
+    // An open console page asks every member again and again, and almost none has a journal.
+    private Task<byte[]> ListUnfinishedAsync() =>
+        Path.Exists(Path.Join(NodePaths.Journals(Environment.GetEnvironmentVariable), NodePaths.CurrentJournal))
+            ? CallAsync(PlanningHelpers.ListUnfinished, new())
+            : Task.FromResult(LookOutput.Write([], PlanningHelpers.ListUnfinished.ResultType));
+
     private Task<byte[]> PreviewRestoreAsync(VaultTarget vault, string target) =>
         look.Database switch
         {
-            null => CallAsync(PreviewHelpers.PreviewRestore, new(vault, Snapshot, target, look.Paths ?? [], look.Inside)),
+            null => CallAsync(
+                PreviewHelpers.PreviewRestore,
+                new(vault, Snapshot, target, look.Paths ?? [], look.Inside)
+            ),
             { Only: null } => CallAsync(PreviewHelpers.PreviewDatabaseRestore, new(vault, look.Database, target)),
             _ => CallAsync(PreviewHelpers.PreviewDatabaseDump, new(vault, look.Database, target)),
         };
@@ -82,7 +120,17 @@ internal sealed class NodeLook(LookRequest look, LocalHelpers helpers, TimeProvi
             _ => CallAsync(PreviewHelpers.PreviewRepair, request),
         };
 
-    private Task<byte[]> CallAsync<TRequest, TResult>(HelperCall<TRequest, TResult> call, TRequest request, Action<HelperWarning>? onWarning = null)
+    private Task<byte[]> CallAsync<TRequest, TResult>(
+        HelperCall<TRequest, TResult> call,
+        TRequest request,
+        Action<HelperWarning>? onWarning = null
+    )
         where TResult : class =>
-        helpers.CallAsync(call, request, [look.Vault, look.PasswordFile, look.Work?.From, look.Work?.FromPasswordFile], onWarning, cancellationToken);
+        helpers.CallAsync(
+            call,
+            request,
+            [look.Vault, look.PasswordFile, look.Work?.From, look.Work?.FromPasswordFile],
+            onWarning,
+            cancellationToken
+        );
 }

@@ -4,4 +4,11 @@ namespace Holdfast.Contracts.Nodes;
 public static class NodePaths
 {
     public const string DefaultState = "/var/lib/holdfast";
+
+    /// <summary>The journal of the unfinished disaster recovery, in <see cref="Journals"/>.</summary>
+    public const string CurrentJournal = "current.json";
+
+    /// <summary>The default directory of disaster recovery journals.</summary>
+    public static string Journals(Func<string, string?> environment) =>
+        Path.Join(environment("HOLDFAST_STATE") ?? DefaultState, "recover");
 }

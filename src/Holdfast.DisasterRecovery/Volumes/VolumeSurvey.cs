@@ -10,7 +10,11 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary>Gathers the facts for a volume's recovery from the vault and the cluster. It changes nothing.</summary>
-internal sealed class VolumeSurvey(DisasterRecoveryContext context, IClusterClient cluster, CancellationToken cancellationToken)
+internal sealed class VolumeSurvey(
+    DisasterRecoveryContext context,
+    IClusterClient cluster,
+    CancellationToken cancellationToken
+)
 {
     private readonly List<string> _problems = [];
     private List<string> _owners = [];
@@ -52,7 +56,10 @@ internal sealed class VolumeSurvey(DisasterRecoveryContext context, IClusterClie
         [.. layout.Volumes.Where(volume => volume.Id == name || volume.Role == name)];
 
     // A machine whose own cluster has shared disks means that cluster, so a typing error never reaches another.
-    private static async Task<string> FindClusterAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    private static async Task<string> FindClusterAsync(
+        DisasterRecoveryContext context,
+        CancellationToken cancellationToken
+    )
     {
         var (local, choice) = (await context.FindLocalLayoutAsync(cancellationToken), context.ClusterChoice);
         if (
@@ -147,6 +154,16 @@ internal sealed class VolumeSurvey(DisasterRecoveryContext context, IClusterClie
     private async Task<JobVault?> FindNodeVaultAsync(ClusterLayout layout, ClusterLayout? recorded, Snapshot snapshot)
     {
         JobVault[] given = context.PasswordFile is { } file ? [new(context.VaultLocation, file)] : [];
+
+        // A confirmed plan needs only one owner that still reads the snapshot, and this job has just read it on one.
+        if (
+            given is [var opened]
+            && cluster == context.LocalAgent
+            && context.ConfirmedOn is { } self
+            && _owners.Contains(self)
+        )
+            return opened;
+
         var ofJobs = layout
             .Vaults.Concat(recorded?.Vaults ?? [])
             .Select(vault => new JobVault(vault.Location, vault.PasswordFile));

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
@@ -6,6 +5,7 @@ using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Api;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
@@ -28,10 +28,12 @@ internal sealed class DisasterRecoveryService(
     // A job that waits for its node must not overwrite a volume long after somebody else has recovered it.
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(10);
 
+    private readonly PlanCache _plans = new(time);
+
     public IEnumerable<Operation> Operations() =>
         [
             DisasterRecoveryApi.ListScenarios.HandledBy((http, _) => ListScenariosAsync(http.RequestAborted)),
-            DisasterRecoveryApi.Plan.HandledBy((http, _, request) => PlanAsync(request, http.RequestAborted)),
+            DisasterRecoveryApi.Plan.HandledBy((http, _, request) => ShowPlanAsync(request, http.RequestAborted)),
             DisasterRecoveryApi.Start.HandledBy((http, by, request) => StartAsync(request, by, http.RequestAborted)),
             DisasterRecoveryApi.ListUnfinished.HandledBy((http, _) => journals.ListAsync(http.RequestAborted)),
             DisasterRecoveryApi.Cancel.HandledBy((http, by, request) => CancelAsync(request, by, http.RequestAborted)),
@@ -41,7 +43,8 @@ internal sealed class DisasterRecoveryService(
     {
         var self = await agent.CallAsync(AgentApi.Get, cancellationToken);
         var look = new LookRequest(LookKind.RecoveryScenarios);
-        var scenarios = LookOutput.Read(PlanningHelpers.ListScenarios, 
+        var scenarios = LookOutput.Read(
+            PlanningHelpers.ListScenarios,
             await agent.DownloadAsync(NodeVaultApi.Look.At(self.Node!), look, cancellationToken)
         );
         var layout = await agent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
@@ -63,6 +66,22 @@ internal sealed class DisasterRecoveryService(
             "NODE" => option with { Suggestions = [.. layout.Nodes.Select(node => node.Name)] },
             _ => option,
         };
+
+    private async Task<VaultInfo?> FindVaultAsync(string name, CancellationToken cancellationToken) =>
+        (await vaults.ListAsync(cancellationToken)).FirstOrDefault(vault =>
+            vault.Name == name || vault.Location == name
+        );
+
+    private async Task<PlannedRecovery> ShowPlanAsync(
+        DisasterRecoveryRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var vault = await FindVaultAsync(request.Vault, cancellationToken);
+        var planned = await PlanAsync(request, cancellationToken);
+        _plans.Save(request, vault, planned);
+        return planned;
+    }
 
     private async Task<PlannedRecovery> PlanAsync(DisasterRecoveryRequest request, CancellationToken cancellationToken)
     {
@@ -100,7 +119,8 @@ internal sealed class DisasterRecoveryService(
                 "Review the plan from POST /api/v1/disaster-recovery/plan, and send its fingerprint."
             );
 
-        var (plan, node) = await PlanAsync(request, cancellationToken);
+        var (plan, node) = _plans.Take(request, await FindVaultAsync(request.Vault, cancellationToken))
+            ?? await PlanAsync(request, cancellationToken);
         plan.RequireUnblocked();
         plan.RequireFingerprint(request.Fingerprint);
         var (operation, job) = await jobs.BeginAsync("recover", node, JobOf(request, plan), by, cancellationToken);

@@ -61,6 +61,7 @@ internal sealed class DisasterRecoveryWorker(TimeProvider time) : Worker<Recover
             PasswordFile = job.Vault.PasswordFile,
             LocalAgent = agent,
             ClusterChoice = job.Cluster,
+            ConfirmedOn = assignment.Node,
             Time = time,
             Say = Say,
             Warn = report.Warn,
