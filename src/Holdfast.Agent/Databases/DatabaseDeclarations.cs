@@ -92,6 +92,7 @@ internal static class DatabaseDeclarations
             .With(PostgresKeys.SynchronousStandbys, settings.SynchronousStandbys)
             .With(PostgresKeys.MaxLag, settings.MaxLag)
             .With(PostgresKeys.MaxSlotWal, settings.MaxSlotWal)
+            .With(PostgresKeys.DivergedWalRetention, settings.DivergedWalRetention)
             .With(PostgresKeys.HealthPort, settings.HealthPort)
             .With(PostgresKeys.Bin, settings.Bin)
             .With(PostgresKeys.CloneFrom, settings.CloneFrom);

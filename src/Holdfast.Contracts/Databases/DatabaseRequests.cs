@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Nodes;
 
@@ -33,6 +34,7 @@ public sealed record DatabaseAdoption(string Node, string? Data = null, string? 
 /// <param name="CloneFrom">primary or vault.</param>
 /// <param name="Parameters">Server parameters to set. Others are kept.</param>
 /// <param name="PgHba">The pg_hba.conf lines, which replace the current ones.</param>
+/// <param name="DivergedWalRetention">A duration such as 30d, or forever.</param>
 public sealed record DatabaseSettings(
     ReplicationMode? Replication = null,
     StandbyLossPolicy? OnStandbyLoss = null,
@@ -43,7 +45,8 @@ public sealed record DatabaseSettings(
     string? Bin = null,
     string? CloneFrom = null,
     IReadOnlyDictionary<string, string>? Parameters = null,
-    IReadOnlyList<string>? PgHba = null
+    IReadOnlyList<string>? PgHba = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DivergedWalRetention = null
 );
 
 /// <summary>A change of a replicated database.</summary>

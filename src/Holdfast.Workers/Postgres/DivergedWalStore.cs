@@ -1,16 +1,18 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Holdfast.Cluster.Replication;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Workers.Postgres;
 
-/// <summary>Keeps the WAL that a rewind or a new clone would destroy, beside the data directory. Nothing deletes it.</summary>
-internal static class DivergedWalStore
+/// <summary>Keeps the WAL that a rewind or a new clone would destroy, beside the data directory.</summary>
+internal static partial class DivergedWalStore
 {
     private const string Prefix = "diverged-";
     private const string Description = "diverged.json";
+    private static readonly TimeSpan ExpiryLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>The complete directories, newest first.</summary>
     public static ImmutableArray<DivergedWal> List(string side) =>
@@ -18,7 +20,7 @@ internal static class DivergedWalStore
             .. MemberStorage
                 .Entries(side)
                 .Where(path => Path.GetFileName(path).StartsWith(Prefix, StringComparison.Ordinal))
-                .Select(Read)
+                .Select(path => Read(path) is { } wal ? wal with { Path = path } : null)
                 .OfType<DivergedWal>()
                 .OrderByDescending(wal => wal.At),
         ];
@@ -64,18 +66,53 @@ internal static class DivergedWalStore
             directory.Notes.Add($"{lost} of those segments had been recycled already and could not be saved.");
     }
 
+    /// <summary>Deletes WAL that was saved before a time. It stops after a second, because the member waits for it.</summary>
+    public static void Expire(MemberStorage directory, DateTimeOffset before, TimeProvider time)
+    {
+        var began = time.GetTimestamp();
+        foreach (var wal in List(directory.Side).Where(wal => wal.At < before && IsOriginal(wal.Path)))
+        {
+            directory.Notes.Add(Delete(wal));
+            if (time.GetElapsedTime(began) > ExpiryLimit)
+                return;
+        }
+    }
+
+    // A copy, a new name or a link is an administrator's way to keep it.
+    private static bool IsOriginal(string directory) =>
+        new FileInfo(directory).LinkTarget is null
+        && Path.GetFileName(Read(directory)?.Path) == Path.GetFileName(directory);
+
+    /// <summary>Keeps the files that an administrator added, and returns a sentence for the event log.</summary>
+    private static string Delete(DivergedWal wal)
+    {
+        var subject = $"The diverged WAL of {wal.At:u} in '{wal.Path}'";
+        try
+        {
+            foreach (var file in Directory.GetFiles(wal.Path).Where(path => WalName().IsMatch(Path.GetFileName(path))))
+                File.Delete(file);
+            File.Delete(Path.Combine(wal.Path, Description)); // Last, so that an interrupted deletion is repeated.
+            if (Directory.EnumerateFileSystemEntries(wal.Path).Any())
+                return $"{subject} was deleted by diverged-wal-retention. The other files there were kept.";
+            Directory.Delete(wal.Path);
+            return $"{subject} was deleted by diverged-wal-retention.";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return $"{subject} has expired, but could not be deleted completely: {failure.Message}";
+        }
+    }
+
+    [GeneratedRegex(@"^([0-9A-F]{24}(\.partial)?|[0-9A-F]{8}\.history)\z")]
+    private static partial Regex WalName();
+
     // Administrators work in these directories, and nothing that they do there may keep the member from starting.
     private static DivergedWal? Read(string directory)
     {
         try
         {
             var json = File.ReadAllBytes(Path.Combine(directory, Description));
-            return JsonSerializer.Deserialize(json, MarkerJson.Default.DivergedWal) is { } wal
-                ? wal with
-                {
-                    Path = directory,
-                }
-                : null;
+            return JsonSerializer.Deserialize(json, MarkerJson.Default.DivergedWal);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -6,7 +6,8 @@ namespace Holdfast.Workers.Postgres;
 /// <summary>Runs one step in a member's data directory, and inspects the result.</summary>
 internal static class MemberSteps
 {
-    public static HelperHandler[] Handlers() => [MemberHelpers.Step.HandledBy((request, context, stop) => RunAsync(request, context.Time, stop))];
+    public static HelperHandler[] Handlers() =>
+        [MemberHelpers.Step.HandledBy((request, context, stop) => RunAsync(request, context.Time, stop))];
 
     public static async Task<MemberAnswer> RunAsync(
         MemberRequest request,
@@ -73,6 +74,9 @@ internal static class MemberSteps
                 break;
             case DirectoryStep.Adopt:
                 await new Adoption(request, directory).RunAsync(cancellationToken);
+                break;
+            case DirectoryStep.Expire:
+                DivergedWalStore.Expire(directory, request.ExpireBefore!.Value, time);
                 break;
             case DirectoryStep.Inspect when directory.State is DataDirectoryState.Ready:
                 directory.RemoveStaging(); // A clone was given up, and the old copy stays in use.

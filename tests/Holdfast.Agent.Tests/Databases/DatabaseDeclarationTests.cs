@@ -71,6 +71,8 @@ public sealed class DatabaseDeclarationTests
     [InlineData("synchronous-standbys: 0", "synchronous-standbys")]
     [InlineData("max-lag: 5s", "max-lag")]
     [InlineData("max-slot-wal: 1MiB", "max-slot-wal")]
+    [InlineData("diverged-wal-retention: 30m", "diverged-wal-retention")]
+    [InlineData("diverged-wal-retention: never", "diverged-wal-retention")]
     [InlineData("adopt: d", "adopt")]
     [InlineData("adopt-data: /srv/old", "adopt-data")]
     [InlineData("parameters: { Synchronous_Standby_Names: '*' }", "Synchronous_Standby_Names")]

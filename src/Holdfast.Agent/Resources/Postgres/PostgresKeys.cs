@@ -14,6 +14,7 @@ public static class PostgresKeys
     public const string SynchronousStandbys = "synchronous-standbys";
     public const string MaxLag = "max-lag";
     public const string MaxSlotWal = "max-slot-wal";
+    public const string DivergedWalRetention = "diverged-wal-retention";
     public const string HealthPort = "health-port";
     public const string Adopt = "adopt";
     public const string AdoptData = "adopt-data";

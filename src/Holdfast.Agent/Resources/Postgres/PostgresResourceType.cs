@@ -36,6 +36,10 @@ internal sealed class PostgresResourceType : IResourceType
             "The most lag that a standby may have for a switchover or an asynchronous failover. The default is 16MiB."
         ),
         Rule(MaxSlotWal, "The most WAL kept for an absent standby, at least 64MiB. The default is 4GiB."),
+        Rule(
+            DivergedWalRetention,
+            "How long each member keeps diverged WAL before it deletes it: at least 1h, or forever (the default)."
+        ),
         Rule(HealthPort, "A TCP port on every member for load balancers' HTTP checks. The default is none."),
         Rule(Adopt, "The member whose existing database becomes the first primary."),
         Rule(AdoptData, "The data directory of that database, which stays in place. The default is 'data'."),

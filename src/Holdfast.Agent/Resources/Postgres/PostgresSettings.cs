@@ -41,6 +41,9 @@ internal sealed record PostgresSettings
 
     public long MaxSlotWalBytes { get; init; } = DefaultMaxSlotWalBytes;
 
+    /// <summary>Gets how long diverged WAL is kept; null for ever.</summary>
+    public TimeSpan? DivergedWalRetention { get; init; }
+
     public int? HealthPort { get; init; }
 
     public PostgresAdoption? Adopt { get; init; }
@@ -81,6 +84,7 @@ internal sealed record PostgresSettings
             Bin = DirectoryOf(resource, PostgresKeys.Bin),
             Replication = replication,
             MaxSlotWalBytes = SizeOf(resource, PostgresKeys.MaxSlotWal) ?? DefaultMaxSlotWalBytes,
+            DivergedWalRetention = RetentionOf(resource),
             HealthPort = NumberOf(resource, PostgresKeys.HealthPort),
             Adopt = replication.Adopt is { } node
                 ? new(
@@ -117,6 +121,13 @@ internal sealed record PostgresSettings
 
     internal static long? SizeOf(ResourceSpec resource, string key) =>
         resource.Text(key) is { } text && ByteSize.TryParse(text, out var bytes) ? bytes : null;
+
+    internal static TimeSpan? RetentionOf(ResourceSpec resource) =>
+        resource.Text(PostgresKeys.DivergedWalRetention) is { } text
+        && Durations.TryParse(text, out var retention)
+        && retention >= TimeSpan.FromHours(1)
+            ? retention
+            : null;
 
     private static string? DirectoryOf(ResourceSpec resource, string key) =>
         resource.Text(key) is { } path ? Path.TrimEndingDirectorySeparator(path) : null;

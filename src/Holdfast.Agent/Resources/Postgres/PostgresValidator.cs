@@ -120,6 +120,14 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             && PostgresSettings.SizeOf(resource, MaxSlotWal) is not >= MinSlotWalBytes
         )
             yield return At(MaxSlotWal, $"'{wal}' is not a size of at least 64MiB, such as 4GiB.");
+        if (
+            resource.Text(DivergedWalRetention) is { } kept and not "forever"
+            && PostgresSettings.RetentionOf(resource) is null
+        )
+            yield return At(
+                DivergedWalRetention,
+                $"'{kept}' is neither forever nor a duration of at least 1h, such as 30d."
+            );
     }
 
     private IEnumerable<SpecProblem> CheckOrigin()

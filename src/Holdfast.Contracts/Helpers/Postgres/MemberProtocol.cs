@@ -18,7 +18,14 @@ public sealed record MemberSeedRequest(VaultTarget Vault, MemberSeedOptions Opti
 /// <param name="User">The account that owns the directory and does all work in it.</param>
 /// <param name="StandbyFrom">For a standby, the LSN from which its primary has WAL; null for a first primary.</param>
 /// <param name="Wait">Whether to wait for the WAL job to store WAL up to that position.</param>
-public sealed record MemberSeedOptions(DatabaseWanted Database, string Directory, string User, string? Programs, string? StandbyFrom = null, bool Wait = false);
+public sealed record MemberSeedOptions(
+    DatabaseWanted Database,
+    string Directory,
+    string User,
+    string? Programs,
+    string? StandbyFrom = null,
+    bool Wait = false
+);
 
 /// <summary>What a step does to a data directory.</summary>
 public enum DirectoryStep
@@ -32,6 +39,9 @@ public enum DirectoryStep
     /// <summary>Prepares an empty staging directory that the caller fills.</summary>
     Stage,
     Clone,
+
+    /// <summary>Deletes the diverged WAL from before <see cref="MemberRequest.ExpireBefore"/>.</summary>
+    Expire,
 }
 
 public sealed record MemberRequest
@@ -62,6 +72,8 @@ public sealed record MemberRequest
 
     /// <summary>Gets whether the caller has filled the staging directory.</summary>
     public bool IsStaged { get; init; }
+
+    public DateTimeOffset? ExpireBefore { get; init; }
 }
 
 /// <param name="Connection">A libpq connection string without a password.</param>

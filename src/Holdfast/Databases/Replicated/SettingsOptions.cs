@@ -34,6 +34,11 @@ internal sealed class SettingsOptions
         "The most WAL kept for an absent standby. The default is 4GiB.",
         "SIZE"
     );
+    private readonly Option<string?> _retention = Arguments.Text(
+        "--diverged-wal-retention",
+        "How long each member keeps diverged WAL before it deletes it: at least 1h, or forever (the default).",
+        "DURATION"
+    );
     private readonly Option<int?> _healthPort = new("--health-port")
     {
         Description = "The port of the HTTP health endpoints for load balancers; 0 for none.",
@@ -67,6 +72,7 @@ internal sealed class SettingsOptions
             _synchronousStandbys,
             _maxLag,
             _maxSlotWal,
+            _retention,
             _healthPort,
             _bin,
             _cloneFrom,
@@ -95,7 +101,8 @@ internal sealed class SettingsOptions
             run.Get(_bin),
             run.Get(_cloneFrom),
             ParseParameters(run.Get(_parameters)),
-            run.Has(_pgHba) ? run.Get(_pgHba) : null
+            run.Has(_pgHba) ? run.Get(_pgHba) : null,
+            run.Get(_retention)
         );
 
     private static Dictionary<string, string> ParseParameters(string[] assignments)

@@ -28,6 +28,7 @@ internal sealed class MemberDriver(
     private ClockReading? _silentSince;
     private string? _problem;
     private string? _lastEvent;
+    private readonly DivergedWalExpiry _expiry = new(member, context.Time);
 
     /// <summary>Runs one pass. Returns whether the next should follow at once.</summary>
     public async Task<bool> RunAsync(MemberView view, PrimaryTerm? term, CancellationToken cancellationToken)
@@ -56,7 +57,10 @@ internal sealed class MemberDriver(
             IsComparisonDue = _comparison is { IsStarted: true, IsDue: true },
             NeedsRestart = _restartedFor != view.SpecRevision && !member.PendingRestart(view).IsEmpty,
         };
-        return await CarryOutAsync(view, MemberRules.Next(view, facts), term, cancellationToken);
+        if (await CarryOutAsync(view, MemberRules.Next(view, facts), term, cancellationToken))
+            return true;
+        await _expiry.RunAsync(view.Settings.DivergedWalRetention, cancellationToken);
+        return false;
     }
 
     /// <summary>A step failed. It fails a term that has no writable server yet; otherwise it is retried.</summary>

@@ -15,6 +15,9 @@ public interface IPostgresServer : IAsyncDisposable
     /// <summary>Reads the data directory. It first waits for a step that an earlier agent left running.</summary>
     Task<DataDirectory> InspectAsync(CancellationToken cancellationToken);
 
+    /// <summary>Deletes the diverged WAL that was saved before a time. The server keeps running.</summary>
+    Task<DataDirectory> ExpireDivergedWalAsync(DateTimeOffset before, CancellationToken cancellationToken);
+
     /// <summary>Creates a new database in an empty directory, or repeats an interrupted initialization.</summary>
     Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken);
 

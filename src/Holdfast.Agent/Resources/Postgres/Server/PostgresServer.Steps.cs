@@ -16,6 +16,11 @@ public sealed partial class PostgresServer
     public async Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
         (_inspected = await StepAsync(Request(DirectoryStep.Inspect), cancellationToken)).Directory!;
 
+    public async Task<DataDirectory> ExpireDivergedWalAsync(
+        DateTimeOffset before,
+        CancellationToken cancellationToken
+    ) => (await StepAsync(Request(DirectoryStep.Expire) with { ExpireBefore = before }, cancellationToken)).Directory!;
+
     public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) =>
         ChangeAsync(Request(DirectoryStep.Initialize), cancellationToken);
 

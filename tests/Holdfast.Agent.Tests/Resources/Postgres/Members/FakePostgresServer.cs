@@ -34,6 +34,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     /// <summary>Gets or sets what every sample fails with.</summary>
     public HoldfastException? QueryFailure { get; set; }
 
+    public ImmutableArray<DivergedWal> Diverged { get; set; } = [];
+
     public string? Fault { get; set; }
 
     public HoldfastException? SourceFailure { get; set; }
@@ -58,7 +60,16 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
         return Task.CompletedTask;
     }
 
-    public Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(directory);
+    public Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(directory with { Diverged = Diverged });
+
+    public Task<DataDirectory> ExpireDivergedWalAsync(DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        Calls.Enqueue("expire");
+        Before("expire");
+        Diverged = Diverged.RemoveAll(wal => wal.At < before);
+        return InspectAsync(cancellationToken);
+    }
 
     public Task<DataDirectory> InitializeAsync(CancellationToken cancellationToken) => ReplaceAsync("initialize");
 
