@@ -1,7 +1,7 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
-using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.DisasterRecovery.Appliances;
 
 namespace Holdfast.DisasterRecovery;
@@ -15,14 +15,14 @@ internal sealed class InstantRecoveryMirror(DisasterRecoveryContext context, str
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
-    private NodeApiClient Agent => AgentOf(context);
+    private IClusterClient Agent => AgentOf(context);
 
     /// <summary>The appliance's agent. Finishing a mirror and discarding a recovery take longer than other requests.</summary>
-    public static NodeApiClient AgentOf(DisasterRecoveryContext context)
+    public static IClusterClient AgentOf(DisasterRecoveryContext context)
     {
-        var agent = context.LocalAgent as NodeApiClient ?? throw Appliance.NotSetUp();
-        agent.AnswerLimit = AnswerLimit;
-        return agent;
+        if (context.LocalAgent is NodeApiClient client)
+            client.AnswerLimit = AnswerLimit;
+        return context.LocalAgent ?? throw Appliance.NotSetUp();
     }
 
     public Task<RecoveryInfo> ReadAsync(CancellationToken cancellationToken) =>

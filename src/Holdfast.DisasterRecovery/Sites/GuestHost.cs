@@ -1,19 +1,17 @@
 using Holdfast.Blocks.Machines;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Formatting;
-using Holdfast.DisasterRecovery.Appliances;
-using Holdfast.DisasterRecovery.Nodes;
+using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Storage;
-using Holdfast.Protection.Machines;
-using Holdfast.Protection.Reporting;
 
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary>The appliance's disk and <c>snapshot-vm</c> role for one node.</summary>
-internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest)
+internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IGuestMachines? machines = null)
 {
     /// <summary>Long enough for a node to hand its roles over.</summary>
     private const int ShutdownSeconds = 150;
+
+    private readonly IGuestMachines _machines = machines ?? new GuestMachines();
 
     private ClusterRoles Roles => new(context.LocalAgent!, context);
 
@@ -32,11 +30,11 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest)
     {
         if (!await ExistsAsync(cancellationToken))
         {
-            var machine = await MachineBackups.OpenAsync(context, guest.Snapshot, cancellationToken);
+            var snapshot = await _machines.FindSnapshotAsync(context, guest, cancellationToken);
             if (!HasState(guest.Directory))
-                await BuildAsync(machine, await firstBoot(), cancellationToken);
+                await _machines.BuildDiskAsync(context, guest, await firstBoot(), cancellationToken);
             await RequireAbsentAsync(cancellationToken);
-            await DeclareAsync(machine, passwordFile, cancellationToken);
+            await DeclareAsync(snapshot, passwordFile, cancellationToken);
         }
 
         await Roles.StartAsync([guest.Name], cancellationToken);
@@ -44,7 +42,7 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest)
 
     public async Task RequireAbsentAsync(CancellationToken cancellationToken)
     {
-        if (await GuestSurvey.ProbeAsync(guest.Node, context.Time, cancellationToken) != Presence.Silent)
+        if (await _machines.ProbeAsync(guest.Node, context.Time, cancellationToken) != Presence.Silent)
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -55,33 +53,14 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest)
         }
     }
 
-    private async Task BuildAsync(MachineSnapshot machine, FirstBoot firstBoot, CancellationToken cancellationToken)
-    {
-        StandInFiles.Access(guest.Directory, () =>
-        {
-            ApplianceSecrets.CreateDirectory(Path.GetDirectoryName(guest.Directory)!);
-            ApplianceSecrets.CreateDirectory(guest.Directory);
-            return true;
-        });
-        var disk = new MachineDisk(machine, context.Time)
-        {
-            RetiresStaleState = true,
-            FirstBoot = firstBoot,
-            OnIssue = issue =>
-                context.Warn(NameText.ForPeople($"Node {guest.Node.Name}: {issue.Path}: {issue.Message}")),
-        };
-        await using (NodeScenario.ReportProgress(context, guest.Snapshot, () => disk.Progress))
-            await disk.WriteAsync(guest.PreparedDisk, cancellationToken);
-    }
-
-    private async Task DeclareAsync(MachineSnapshot machine, string passwordFile, CancellationToken cancellationToken)
+    private async Task DeclareAsync(string snapshot, string passwordFile, CancellationToken cancellationToken)
     {
         var appliance = await context.RequireApplianceAsync(cancellationToken);
         var vm = new YamlMap()
             .Add("type", "snapshot-vm")
             .Add("vault", context.VaultLocation)
             .Add("password-file", passwordFile)
-            .Add("snapshot", machine.Snapshot.Id)
+            .Add("snapshot", snapshot)
             .Add("base", guest.PreparedDisk)
             .Add("state", guest.StateDirectory)
             .Add("firmware", "bios")

@@ -11,7 +11,7 @@ using Holdfast.DisasterRecovery.Storage;
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary>The steps by which virtual machines take the places of lost nodes (ADR 92).</summary>
-internal sealed class GuestSteps(RecoveryPlan plan)
+internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = null)
 {
     private static readonly TimeSpan BootLimit = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan StoreLimit = TimeSpan.FromMinutes(3);
@@ -30,17 +30,26 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         await context.FindManifestAsync(plan.ClusterId, cancellationToken)
         ?? throw ManifestStore.NotFound(plan.ClusterId);
 
-    public ScenarioStep Boot(Guest guest, Func<DisasterRecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot) =>
+    public ScenarioStep Boot(
+        Guest guest,
+        Func<DisasterRecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot
+    ) =>
         new(
             $"boot:{guest.Node.Name}",
             $"Restore node {guest.Node.Name} and start it as {guest.Name}",
             (context, stop) =>
-                new GuestHost(context, guest).StartAsync(
+                new GuestHost(context, guest, machines).StartAsync(
                     () => firstBoot(context, stop),
                     plan.Parameters[StoragePlanner.PasswordParameter],
                     stop
                 )
         );
+
+    public Task RequireAbsentAsync(
+        DisasterRecoveryContext context,
+        IEnumerable<Guest> guests,
+        CancellationToken stop
+    ) => Task.WhenAll(guests.Select(guest => new GuestHost(context, guest, machines).RequireAbsentAsync(stop)));
 
     public ScenarioStep Await(string id, string description, IReadOnlyList<Guest> guests) =>
         new(id, description, (context, stop) => AwaitAsync(context, guests, stop));
@@ -69,7 +78,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         List<string> states = [];
         foreach (var guest in Guests)
         {
-            if (await new GuestHost(context, guest).ExistsAsync(cancellationToken))
+            if (await new GuestHost(context, guest, machines).ExistsAsync(cancellationToken))
                 states.Add(
                     $"Node {guest.Node.Name} is kept; delete it with 'holdfast recovery discard {guest.Recovery}'."
                 );
@@ -117,7 +126,7 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         CancellationToken cancellationToken
     )
     {
-        await Task.WhenAll(guests.Select(guest => new GuestHost(context, guest).RequireAbsentAsync(cancellationToken)));
+        await RequireAbsentAsync(context, guests, cancellationToken);
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         foreach (var guest in guests)
         {
@@ -132,7 +141,11 @@ internal sealed class GuestSteps(RecoveryPlan plan)
         }
     }
 
-    private async Task<FirstBoot> InviteAsync(DisasterRecoveryContext context, Guest guest, CancellationToken cancellationToken)
+    private async Task<FirstBoot> InviteAsync(
+        DisasterRecoveryContext context,
+        Guest guest,
+        CancellationToken cancellationToken
+    )
     {
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var request = new TokenRequest((int)ReplacementToken.Lifetime.TotalSeconds);

@@ -8,9 +8,9 @@ using Holdfast.DisasterRecovery.Storage;
 namespace Holdfast.DisasterRecovery.Sites;
 
 /// <summary>The steps of <c>recover site</c>: storage, the nodes, and then the roles.</summary>
-internal sealed class SiteSteps(RecoveryPlan plan)
+internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = null)
 {
-    private readonly GuestSteps _guests = new(plan);
+    private readonly GuestSteps _guests = new(plan, machines);
 
     private Guest Seed => _guests.Guests.Single(guest => guest.Node.Name == plan.Parameters[SitePlanner.SeedParameter]);
 
@@ -38,7 +38,7 @@ internal sealed class SiteSteps(RecoveryPlan plan)
 
     private async Task<FirstBoot> SeedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
-        await Task.WhenAll(Others.Select(guest => new GuestHost(context, guest).RequireAbsentAsync(cancellationToken)));
+        await _guests.RequireAbsentAsync(context, Others, cancellationToken);
         var manifest = await ReadManifestAsync(context, cancellationToken);
         var tokens = Others.ToDictionary(guest => guest.Node.Name, guest => TokenOf(guest, manifest));
         return FirstBoot.Recover(RestoredSettings.ForSite(manifest.Configuration), manifest.Keys.ClusterKey, tokens);

@@ -1,14 +1,14 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Iscsi;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary>The steps of a storage failback. The roles are stopped only from the switch to their start.</summary>
-internal sealed class FailbackSteps(RecoveryPlan plan)
+internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets = null)
 {
+    private readonly IFailbackDisks _targets = targets ?? new FailbackDisks();
     private readonly List<VolumeFailback> _volumes = PlanParameters.Volumes.Read(
         plan,
         StorageJson.Default.VolumeFailback
@@ -57,26 +57,26 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
 
             if ((await target.Mirror.ReadAsync(cancellationToken)).HasMirror())
                 await target.Mirror.EndAsync(cancel: true, cancellationToken);
-            await DetachAsync(context, one, cancellationToken);
+            await _targets.DetachAsync(context, one, cancellationToken);
             states.Add($"The appliance still serves {id}, and {one.Target} is not a usable copy.");
         }
 
         return $"{string.Join(' ', states)} If a role was stopped, start it with 'holdfast role start'.";
     }
 
-    private static async Task CheckAsync(
+    private async Task CheckAsync(
         DisasterRecoveryContext context,
         VolumeFailback one,
         CancellationToken cancellationToken
     )
     {
-        var disk = await new RepairedDisk(one, context.Time).AttachAsync(cancellationToken);
+        var device = await _targets.AttachAsync(context, one, cancellationToken);
         if (!StandInTarget.HasMoved(one.StandIn))
-            await FailbackPlanner.CheckOf(one).RequireAsync(disk.Path, cancellationToken);
+            await _targets.RequireAsync(device, FailbackPlanner.CheckOf(one), cancellationToken);
     }
 
     /// <summary>Returns when the mirror is in step. It starts one if there is none, as after a restart.</summary>
-    private static async Task CopyAsync(
+    private async Task CopyAsync(
         DisasterRecoveryContext context,
         VolumeFailback one,
         CancellationToken cancellationToken
@@ -84,16 +84,16 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
     {
         if (StandInTarget.HasMoved(one.StandIn))
             return;
-        var (target, time) = (new StandInTarget(context, one.StandIn), context.Time);
-        var device = (await new RepairedDisk(one, time).AttachAsync(cancellationToken)).Path;
+        var target = new StandInTarget(context, one.StandIn);
+        var device = await _targets.AttachAsync(context, one, cancellationToken);
         await target.PauseBackupsAsync(cancellationToken);
         await target.Mirror.CopyAsync(device, () => ClearReservation(device, one), cancellationToken);
     }
 
     // The role could not release the disk that it lost, and that reservation would refuse the copy's writes.
-    private static void ClearReservation(string device, VolumeFailback one)
+    private void ClearReservation(string device, VolumeFailback one)
     {
-        if (!DiskReservation.TryClear(device, one.StandIn.Volume.Role))
+        if (!_targets.TryClearReservation(device, one.StandIn.Volume.Role))
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -103,9 +103,6 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
             );
         }
     }
-
-    private static Task DetachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop) =>
-        new RepairedDisk(one, context.Time).DetachOrWarnAsync(context.Warn, stop);
 
     private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken)
     {
@@ -210,7 +207,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan)
             await cluster.Api.CallAsync(NodeVaultApi.DeletePassword, new(secret), cancellationToken);
             foreach (var job in one.Declared.Device == standIn.Original.Device ? standIn.PausedJobs : [])
                 await cluster.CallIfPresentAsync(JobApi.Resume.At(job), cancellationToken);
-            await DetachAsync(context, one, cancellationToken);
+            await _targets.DetachAsync(context, one, cancellationToken);
             await new StandInTarget(context, standIn).DiscardAsync(cancellationToken);
         }
     }

@@ -1,10 +1,10 @@
 using Holdfast.Blocks.Overlays;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
-using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
@@ -18,7 +18,7 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
 
     private ClusterRoles Roles => new(Agent, context);
 
-    private NodeApiClient Agent => InstantRecoveryMirror.AgentOf(context);
+    private IClusterClient Agent => InstantRecoveryMirror.AgentOf(context);
 
     /// <summary>Whether a mirror was finished, so that the repaired disk has the only current data.</summary>
     public static bool HasMoved(StandIn standIn) => OverlayFiles.HasMoved(standIn.StateDirectory, disk: 0);
@@ -54,12 +54,13 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
             context.VaultName is { } name && !Path.IsPathRooted(passwordFile)
                 ? [$"--vault={name}"] // Only the registration unseals a password.
                 : [$"--vault={context.VaultLocation}", $"--password-file={passwordFile}"];
+        string[] socket = Agent is NodeApiClient client ? [$"--run-dir={Path.GetDirectoryName(client.Address)}"] : [];
         string[] command =
         [
             CommandJob.OwnProgram,
             .. (string[])["recover", BackupCommand, standIn.Recovery],
             .. vault,
-            $"--run-dir={Path.GetDirectoryName(Agent.Address)}",
+            .. socket,
         ];
         var job = new YamlMap()
             .Add("kind", "Job")

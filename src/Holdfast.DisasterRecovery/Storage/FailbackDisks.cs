@@ -1,0 +1,20 @@
+using Holdfast.Leash.Protocol;
+
+namespace Holdfast.DisasterRecovery.Storage;
+
+internal sealed class FailbackDisks : IFailbackDisks
+{
+    public async Task<string> AttachAsync(
+        DisasterRecoveryContext context,
+        VolumeFailback volume,
+        CancellationToken stop
+    ) => (await new RepairedDisk(volume, context.Time).AttachAsync(stop)).Path;
+
+    public Task RequireAsync(string device, TargetDiskCheck check, CancellationToken stop) =>
+        check.RequireAsync(device, stop);
+
+    public bool TryClearReservation(string device, string role) => DiskReservation.TryClear(device, role);
+
+    public Task DetachAsync(DisasterRecoveryContext context, VolumeFailback volume, CancellationToken stop) =>
+        new RepairedDisk(volume, context.Time).DetachOrWarnAsync(context.Warn, stop);
+}
