@@ -1,0 +1,3 @@
+namespace Holdfast.Cli.Tests.DisasterRecovery.Steps;
+
+internal sealed class SimulatedCrashException(string point) : Exception($"The recovery crashed after {point}.");
