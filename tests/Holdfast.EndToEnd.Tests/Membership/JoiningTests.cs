@@ -78,14 +78,14 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         {
             await Cluster.RefusedAsync(C, 4, "etcd.port-in-use", "node", "join", "--token", token, "--address", C.Address, "--node", "c");
             await Cluster.RefusedAsync(C, 4, "etcd.port-in-use", "cluster", "create", "other", "--address", C.Address);
-            await RequireNothingDoneAsync();
         }
         finally
         {
             await C.ShellAsync($"kill {listener}");
         }
 
-        await JoinAsync(C, token);
+        await RequireNothingDoneAsync(token);
+        if (!Tier.IsLong) await RequireJoinsAsync(token);
     }
 
     [ClusterFact]
