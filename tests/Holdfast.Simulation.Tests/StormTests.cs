@@ -6,7 +6,7 @@ namespace Holdfast.Simulation.Tests;
 [Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class StormTests
 {
-    private static readonly long Slice = Tier.IsLong ? 100_000 : 200;
+    private static readonly long Slice = Tier.Rounds(inGate: 200, inArea: 20_000);
 
     [Fact]
     public void No_invariant_breaks_and_everything_that_matters_was_met()

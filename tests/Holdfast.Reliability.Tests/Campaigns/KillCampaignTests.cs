@@ -3,11 +3,11 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Reliability.Tests.Campaigns;
 
-/// <summary>HOLDFAST_LONG=1 kills 200 times; HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
+/// <summary>HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
 [Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class KillCampaignTests(ITestOutputHelper output)
 {
-    private static readonly int Moments = Tier.IsLong ? 200 : 4;
+    private static readonly int Moments = Tier.Rounds(inGate: 4, inArea: 50);
 
     [Fact]
     public async Task Killed_at_any_moment_no_completed_snapshot_is_harmed_and_the_next_run_cleans_up()

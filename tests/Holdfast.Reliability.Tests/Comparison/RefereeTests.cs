@@ -4,11 +4,11 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Reliability.Tests.Comparison;
 
-/// <summary>HOLDFAST_LONG=1 goes on for 500 rounds with choices that nobody has tried yet; HOLDFAST_SEED makes those of an earlier run again.</summary>
+/// <summary>Its area makes choices that nobody has tried yet; HOLDFAST_SEED makes those of an earlier run again.</summary>
 [Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class RefereeTests(ITestOutputHelper output)
 {
-    private static readonly int Rounds = Tier.IsLong ? 500 : 4;
+    private static readonly int Rounds = Tier.Rounds(inGate: 4, inArea: 60);
 
     [RootFact]
     public async Task Restic_and_we_make_keep_and_restore_the_same_whatever_is_in_the_tree()

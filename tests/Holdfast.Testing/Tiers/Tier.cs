@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Holdfast.Testing;
 
 /// <summary>What a test needs in order to run. Each tier may use everything that the ones above it use.</summary>
@@ -20,4 +22,11 @@ public static class Tier
 
     /// <summary>Gets whether a test should run its full number of rounds, seeds or variants, as in an area.</summary>
     public static bool IsLong { get; } = Environment.GetEnvironmentVariable("HOLDFAST_LONG") == "1";
+
+    /// <summary>The length of a campaign that would not fit in its area at full length. HOLDFAST_ROUNDS overrides it.</summary>
+    public static int Rounds(int inGate, int inArea) =>
+        Environment.GetEnvironmentVariable("HOLDFAST_ROUNDS") is { Length: > 0 } rounds
+            ? int.Parse(rounds, CultureInfo.InvariantCulture)
+        : IsLong ? inArea
+        : inGate;
 }
