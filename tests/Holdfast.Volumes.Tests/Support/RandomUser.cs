@@ -37,6 +37,21 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
     private static string Describe(LibC.Statx status) =>
         $"{status.Mode:x} {status.User} {(status.IsRegularFile ? (status.Links, status.Size) : default)}";
 
+    // The kernel cannot follow another node's move of a directory during a rename. See the limits in the README.
+    private static void Rename(BackingHandle top, string root, string name, string other, int flags)
+    {
+        try
+        {
+            top.Rename(Terminated(name), top, Terminated(other), flags);
+        }
+        catch (FuseException error) when (error.Number == Errno.Stale && (IsDirectory(name) | IsDirectory(other)))
+        {
+            top.Rename(Terminated(name), top, Terminated(other), flags);
+        }
+
+        bool IsDirectory(string path) => Directory.Exists($"{root}/{path}");
+    }
+
     private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
 
     private object? UseName(int kind, string root, int slot)
@@ -55,7 +70,7 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
                 top.Handle.Remove(Terminated(name));
                 return null;
             case 4 or 5:
-                top.Handle.Rename(Terminated(name), top.Handle, Terminated(other), Pick([0, 0, 1, 2]));
+                Rename(top.Handle, root, name, other, Pick([0, 0, 1, 2]));
                 return null;
             case 6:
                 return BackingHandle.Check(LibC.link($"{root}/{name}", $"{root}/{other}"));
