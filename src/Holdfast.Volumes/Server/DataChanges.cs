@@ -40,6 +40,8 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
             try
             {
                 record = record with { Count = Change(lease.File, request with { Offset = record.Offset }, data) };
+                if (record.Count < data.Length)
+                    state.Probe(); // A failing disk also cuts a write short. The next server must get all of it.
             }
             catch (FuseException error)
             {
