@@ -289,11 +289,10 @@ public abstract class RepositoryContract : IAsyncLifetime
     {
         var slow = new TaskCompletionSource<IReadOnlyList<CatalogueEntry>>();
         var first = _database.Snapshots.RefreshAsync("v1", () => slow.Task, Start, default);
-        var second = _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start, default);
-        await _database.Snapshots.ReplaceCatalogueAsync("v2", [], Start, default); // Another vault does not wait.
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start, default);
 
         slow.SetResult([new() { Id = "removed", Taken = Start, Host = "a" }]);
-        await Task.WhenAll(first, second);
+        await first;
 
         Assert.Empty((await _database.Snapshots.ListAsync(new SnapshotsQuery("v1"), default)).Items);
     }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
@@ -24,7 +23,9 @@ public sealed class SnapshotsTable
         """);
 
     private readonly RepositoryDatabase _database;
-    private readonly ConcurrentDictionary<string, SemaphoreSlim> _refreshes = new(StringComparer.Ordinal);
+    private readonly SemaphoreSlim _replacing = new(1, 1);
+    private readonly Dictionary<string, long> _applied = new(StringComparer.Ordinal);
+    private long _listings;
 
     internal SnapshotsTable(RepositoryDatabase database) => _database = database;
 
@@ -45,19 +46,21 @@ public sealed class SnapshotsTable
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>, or the error of the listing.</exception>
     public async Task<IReadOnlyList<CatalogueEntry>> RefreshAsync(string vault, Func<Task<IReadOnlyList<CatalogueEntry>>> list, DateTimeOffset listed, CancellationToken cancellationToken)
     {
-        // One at a time: an older listing that ended later would bring back a snapshot that was forgotten.
-        var turn = _refreshes.GetOrAdd(vault, _ => new(1, 1));
-        await turn.WaitAsync(cancellationToken);
+        var number = Interlocked.Increment(ref _listings);
+        var earlier = await _database.ReadAsync(connection => connection.QueryAsync<string>(new CommandDefinition("SELECT id FROM snapshots WHERE vault = @vault", new { vault }, cancellationToken: cancellationToken)), cancellationToken);
+        var entries = await list();
+        await _replacing.WaitAsync(cancellationToken);
         try
         {
-            var earlier = await _database.ReadAsync(connection => connection.QueryAsync<string>(new CommandDefinition("SELECT id FROM snapshots WHERE vault = @vault", new { vault }, cancellationToken: cancellationToken)), cancellationToken);
-            var entries = await list();
+            // An older listing that ends later would bring back a snapshot that was forgotten.
+            if (_applied.GetValueOrDefault(vault) > number) return entries;
             await ReplaceAsync(vault, entries, earlier.Except(entries.Select(entry => entry.Id)).ToHashSet(), listed, cancellationToken);
+            _applied[vault] = number;
             return entries;
         }
         finally
         {
-            turn.Release();
+            _replacing.Release();
         }
     }
 
