@@ -52,8 +52,11 @@ internal sealed class NodesScenario : IDisasterScenario
         return [.. quorum, .. steps.Replace(), RoleCheck.StepOf(plan)];
     }
 
-    public Task<string> CancelAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
-        new GuestSteps(plan).CancelAsync(context, cancellationToken);
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) => new GuestSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
         ClusterManifest manifest,
