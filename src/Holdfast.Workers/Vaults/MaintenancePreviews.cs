@@ -13,6 +13,8 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>Handles the <see cref="PreviewHelpers"/> for retention, prune, seed and repair.</summary>
 internal static class MaintenancePreviews
 {
+    private const string RulesHint = "Write rules such as keep: { daily: \"7\", weekly: \"4\" }.";
+
     public static HelperHandler[] Handlers() =>
         [
             PreviewHelpers.PreviewForget.HandledBy(PreviewForgetAsync),
@@ -30,7 +32,7 @@ internal static class MaintenancePreviews
         var (work, now) = (request.Work, context.Time.GetUtcNow());
         var rules = RulesOf(work) with { Zone = context.Time.LocalTimeZone };
         if (rules.IsEmpty && work.Snapshots is not [_, ..])
-            throw new UsageException("forget-nothing", "No retention rule or snapshot was given.");
+            throw new UsageException("forget-nothing", "No retention rule or snapshot was given.", RulesHint);
 
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
@@ -115,7 +117,7 @@ internal static class MaintenancePreviews
             try
             {
                 rules = KeepText.TryWith(rules, key, text)
-                    ?? throw new UsageException("unknown-option", $"keep.{key} is not a retention rule.");
+                    ?? throw new UsageException("unknown-option", $"keep.{key} is not a retention rule.", RulesHint);
             }
             catch (HoldfastException error) when (error is not UsageException)
             {

@@ -126,7 +126,9 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
         )
             yield return At(
                 DivergedWalRetention,
-                $"'{kept}' is neither forever nor a duration of at least 1h, such as 30d."
+                Durations.TryParse(kept, out _)
+                    ? $"'{kept}' is shorter than the minimum of 1h."
+                    : $"{Durations.Complaint(kept).TrimEnd('.')}. For no limit, write forever."
             );
     }
 
