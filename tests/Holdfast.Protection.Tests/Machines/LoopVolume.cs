@@ -52,9 +52,12 @@ internal sealed class LoopVolume : IDisposable
     /// <summary>Unmounts, and waits until the file system has ended: it lives on in every mount namespace that was made meanwhile, as other tests do for a moment.</summary>
     public void Unmount()
     {
-        Run("umount", Mount);
+        UnmountWhenIdle(Mount);
         Wait.Until(() => Run("losetup", "--associated", Image).Length == 0, $"the loop device of {Image} to be released");
     }
+
+    /// <summary>A process that a parallel test starts shares this one's open files until its exec, which keeps a mount busy.</summary>
+    public static void UnmountWhenIdle(string mount) => Wait.Until(() => TestProcess.Run("umount", mount).ExitCode == 0, $"{mount} to be unmounted");
 
     public static LoopVolume Xfs() => Make("400", "mkfs.xfs", "-q", "-m", "reflink=1");
 
@@ -70,7 +73,7 @@ internal sealed class LoopVolume : IDisposable
 
     public void Dispose()
     {
-        if (File.ReadAllText("/proc/self/mounts").Contains($" {Mount} ", StringComparison.Ordinal)) Run("umount", Mount);
+        if (File.ReadAllText("/proc/self/mounts").Contains($" {Mount} ", StringComparison.Ordinal)) UnmountWhenIdle(Mount);
         _folder.Dispose();
     }
 }

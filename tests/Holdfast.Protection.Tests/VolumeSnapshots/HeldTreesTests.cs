@@ -59,7 +59,7 @@ public sealed class HeldTreesTests : IDisposable
         }
         finally
         {
-            LoopVolume.Run("umount", mounted);
+            LoopVolume.UnmountWhenIdle(mounted);
         }
     }
 

@@ -114,7 +114,7 @@ public sealed class DeviceBackupTests : IDisposable
         {
             var last = await KillAsync(device);
             LoopVolume.Run("mount", device, Elsewhere);
-            LoopVolume.Run("umount", Elsewhere);
+            LoopVolume.UnmountWhenIdle(Elsewhere);
 
             var result = await BackUpAsync(device, last);
 
@@ -222,7 +222,7 @@ public sealed class DeviceBackupTests : IDisposable
         }
         finally
         {
-            if (DeviceMounts.WritableMountOf(device) is { } mount) LoopVolume.Run("umount", mount);
+            if (DeviceMounts.WritableMountOf(device) is { } mount) LoopVolume.UnmountWhenIdle(mount);
             LoopVolume.Run("losetup", "--detach", device);
         }
     }
