@@ -26,6 +26,7 @@ internal sealed partial class JobLoop
         Job = Job.Value, Run = row.Id, Due = row.Due, Attempt = attempt.Number, Epoch = _owner.Epoch.ToString(), Node = _resource.Node.Value, Claimed = row.Claimed, Late = [.. ledger.FindLate()],
         Checkpoint = checkpoint is null ? null : JsonDocument.Parse(checkpoint.Data).RootElement.Clone(),
         Party = _desk.Feed.Current?.View.Settings is { } cluster ? new AttemptName(cluster.Id, Job, row.Id, attempt.Epoch, attempt.Nonce).ToString() : null,
+        Cluster = _desk.Feed.Current?.View.Settings?.Id,
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         Attached = AttachedHere, Logins = logins,

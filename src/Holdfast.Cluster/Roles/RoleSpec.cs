@@ -137,7 +137,7 @@ public sealed record RoleSpec
 
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
-    [Upgrades.SinceFormat(3)]
+    [Upgrades.SinceFormat(4)]
     public string? Purpose { get; init; }
 #endif
 

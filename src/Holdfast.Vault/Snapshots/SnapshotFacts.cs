@@ -46,6 +46,15 @@ public sealed record SnapshotFacts
 
     public SnapshotType Type { get; init; }
 
+    /// <summary>Gets the consistency of its data. Where its parts differ, it is that of the weakest.</summary>
+    public SnapshotConsistency Consistency { get; init; }
+
+    /// <summary>Gets the ID of the cluster that made it; null outside a cluster and in snapshots of earlier releases.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>Gets whether a recovery saved it before erasing a disk. Such a snapshot is only used when named by ID.</summary>
+    public bool IsSafetyCopy { get; init; }
+
     /// <summary>Gets whether something that should be in it could not be read.</summary>
     public bool IsIncomplete { get; init; }
 
@@ -91,8 +100,9 @@ public sealed record SnapshotFacts
         var type = SnapshotType.Unknown;
         long? delta = null;
         long? used = null;
-        string? node = null;
-        var (incomplete, machine) = (false, false);
+        string? node = null, cluster = null;
+        var consistency = SnapshotConsistency.Unknown;
+        var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
         List<string> volumes = [], shared = [], missed = [], live = [], unknown = [];
         Dictionary<string, List<string>> coverage = [];
@@ -104,6 +114,9 @@ public sealed record SnapshotFacts
             {
                 case "type" when value == "full": type = SnapshotType.Full; break;
                 case "type" when value == "incremental": type = SnapshotType.Incremental; break;
+                case "consistency" when ConsistencyNames.Parse(value) is { } level: consistency = level; break;
+                case "cluster" when value.Length > 0: cluster = value; break;
+                case "safety-copy" when value == "yes": safetyCopy = true; break;
                 case "incomplete" when value == "yes": incomplete = true; break;
                 case "delta" when TryBytes(value, out var bytes): delta = bytes; break;
                 case "used" when TryBytes(value, out var bytes): used = bytes; break;
@@ -126,6 +139,7 @@ public sealed record SnapshotFacts
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
+            Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy,
         };
     }
 
@@ -133,6 +147,9 @@ public sealed record SnapshotFacts
     public IEnumerable<string> Format()
     {
         if (Type != SnapshotType.Unknown) yield return Fact("type", Type == SnapshotType.Full ? "full" : "incremental");
+        if (Consistency != SnapshotConsistency.Unknown) yield return Fact("consistency", Consistency.ToName());
+        if (Cluster is { } cluster) yield return Fact("cluster", cluster);
+        if (IsSafetyCopy) yield return Fact("safety-copy", "yes");
         if (IsIncomplete) yield return Fact("incomplete", "yes");
         if (DeltaBytes is { } delta) yield return Fact("delta", delta.ToString(CultureInfo.InvariantCulture));
         if (UsedBytes is { } used) yield return Fact("used", used.ToString(CultureInfo.InvariantCulture));

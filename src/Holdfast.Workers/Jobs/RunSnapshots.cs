@@ -19,7 +19,7 @@ internal static class RunSnapshots
     public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held) => new()
     {
         Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync,
-        Facts = facts => facts with { Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)] },
+        Facts = facts => facts with { Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)] },
     };
 
     /// <summary>The result of a run whose snapshot an attempt before this one had written; null when there is none.</summary>

@@ -26,6 +26,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the node.</summary>
     public required string Node { get; init; }
 
+    /// <summary>Gets the cluster's ID, which its snapshots record.</summary>
+    public string? Cluster { get; init; }
+
     /// <summary>Gets the last checkpoint of an attempt before this one, as that wrote it; null when it begins anew.</summary>
     public JsonElement? Checkpoint { get; init; }
 
