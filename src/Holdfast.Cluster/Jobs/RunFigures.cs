@@ -14,6 +14,9 @@ public static class RunFigures
     /// <summary>1 if the snapshot lacks files that could not be read, else 0.</summary>
     public const string Incomplete = "incomplete";
 
+    /// <summary>1 if a restore, copy or repair ran to its end, and its result lacks data. Its state may be failed.</summary>
+    public const string Partial = "partial";
+
     /// <summary>The time between attempts: retry delays and pauses.</summary>
     public const string Waited = "waitedMilliseconds";
 
@@ -27,6 +30,7 @@ public static class RunFigures
             JobState.Running => RunStatus.Running,
             JobState.Paused => RunStatus.Paused,
             JobState.Resuming => RunStatus.Resuming,
+            JobState.Completed or JobState.Failed when figures.GetValueOrDefault(Partial) > 0 => RunStatus.Incomplete,
             JobState.Completed => figures.GetValueOrDefault(Incomplete) > 0
                 ? RunStatus.Incomplete
                 : RunStatus.Completed,

@@ -17,7 +17,7 @@ public enum RunStatus
 
     Completed,
 
-    /// <summary>It saved a snapshot that lacks files. Its state is <see cref="JobState.Completed"/>.</summary>
+    /// <summary>It ran to its end, and its result lacks data. Its state is completed or failed.</summary>
     Incomplete,
 
     Failed,

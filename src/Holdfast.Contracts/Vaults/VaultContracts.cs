@@ -78,7 +78,8 @@ public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<
 /// <param name="Latest">When the newest of its backups was made, of its log or of all of it.</param>
 /// <param name="AnyPoint">Whether it can be restored to any time between its oldest base backup and its newest backup; else to the end of a base backup.</param>
 /// <param name="Bases">Its base backups, the newest first.</param>
-public sealed record DatabaseInVault(string Name, string Engine, string Id, DateTimeOffset Latest, bool AnyPoint, IReadOnlyList<DatabaseBase> Bases);
+/// <param name="WalGaps">One sentence for each gap in the WAL between two base backups.</param>
+public sealed record DatabaseInVault(string Name, string Engine, string Id, DateTimeOffset Latest, bool AnyPoint, IReadOnlyList<DatabaseBase> Bases, IReadOnlyList<string>? WalGaps = null);
 
 /// <summary>A base backup of a database.</summary>
 /// <param name="Bytes">What it holds.</param>

@@ -19,7 +19,7 @@ internal static class JobAttention
             ["failed24h"] = jobs.Count(job =>
                 job.Last is { State: JobState.Failed } last && last.Ended >= now.AddDays(-1)
             ),
-            ["incomplete"] = jobs.Count(job => job.Last?.Status is RunStatus.Incomplete),
+            ["incomplete"] = jobs.Count(job => job.Last is { Status: RunStatus.Incomplete, State: JobState.Completed }),
         };
 
     /// <summary>Jobs that make no progress. They raise no alert until a run fails or is missed.</summary>

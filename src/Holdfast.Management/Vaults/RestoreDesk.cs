@@ -107,7 +107,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
            group backup by (backup.Database, backup.Engine, backup.Id) into all
            orderby all.Key.Database, all.Max(backup => backup.Time) descending
            select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,
-               [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes))]),
+               [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes))],
+               [.. all.SelectMany(backup => backup.Warnings ?? [])]),
     ];
 
     // An older node would ignore the field, and return or restore the image's own files.

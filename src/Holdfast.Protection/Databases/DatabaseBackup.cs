@@ -61,9 +61,10 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
         await engine.RequireFitsAsync(vault, before, saved, cancellationToken);
         var facts = new DatabaseFacts { Engine = identity.Engine, Id = identity.Id, Name = identity.Name, Version = identity.Version, Type = parent is null ? DatabaseBackupType.Full : type, Details = saved.Details };
         var snapshot = DatabaseSnapshots.Make(facts, saved.Result, saved.Paths, parent?.Snapshot, start, time.GetLocalNow());
-        return new(new(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts), saved.Result.Counts)
+        var recorded = new DatabaseSnapshot(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts);
+        return new(recorded, saved.Result.Counts)
         {
-            Warnings = saved.Warnings, ArchiveProblem = saved.ArchiveProblem,
+            Warnings = saved.Warnings, ArchiveProblem = saved.ArchiveProblem, ClosedGaps = Postgres.ClosedWalGap.FindAll([.. before, recorded]),
         };
 
         void Report(FileIssue issue)

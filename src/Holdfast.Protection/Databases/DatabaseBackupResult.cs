@@ -15,4 +15,7 @@ public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts C
 
     /// <summary>Gets why the WAL that was stored cannot be replayed; null if it can.</summary>
     public string? Gap { get; init; }
+
+    /// <summary>Gets the gaps in this database's WAL that a later base backup has closed.</summary>
+    public IReadOnlyList<Postgres.ClosedWalGap> ClosedGaps { get; init; } = [];
 }

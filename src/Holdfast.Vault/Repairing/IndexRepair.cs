@@ -34,12 +34,16 @@ public sealed class IndexRepair(VaultRepository vault)
         var kept = unreadable.ToDictionary(pack => pack.Key, pack => listed.GetValueOrDefault(pack.Key, []).Where(blob => (long)blob.Offset + blob.Length <= there[pack.Key]).OrderBy(blob => blob.Offset).ToList());
         // With all headers read, what says the same as before is no repair.
         var changed = headers.Where(pack => !listed.TryGetValue(pack.Key, out var blobs) || !blobs.ToHashSet().SetEquals(pack.Value)).Select(pack => pack.Key);
+        List<IReadOnlyList<PackedBlob>> packs =
+            [.. listed.Where(pack => there.ContainsKey(pack.Key) && !again.Contains(pack.Key)).Select(pack => pack.Value.OrderBy(blob => blob.Offset).ToList()), .. headers.Values, .. kept.Values];
+        var dropped = lost.Concat(again).SelectMany(pack => listed.GetValueOrDefault(pack, [])).Select(blob => (blob.Kind, blob.Id)).ToHashSet();
+        dropped.ExceptWith(packs.SelectMany(pack => pack).Select(blob => (blob.Kind, blob.Id)));
         return new(
-            [.. listed.Where(pack => there.ContainsKey(pack.Key) && !again.Contains(pack.Key)).Select(pack => pack.Value.OrderBy(blob => blob.Offset).ToList()), .. headers.Values, .. kept.Values],
+            packs,
             [.. changed.Order()], [.. lost.Order()],
             [.. unreadable.OrderBy(pack => pack.Key).Select(pack => new UnreadablePack(pack.Key, pack.Value, kept[pack.Key].Count, listed.GetValueOrDefault(pack.Key, []).Count - kept[pack.Key].Count))], damaged)
         {
-            OldFiles = files,
+            OldFiles = files, LostBlobs = dropped.Count,
         };
     }
 

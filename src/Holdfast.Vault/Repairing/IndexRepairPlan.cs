@@ -18,6 +18,9 @@ public sealed record IndexRepairPlan(
 {
     internal IReadOnlyList<VaultFile> OldFiles { get; init; } = [];
 
+    /// <summary>Gets how many blobs the old index lists and the new one does not, in any pack.</summary>
+    public int LostBlobs { get; init; }
+
     /// <summary>Gets whether there is nothing to repair.</summary>
     public bool IsClean => Read.Count + Lost.Count + Damaged.Count + Unreadable.Sum(pack => pack.Forgotten) == 0;
 }

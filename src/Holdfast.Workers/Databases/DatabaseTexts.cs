@@ -15,6 +15,13 @@ internal static class DatabaseTexts
             summary?.TotalBytesProcessed ?? 0, summary?.TotalBytesProcessed ?? 0, summary?.DataAddedPacked ?? 0);
     }
 
+    /// <summary>Describes snapshots for a listing. A base backup that follows a gap in the WAL has a warning.</summary>
+    public static DatabaseBackupInfo[] List(IReadOnlyList<DatabaseSnapshot> entries)
+    {
+        var gaps = ClosedWalGap.FindAll(entries).ToDictionary(gap => gap.NextBase.Snapshot.Id, gap => gap.Message);
+        return [.. entries.Select(entry => Info(entry) with { Warnings = gaps.TryGetValue(entry.Snapshot.Id, out var gap) ? [gap] : null })];
+    }
+
     public static DatabaseBackupInfo Info(DatabaseBackupResult result) => Info(result.Saved) with { ReadBytes = result.Counts.ReadBytes, AddedBytes = result.Counts.AddedPackedBytes, Warnings = Warnings(result) };
 
     public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
@@ -25,7 +32,7 @@ internal static class DatabaseTexts
         new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings]);
 
     public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
-        result.ArchiveProblem is { } problem ? [.. result.Warnings, problem] : result.Warnings;
+        [.. result.Warnings, .. result.ArchiveProblem is { } problem ? (string[])[problem] : [], .. result.ClosedGaps.Select(gap => gap.Message)];
 
     /// <summary>Nothing tells which database an unreadable snapshot belongs to, or how recent it is.</summary>
     public static string Unreadable(VaultFile snapshot, HoldfastException error) =>

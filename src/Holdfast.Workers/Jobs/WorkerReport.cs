@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Backups;
@@ -26,6 +27,13 @@ internal sealed class WorkerReport(WorkerTalk talk, TimeProvider time) : IOperat
 
     public Task<T> WhileAsync<T>(Func<Task<T>> work, Func<BackupProgress> progress) =>
         talk.WhileTellingAsync(progress, time, work);
+
+    /// <summary>Marks the result of an operation that ran to its end without some of its data.</summary>
+    public static WorkerMessage.Result Partial(WorkerMessage.Result result) =>
+        result with
+        {
+            Figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty).Add(RunFigures.Partial, 1),
+        };
 
     /// <summary>A successful result. Its reason quotes the first warning, because few people open the log.</summary>
     public WorkerMessage.Result Completed(string reason, params IEnumerable<(string Name, long Value)> figures)

@@ -203,7 +203,8 @@ internal sealed class SnapshotRestore(
                 [.. result.Unmatched.Select(ByteText.ToPrintable)],
                 snapshot.Facts.IsIncomplete,
                 relative,
-                result.Skipped
+                result.Skipped,
+                LacksData(result) ? "incomplete" : "completed"
             ),
             Failure: result.Failures == 0
                 ? null
@@ -244,6 +245,9 @@ internal sealed class SnapshotRestore(
             warn(message);
     }
 
+    private bool LacksData(RestoreResult result) =>
+        result.Failures > 0 || result.Unmatched.Count > 0 || snapshot.HasTag(ReservedTags.Repaired);
+
     private IEnumerable<string> Summarize(RestoreRequest request, RestoreResult result, TimeSpan elapsed)
     {
         var amount = $"{Plural.Of(result.Files, "file")}, {SizeText.Format(result.Bytes)}";
@@ -261,7 +265,7 @@ internal sealed class SnapshotRestore(
             );
         yield return request.DryRun
             ? $"Would restore {amount}{sideEffects}. Dry run: nothing was written."
-            : $"{(result.Failures > 0 ? "Incomplete restore of" : "Restored")} {amount} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {request.Target} in {Format(elapsed)}{sideEffects}.";
+            : $"{(LacksData(result) ? "Incomplete restore of" : "Restored")} {amount} ({SizeText.Format(result.WrittenBytes)} written) of {snapshot.ShortId} to {request.Target} in {Format(elapsed)}{sideEffects}.";
         if (request.Verify && !request.DryRun)
             yield return $"Verified {Plural.Of(result.VerifiedFiles, "file")}{RepairNote}.";
     }

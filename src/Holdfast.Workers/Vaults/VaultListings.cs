@@ -69,7 +69,7 @@ internal static class VaultListings
     )
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request, stop);
-        return [.. DatabaseCatalog.Of(await vault.SnapshotsAsync(stop)).Select(DatabaseTexts.Info)];
+        return DatabaseTexts.List(DatabaseCatalog.Of(await vault.SnapshotsAsync(stop)));
     }
 
     private static async Task<VaultKeyLine[]> ListKeysAsync(

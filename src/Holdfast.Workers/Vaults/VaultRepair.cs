@@ -55,7 +55,12 @@ internal sealed class VaultRepair(
             await repair.RunAsync(plan, held, cancellationToken);
         }
 
-        return new(new(apply, found, []));
+        if (apply && plan.LostBlobs > 0)
+            warn(
+                $"Data was lost: {Phrases.Count(plan.LostBlobs, "indexed blob is", "indexed blobs are")} in no pack. "
+                    + "Repair the snapshots next, which names the affected files."
+            );
+        return new(new(apply, found, [], DataLost: plan.LostBlobs > 0));
     }
 
     public async Task<RepairOutcome> PacksAsync(HashSet<BlobId> packs, CancellationToken cancellationToken)

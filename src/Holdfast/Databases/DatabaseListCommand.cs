@@ -3,7 +3,6 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Formatting;
-using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;
 
@@ -21,7 +20,8 @@ internal static class DatabaseListCommand
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var all = DatabaseCatalog.Of(await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken));
-                DatabaseBackupInfo[] shown = [.. all.Where(entry => run.Get(name) is null || entry.Facts.Name == run.Get(name)).Select(DatabaseTexts.Info)];
+                var shown = DatabaseTexts.List([.. all.Where(entry => run.Get(name) is null || entry.Facts.Name == run.Get(name))]);
+                run.Report.WarnAll([.. shown.SelectMany(backup => backup.Warnings ?? [])]);
                 run.Report.Result(shown, DatabasesJson.Default.DatabaseBackupInfoArray, backups =>
                 {
                     var table = new TextTable("SNAPSHOT", "TIME", "DATABASE", "TYPE", "SIZE", "POSITION");

@@ -26,6 +26,7 @@ internal static class DatabaseLogCommand
                 source.RequireExists();
                 var result = await new PostgresLogBackup(vault.Repository, run.Surroundings.Time).RunAsync(run.Get(name), source, cancellationToken);
                 if (result is null && MemberDirectory.OfSpool(source) is null) ArchiveHealth.RequireWorking(run.Get(name), source, await DatabaseCatalog.ListAsync(vault.Repository, cancellationToken), run.Surroundings.Time.GetUtcNow());
+                if (result is not null) run.Report.WarnAll(DatabaseTexts.Warnings(result));
                 if (result is null) run.Report.Info("The spool has no new WAL.");
                 else run.Report.Result(DatabaseTexts.Info(result), DatabasesJson.Default.DatabaseBackupInfo, saved => run.Report.Info($"Saved the WAL of '{saved.Database}' as snapshot {saved.Snapshot[..8]}: {saved.Position}."));
                 if (result?.Gap is { } gap) throw WalGaps.Error(gap);

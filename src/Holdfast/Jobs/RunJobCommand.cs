@@ -43,11 +43,11 @@ internal static class RunJobCommand
                 var detail = await run.Agent.CallAsync(JobApi.Get.At(job), cancellationToken);
                 if (detail.Runs.FirstOrDefault(row => row.Id == id) is { } row)
                 {
-                    if (row.Status == RunStatus.Incomplete)
-                        throw new HoldfastException(ErrorKind.Conflict, "job.incomplete", $"Run {id} of job '{job}' is incomplete: {row.Reason.TrimEnd('.')}.", $"The log {job}.log on {Phrases.OrNothing(row.Node)} names the files. Make them readable or exclude them.");
+                    if (row is { Status: RunStatus.Incomplete, State: JobState.Completed })
+                        throw new HoldfastException(ErrorKind.Conflict, "job.incomplete", $"Run {id} of job '{job}' is incomplete: {row.Reason.TrimEnd('.')}.", $"The log {job}.log on {Phrases.OrNothing(row.Node)} names what is missing.");
                     if (row.State == JobState.Completed) return;
                     if (row.State is JobState.Failed or JobState.Skipped or JobState.Missed)
-                        throw new HoldfastException(ErrorKind.Conflict, "job.failed", $"Run {id} of job '{job}' {Phrases.Word(row.Status)}: {row.Reason.TrimEnd('.')}.", $"See 'holdfast job history {job}', and the log {job}.log on {Phrases.OrNothing(row.Node)}.");
+                        throw new HoldfastException(ErrorKind.Conflict, "job.failed", $"Run {id} of job '{job}' {(row.Status == RunStatus.Incomplete ? "is incomplete" : Phrases.Word(row.Status))}: {row.Reason.TrimEnd('.')}.", $"See 'holdfast job history {job}', and the log {job}.log on {Phrases.OrNothing(row.Node)}.");
                 }
 
                 var news = $"{JobText.StatusOf(detail.Job)}: {detail.Job.Reason}";

@@ -28,7 +28,7 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
     }
 
     [Fact]
-    public async Task A_WAL_job_stores_what_follows_a_gap_and_fails()
+    public async Task A_gap_fails_the_WAL_job_and_is_still_reported_after_a_new_base_backup()
     {
         using var site = new DebianSite();
         await site.CreateAsync();
@@ -43,6 +43,21 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
 
         Assert.True(result is { Completed: false, Error: ErrorClass.Permanent, Snapshot: not null }, result.Reason);
         Assert.Contains("[database.wal-missing]", result.Reason, StringComparison.Ordinal);
+
+        await RunAsync(site, "gap");
+        var stored = await WorkAsync("gap", ("type", "log"), ("spool", $"{site.Root}/spool"));
+        var idle = await WorkAsync("gap", ("type", "log"), ("spool", $"{site.Root}/spool"));
+        string[] vault = ["--vault", folder.Vault, "--password-file", folder.PasswordFile];
+        var listed = await CommandLineRun.OfAsync(["database", "list", "gap", .. vault]);
+
+        Assert.Contains("The WAL of 'gap' has a gap", listed.Error, StringComparison.Ordinal);
+        foreach (var run in new[] { stored, idle })
+        {
+            Assert.True(run.Completed, run.Reason);
+            var signal = Assert.Single(JobSignals.Of([new("wal", null, null, [], [Completed(run)])]));
+            Assert.Equal("wal-gap:wal", signal.Subject);
+            Assert.Contains("cannot be restored", signal.Because, StringComparison.Ordinal);
+        }
     }
 
     private Task<WorkerMessage.Result> WorkAsync(string database, params (string Key, string Value)[] settings)
@@ -59,7 +74,11 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
     {
         var result = await WorkAsync(database, ("data", site.Production.Data), ("programs", DebianSite.Programs));
         Assert.True(result is { Completed: true, Snapshot: not null }, result.Reason);
-        return new(
+        return Completed(result);
+    }
+
+    private static RunInfo Completed(WorkerMessage.Result result) =>
+        new(
             "1",
             default,
             JobState.Completed,
@@ -73,5 +92,4 @@ public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<Worke
             result.Snapshot,
             result.Figures!
         );
-    }
 }

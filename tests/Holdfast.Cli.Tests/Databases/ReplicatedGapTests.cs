@@ -29,6 +29,7 @@ public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<Worke
         var run = await _site.RunJobAsync(a, "log");
         Assert.True(run.Completed, run.Reason);
         Assert.EndsWith($"the vault lacks WAL segment {lost}", run.Reason, StringComparison.Ordinal);
+        Assert.Equal(1, run.Figures![DatabaseJob.ClosedGapsFigure]);
 
         b.WaitForRow(3);
         var limit = new SpoolLimit(
@@ -45,6 +46,7 @@ public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<Worke
 
         run = await _site.RunJobAsync(b, "log");
         Assert.True(run.Completed && !run.Figures!.ContainsKey(DatabaseJob.GapFirstFigure), run.Reason);
+        Assert.False(run.Figures!.ContainsKey(DatabaseJob.ClosedGapsFigure), run.Reason);
         Assert.Equal(1, Assert.Single((await _site.RestoreAsync($"--target-time={between}")).Rows()));
     }
 

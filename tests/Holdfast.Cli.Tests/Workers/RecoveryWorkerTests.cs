@@ -50,9 +50,39 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     {
         var result = await RunAsync(Restore with { Include = [Source, "/typo"] });
 
-        AssertFails("restore.partial-match", result);
+        AssertIncomplete("restore.partial-match", result);
         Assert.Contains("'/typo'", result.Reason, StringComparison.Ordinal);
         Assert.Equal(("saved", 1), (File.ReadAllText(Restored), result.Figures!["files"]));
+    }
+
+    [Fact]
+    public async Task The_command_reports_a_restore_as_incomplete_if_a_pattern_matches_nothing()
+    {
+        string[] restore = ["restore", "latest", "--include", Source, "--target"];
+
+        var text = await HoldfastAsync([.. restore, _folder.In("text"), "--include", "/typo"]);
+        var json = await HoldfastAsync([.. restore, _folder.In("json"), "--include", "/typo", "--json"]);
+        var whole = await HoldfastAsync([.. restore, _folder.In("whole"), "--json"]);
+
+        Assert.Contains("Incomplete restore of 1 file", text, StringComparison.Ordinal);
+        Assert.Matches("\"status\": ?\"incomplete\"", json);
+        Assert.Matches("\"status\": ?\"completed\"", whole);
+    }
+
+    [Fact]
+    public async Task An_index_repair_that_drops_a_missing_pack_is_incomplete()
+    {
+        new DirectoryInfo($"{_folder.Vault}/data")
+            .GetFiles("*", SearchOption.AllDirectories)
+            .MinBy(pack => pack.Length)!
+            .Delete();
+
+        var result = await RunAsync(new RepairJob(Vault, RepairPart.Index, []));
+        var again = await RunAsync(new RepairJob(Vault, RepairPart.Index, [], ReadAllPacks: true));
+
+        Assert.Equal((true, RunStatus.Incomplete), (result.Completed, StatusOf(result)));
+        Assert.Contains("Data was lost: 1 indexed blob", result.Reason, StringComparison.Ordinal);
+        Assert.Equal(RunStatus.Completed, StatusOf(again));
     }
 
     [Fact]
@@ -187,11 +217,11 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         var restored = await RunAsync(Restore);
 
         AssertFails("repair.pack-unknown", typo);
-        AssertFails("repair.data-lost", packs);
-        AssertFails("repair.data-lost", snapshots);
+        AssertIncomplete("repair.data-lost", packs);
+        AssertIncomplete("repair.data-lost", snapshots);
         Assert.Contains("Data was lost: 1 blob", packs.Reason, StringComparison.Ordinal);
         Assert.Contains("without the lost data", snapshots.Reason, StringComparison.Ordinal);
-        AssertFails("restore.snapshot-repaired", restored);
+        AssertIncomplete("restore.snapshot-repaired", restored);
         Assert.True(File.Exists(Restored));
         var summary = await HoldfastAsync("restore", "latest", "--target", _folder.In("again"), "--verify");
         Assert.Contains(
@@ -221,7 +251,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             .. toTarget,
         ]);
 
-        AssertFails("copy.incomplete", job);
+        AssertIncomplete("copy.incomplete", job);
         Assert.Equal(1, job.Figures!["copied"]);
         Assert.Contains("[copy.incomplete]", command.Error, StringComparison.Ordinal);
         AssertFails("repair.damage-remains", await RunAsync(new RepairJob(Vault, RepairPart.Snapshots, [])));
@@ -238,7 +268,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
 
         var job = await RunAsync(new CopyJob(target, Vault, []));
 
-        AssertFails("vault.file-missing", job);
+        AssertIncomplete("vault.file-missing", job);
         Assert.Equal((2, 1), (job.Figures!["snapshots"], job.Figures["copied"]));
     }
 
@@ -249,8 +279,19 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             await RunAsync(new CopyJob(Vault with { Location = Vault.Location + "/" }, Vault, []))
         );
 
-    private static void AssertFails(string code, WorkerMessage.Result result)
+    private static RunStatus StatusOf(WorkerMessage.Result result) =>
+        RunFigures.StatusOf(
+            result.Completed ? JobState.Completed : JobState.Failed,
+            attempts: 1,
+            result.Figures ?? ImmutableSortedDictionary<string, long>.Empty
+        );
+
+    private static void AssertIncomplete(string code, WorkerMessage.Result result) =>
+        AssertFails(code, result, RunStatus.Incomplete);
+
+    private static void AssertFails(string code, WorkerMessage.Result result, RunStatus status = RunStatus.Failed)
     {
+        Assert.Equal(status, StatusOf(result));
         Assert.EndsWith($"[{code}]", result.Reason, StringComparison.Ordinal);
         Assert.Equal((false, ErrorClass.Permanent), (result.Completed, result.Error));
     }

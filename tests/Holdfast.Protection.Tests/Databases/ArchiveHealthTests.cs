@@ -15,7 +15,7 @@ public sealed class ArchiveHealthTests
     [Fact]
     public void A_timeline_reservation_does_not_count_as_archived_WAL()
     {
-        var backup = BaseInSegmentFive();
+        var backup = BaseIn(5);
         var segment = new PostgresLog { SegmentBytes = SegmentBytes, Segments = [new WalSegment(1, 6)] };
         var empty = new PostgresLog { SegmentBytes = SegmentBytes, Segments = [] };
         var later = Noon.AddHours(1);
@@ -45,14 +45,8 @@ public sealed class ArchiveHealthTests
     [InlineData("2:6 1:7", "0/600000")] // So does the segment of a drill.
     public void A_gap_after_the_newest_base_fails_the_WAL_backup(string stored, string? gap)
     {
-        var logs = stored
-            .Split(' ')
-            .Select(each => new WalSegment((uint)(each[0] - '0'), (ulong)(each[2] - '0')))
-            .Select(segment => new PostgresLog { SegmentBytes = SegmentBytes, Segments = [segment] })
-            .Select(log => Entry(DatabaseBackupType.Log, Noon.AddMinutes(1), [.. log.Format()]));
-
         var error = Record.Exception(() =>
-            ArchiveHealth.RequireWorking("orders", Spool, [BaseInSegmentFive(), .. logs], Noon.AddHours(1))
+            ArchiveHealth.RequireWorking("orders", Spool, [BaseIn(5), .. Logs(stored)], Noon.AddHours(1))
         );
 
         if (gap is null)
@@ -61,13 +55,42 @@ public sealed class ArchiveHealthTests
             Assert.Contains($"the segment at {gap} is not in the vault", error?.Message, StringComparison.Ordinal);
     }
 
-    private static DatabaseSnapshot BaseInSegmentFive()
+    // The base backups are in segments 2 and 7. The second is on timeline 2.
+    [Theory]
+    [InlineData("1:3 1:4 2:5 2:6 2:7", true, null)]
+    [InlineData("1:3 1:4", true, null)] // The rest may still be in the spool.
+    [InlineData("1:3 1:5 2:6 2:7", true, "0/400000")]
+    [InlineData("1:3 3:4 1:5 2:6 2:7", true, "0/400000")] // Timeline 3 does not lead to the second base.
+    [InlineData("2:7", true, "0/300000")]
+    [InlineData("2:7", false, null)] // Archiving began after the first base.
+    [InlineData("1:4 2:6 2:7", false, "0/500000")]
+    public void A_gap_between_two_bases_is_found(string stored, bool wasArchiving, string? position)
+    {
+        var later = BaseIn(7, timeline: 2);
+
+        var gaps = ClosedWalGap.FindAll([BaseIn(2, spool: wasArchiving ? "/spool" : null), .. Logs(stored), later]);
+
+        if (position is null)
+            Assert.Empty(gaps);
+        else
+            Assert.Contains($"has a gap at {position},", Assert.Single(gaps).Message, StringComparison.Ordinal);
+        Assert.All(gaps, gap => Assert.Same(later, gap.NextBase));
+    }
+
+    private static IEnumerable<DatabaseSnapshot> Logs(string stored) =>
+        stored
+            .Split(' ')
+            .Select(each => new WalSegment((uint)(each[0] - '0'), (ulong)(each[2] - '0')))
+            .Select(segment => new PostgresLog { SegmentBytes = SegmentBytes, Segments = [segment] })
+            .Select(log => Entry(DatabaseBackupType.Log, Noon.AddMinutes(1), [.. log.Format()]));
+
+    private static DatabaseSnapshot BaseIn(ulong segment, uint timeline = 1, string? spool = null)
     {
         var position = new PostgresBase
         {
-            Timeline = 1,
-            Start = new(0x500028),
-            Stop = new(0x500100),
+            Timeline = timeline,
+            Start = new((segment * SegmentBytes) + 0x28),
+            Stop = new((segment * SegmentBytes) + 0x100),
             StopTime = Noon,
             ReadFrom = Noon,
             ServerStart = null,
@@ -75,7 +98,8 @@ public sealed class ArchiveHealthTests
             SegmentBytes = SegmentBytes,
             Role = "postgres",
         };
-        return Entry(DatabaseBackupType.Full, Noon, [.. position.Format()]);
+        KeyValuePair<string, string>[] archiving = spool is null ? [] : [new("spool", spool)];
+        return Entry(DatabaseBackupType.Full, Noon, [.. position.Format(), .. archiving]);
     }
 
     private static DatabaseSnapshot Entry(

@@ -18,9 +18,12 @@ public sealed record BackupSummaryLine(
 public sealed record RestoreActionLine(string MessageType, string Action, string Path, long Bytes);
 
 /// <summary>The end of a restore, as a line of JSON.</summary>
+/// <param name="Incomplete">Whether the snapshot's backup could not read everything.</param>
+/// <param name="Status"><c>completed</c>, or <c>incomplete</c> if the target lacks anything that was asked for.</param>
 public sealed record RestoreSummaryLine(
     string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun,
-    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources, long FilesSkipped = 0);
+    long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources, long FilesSkipped = 0,
+    string? Status = null);
 
 /// <summary>The end of a backup of a volume, as a line of JSON.</summary>
 public sealed record ImageBackupSummaryLine(

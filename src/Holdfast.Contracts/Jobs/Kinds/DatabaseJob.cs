@@ -27,6 +27,9 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
     public const string ArchiveFailingFigure = "archiveFailing";
 
+    /// <summary>The number of gaps in the WAL between base backups. A run without any omits it.</summary>
+    public const string ClosedGapsFigure = "walGaps";
+
     /// <summary>The figure with the first segment that is missing before the newest base backup, if one is.</summary>
     public const string GapFirstFigure = "walGapFirst";
 

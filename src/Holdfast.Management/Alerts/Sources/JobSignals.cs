@@ -32,10 +32,20 @@ public static class JobSignals
                     $"Check archive_command and the PostgreSQL log, then run 'holdfast job run {job.Name}'."));
             }
 
-            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { Status: RunStatus.Incomplete } incomplete)
+            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { Status: RunStatus.Incomplete, State: JobState.Completed } incomplete)
             {
-                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} saved an incomplete snapshot.", incomplete.Reason,
-                    $"The job's log names the files. Make them readable or exclude them, then run 'holdfast job run {job.Name}'."));
+                signals.Add(incomplete.Figures.ContainsKey(RunFigures.Partial)
+                    ? Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} is incomplete.", incomplete.Reason, "The job's log names what is missing.")
+                    : Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} saved an incomplete snapshot.", incomplete.Reason,
+                        $"The job's log names the files. Make them readable or exclude them, then run 'holdfast job run {job.Name}'."));
+            }
+
+            // It has its own subject, because it stays open for long and must not hide a new failure of the job.
+            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed) is { } archived && archived.Figures.ContainsKey(DatabaseJob.ClosedGapsFigure))
+            {
+                var gap = Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} found a gap in the WAL before the newest base backup.", archived.Reason,
+                    "New commits are protected. 'holdfast database list' names the gap. This alert closes when retention removes the base backups before it.");
+                signals.Add(gap with { Subject = $"wal-gap:{job.Name}", Related = [gap.Subject, .. gap.Related] });
             }
 
             // A run that somebody did later makes up for one that nobody could start.

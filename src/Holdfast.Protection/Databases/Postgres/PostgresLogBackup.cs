@@ -64,7 +64,8 @@ public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, 
             Version = earlier.LastOrDefault()?.Facts.Version ?? "", Details = [.. contents.Log.Format(), .. batch.Details],
         };
         var snapshot = await (recorder ?? new()).WriteAsync(vault, held, DatabaseSnapshots.Make(facts, result, ["/wal"], null, start, time.GetLocalNow()), cancellationToken);
-        return new(new(snapshot, facts), result.Counts);
+        var saved = new DatabaseSnapshot(snapshot, facts);
+        return new(saved, result.Counts) { ClosedGaps = ClosedWalGap.FindAll([.. earlier.Where(entry => entry.Facts.Id == facts.Id), saved]) };
     }
 
     /// <summary>Reads everything back from the vault: the spool has the only copy, and PostgreSQL will not give another.</summary>

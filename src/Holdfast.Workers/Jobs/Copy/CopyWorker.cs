@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Vault.Copying;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -31,16 +32,24 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
                 source.Working
             );
             var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time);
-            var (copied, damage) = await target.WhileLockedAsync(() =>
-                copy.RunAsync(snapshots, outcome => talk.Log(SnapshotCopy.Describe(outcome)), target.Working)
-            );
+            var inTarget = 0;
+            var (copied, damage) = await target.WhileLockedAsync(() => copy.RunAsync(snapshots, Note, target.Working));
             var result = report.Completed(
                 SnapshotCopy.Summarize(copied),
                 ("snapshots", snapshots.Count),
                 ("copied", copied.Count),
                 ("addedBytes", copied.Sum(outcome => outcome.AddedBytes))
             );
-            return (damage ?? failure) is { } error ? ResultOf(error) with { Figures = result.Figures } : result;
+            if ((damage ?? failure) is not { } error)
+                return result;
+            var failed = ResultOf(error) with { Figures = result.Figures };
+            return inTarget > 0 ? WorkerReport.Partial(failed) : failed;
+
+            void Note(CopyOutcome outcome)
+            {
+                inTarget++;
+                talk.Log(SnapshotCopy.Describe(outcome));
+            }
         });
     }
 

@@ -78,7 +78,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
     {
         var (name, begun) = (job.Name, time.GetTimestamp());
         if (job is { Role: not null, Settings.Type: "log" })
-            return await SaveMemberLogAsync(job, assignment, opened, talk);
+            return await SaveMemberLogAsync(job, assignment, opened, snapshots, talk);
         var result =
             job.Settings.Type == "log"
                 ? await SaveLogAsync(job, assignment, opened, talk)
@@ -94,7 +94,30 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
             );
         }
 
-        return ResultOf(name, result, begun, talk);
+        var ended = ResultOf(name, result, begun, talk);
+        return job.Settings.Type == "log" ? WithClosedGaps(ended, name, result, snapshots) : ended;
+    }
+
+    /// <summary>Every WAL run reports them, also one that stored nothing, so that their alert stays open.</summary>
+    private static WorkerMessage.Result WithClosedGaps(
+        WorkerMessage.Result ended,
+        string name,
+        DatabaseBackupResult? stored,
+        IReadOnlyList<Snapshot> snapshots
+    )
+    {
+        var named = DatabaseCatalog.Of(snapshots).Where(entry => entry.Facts.Name == name).ToList();
+        var gaps = stored?.ClosedGaps
+            ?? ClosedWalGap.FindAll(named.Where(entry => entry.Facts.Id == named[^1].Facts.Id));
+        if (gaps.Count == 0 || !ended.Completed)
+            return ended;
+
+        var figures = ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty;
+        return ended with
+        {
+            Reason = $"{ended.Reason}. {gaps[^1].Message.TrimEnd('.')}",
+            Figures = figures.Add(DatabaseJob.ClosedGapsFigure, gaps.Count),
+        };
     }
 
     /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
@@ -102,6 +125,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
         DatabaseJob job,
         WorkerAssignment assignment,
         WorkerVault opened,
+        IReadOnlyList<Snapshot> snapshots,
         WorkerTalk talk
     )
     {
@@ -116,7 +140,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
             new(job.Directory),
             opened.Working
         );
-        var result = ResultOf(job.Name, saved.Stored, begun, talk);
+        var result = WithClosedGaps(ResultOf(job.Name, saved.Stored, begun, talk), job.Name, saved.Stored, snapshots);
         if (saved.LastSegment is not { } last)
             return result;
 

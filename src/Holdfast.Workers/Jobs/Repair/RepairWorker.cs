@@ -60,6 +60,8 @@ internal sealed class RepairWorker(TimeProvider time) : Worker<RepairJob>(Repair
             ("findings", outcome.Line.Found.Count),
             ("snapshotsRewritten", outcome.Line.Snapshots.Count)
         );
-        return outcome.Failure is { } failure ? ResultOf(failure) with { Figures = result.Figures } : result;
+        if (outcome.Failure is { } failure)
+            result = ResultOf(failure) with { Figures = result.Figures };
+        return outcome.Line.DataLost ? WorkerReport.Partial(result) : result;
     }
 }

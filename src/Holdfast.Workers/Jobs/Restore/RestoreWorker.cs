@@ -73,10 +73,11 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             NameText.ForPeople(string.Join(' ', outcome.Summary)) + resumed,
             FiguresOf(outcome)
         );
-        var failure = outcome.Failure
-            ?? RepairFailure(restore.Snapshot, job.Target)
-            ?? MatchFailure(outcome, restore.Snapshot);
-        return failure is not null ? ResultOf(failure) with { Figures = result.Figures } : result;
+        if (outcome.Failure is { } failure)
+            return ResultOf(failure) with { Figures = result.Figures };
+        return (RepairFailure(restore.Snapshot, job.Target) ?? MatchFailure(outcome, restore.Snapshot)) is { } lack
+            ? WorkerReport.Partial(ResultOf(lack) with { Figures = result.Figures })
+            : result;
 
         async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
         {

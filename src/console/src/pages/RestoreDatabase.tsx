@@ -1,4 +1,4 @@
-import { Button, Group, Radio, Select, Stack, Stepper, Text, TextInput } from '@mantine/core';
+import { Alert, Button, Group, Radio, Select, Stack, Stepper, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
@@ -77,6 +77,7 @@ function What({ databases, draft, onChange }: StepProps) {
           </Stack>
         </Radio.Group>
       )}
+      {draft.point === 'time' && chosen?.walGaps?.map(gap => <Alert key={gap} color="yellow" variant="light">{gap}</Alert>)}
       {chosen && draft.point === 'time' && <TextInput type="datetime-local" step={1} label="Target time" description="In this browser’s time zone." required value={draft.time} onChange={event => onChange({ ...draft, time: event.currentTarget.value })} />}
       {chosen && draft.point === 'base' && (
         <Select label="Base backup" required value={draft.base || null} onChange={base => onChange({ ...draft, base: base ?? '' })} data={chosen.bases.map(base => ({ value: base.snapshot, label: `${moment(base.taken, true)}, ${bytes(base.bytes)}` }))} />

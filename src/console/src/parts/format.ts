@@ -78,7 +78,7 @@ export function words(name: string): string {
   return spaced.charAt(0).toUpperCase() + spaced.slice(1);
 }
 
-const flags = new Set(['incremental', 'incomplete', 'cancelled', 'booted', 'archiveFailing']);
+const flags = new Set(['incremental', 'incomplete', 'partial', 'cancelled', 'booted', 'archiveFailing']);
 const figureNames = new Map([['milliseconds', 'Work time (last attempt)'], ['waitedMilliseconds', 'Time between attempts'], ['waitingSinceUnixMilliseconds', 'Waiting since']]);
 
 /** The label of a figure, whose value already shows the unit. */

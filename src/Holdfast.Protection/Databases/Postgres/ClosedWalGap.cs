@@ -1,0 +1,51 @@
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>
+/// WAL that the vault lacks between two base backups. The later base protects new commits, but the times in between
+/// cannot be restored for as long as the earlier one is retained.
+/// </summary>
+/// <param name="NextBase">The base backup that follows the gap.</param>
+public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
+{
+    /// <summary>Finds the gaps of every PostgreSQL database among the snapshots, which must be oldest first.</summary>
+    public static IReadOnlyList<ClosedWalGap> FindAll(IEnumerable<DatabaseSnapshot> snapshots) =>
+        [
+            .. snapshots
+                .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
+                .Where(entry => PostgresLog.TrySegmentBytes(entry.Facts, out _))
+                .GroupBy(entry => (entry.Facts.Name, entry.Facts.Id))
+                .SelectMany(chain => FindInChain([.. chain])),
+        ];
+
+    private static IEnumerable<ClosedWalGap> FindInChain(List<DatabaseSnapshot> chain)
+    {
+        var archived = chain.Where(entry => !entry.IsBase).SelectMany(PostgresLog.SegmentsOf).ToList();
+        if (archived.Count == 0)
+            yield break;
+
+        var timelines = archived.ToLookup(segment => segment.Number, segment => segment.Timeline);
+        var (oldest, newest) = (archived.Min(segment => segment.Number), archived.Max(segment => segment.Number));
+        var bases = chain.FindAll(entry => entry.IsBase);
+        foreach (var (earlier, later) in bases.Zip(bases.Skip(1)))
+        {
+            var (from, to) = (PostgresBase.Of(earlier), PostgresBase.Of(later));
+            var first = from.Stop.LastSegmentNumber(from.SegmentBytes) + 1;
+
+            // WAL from before archiving began was never due. WAL after the newest stored segment may still be spooled.
+            if (earlier.Facts.Detail(ArchiveHealth.SpoolFact) is null)
+                first = Math.Max(first, oldest);
+            var end = Math.Min(to.Start.SegmentNumber(from.SegmentBytes), newest);
+            for (var number = first; number < end; number++)
+            {
+                if (timelines[number].Any(timeline => timeline >= from.Timeline && timeline <= to.Timeline))
+                    continue;
+                yield return new(later, Describe(earlier, later, new(number * (ulong)from.SegmentBytes)));
+                break;
+            }
+        }
+    }
+
+    private static string Describe(DatabaseSnapshot earlier, DatabaseSnapshot later, Lsn position) =>
+        $"The WAL of '{earlier.Facts.Name}' has a gap at {position}, between base backups {earlier.Snapshot.ShortId} "
+        + $"and {later.Snapshot.ShortId}. Times from the gap to the end of {later.Snapshot.ShortId} cannot be restored.";
+}
