@@ -22,6 +22,10 @@ public sealed class ReplicationStormTests
     }
 
     [Fact]
+    public void A_clone_that_was_recorded_before_it_caught_up_is_promoted_only_by_force() =>
+        Assert.Equal(PromotionKind.Forced, ReplicationStorm.Play(4497)[^1]);
+
+    [Fact]
     public void A_seed_replays_identically() => Assert.Equal(ReplicationStorm.Play(7), ReplicationStorm.Play(7));
 
     [Theory]

@@ -87,7 +87,14 @@ internal sealed class ReplicationFaults(ReplicationStorm storm)
             return;
 
         var copies = storm.Members.Select(member => member.Server.Copy).OfType<CopyState>().ToList();
-        var safe = record.Synchronous.Append(record.Primary).Concat(record.CleanStop?.Holders ?? []);
+
+        // A new clone can be recorded on the connection of the copy that it replaced. The floor LSN then refuses it.
+        var safe = record
+            .Synchronous.Where(standby =>
+                copies.Exists(one => one.Copy == standby && one.Position.Lsn >= record.FloorLsn)
+            )
+            .Append(record.Primary)
+            .Concat(record.CleanStop?.Holders ?? []);
         var isStuck = PromotionRules.IsStale(view, Db, record)
             ? copies.Count < storm.Members.Count || copies.Exists(copy => copy.SystemId != record.SystemId)
             : !copies.Exists(copy => safe.Contains(copy.Copy));
