@@ -1,3 +1,4 @@
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Blobs;
 
@@ -8,6 +9,13 @@ public sealed record BackupRequest
 {
     /// <summary>Gets what to back up; at least one.</summary>
     public required IReadOnlyList<BackupSource> Sources { get; init; }
+
+    /// <summary>Gets whether all sources are read from volume snapshots of the same instant.</summary>
+    public bool IsOneInstant => Sources is [{ Instant: { } first }, ..] && Sources.All(source => source.Instant == first);
+
+    /// <summary>Gets how databases among the files are treated.</summary>
+    /// <value>The default is null: as ordinary files.</value>
+    public DatabaseGuardOptions? Databases { get; init; }
 
     /// <summary>Gets what is left out.</summary>
     public SourceFilter Filter { get; init; } = SourceFilter.None;

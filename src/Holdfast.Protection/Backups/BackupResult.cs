@@ -1,5 +1,7 @@
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Backups;
 
@@ -11,6 +13,12 @@ public sealed record BackupResult(BlobId Tree, BackupCounts Counts, bool IsCompl
 {
     /// <summary>Gets whether no snapshot was saved, because nothing had changed.</summary>
     public bool IsSkipped { get; init; }
+
+    /// <summary>Gets the consistency of the files, or of the stream.</summary>
+    public SnapshotConsistency Consistency { get; init; } = SnapshotConsistency.Live;
+
+    /// <summary>Gets the databases that were found among the files.</summary>
+    public IReadOnlyList<DatabaseOutcome> Databases { get; init; } = [];
 
     /// <summary>Gets what was saved and skipped of each source; null for a stream.</summary>
     internal CoverageRecorder? Coverage { get; init; }

@@ -1,4 +1,5 @@
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -13,6 +14,7 @@ internal sealed class BackupRun
     private readonly IBlobSink _sink;
     private readonly BackupMeter _meter;
     private readonly QuietTimes? _quiet;
+    private readonly long? _resumableBefore;
     private readonly Dictionary<string, FileCheckpoint> _resumedFiles;
     private readonly Dictionary<string, IReadOnlyList<BlobId>> _resumedDirectories;
     private volatile bool _isIncomplete;
@@ -25,6 +27,9 @@ internal sealed class BackupRun
         Chunks = new(sink, chunker, buffers, Counts, meter);
         Nodes = new(request.Zone, request.WithAccessTime);
         _quiet = request.ParentBegan is { } parentBegan ? new(parentBegan, begun, byModification: request.IgnoreInode || request.IgnoreChangeTime) : null;
+        Databases = request.Databases is { } databases ? new(this, databases, begun) : null;
+        // One instant must not be mixed with an earlier attempt's. File times cannot tell writes apart that fall into one of their ticks.
+        _resumableBefore = request.IsOneInstant && request.Resume is { } resume ? (resume.Began ?? DateTimeOffset.MinValue).ToUnixTimeSeconds() - QuietTimes.GrainSeconds : null;
         _resumedFiles = (request.Resume?.Files ?? []).ToDictionary(file => file.Path, StringComparer.Ordinal);
         _resumedDirectories = (request.Resume?.Directories ?? []).ToDictionary(directory => directory.Path, directory => directory.Entries, StringComparer.Ordinal);
     }
@@ -34,6 +39,12 @@ internal sealed class BackupRun
     public BackupCounts Counts { get; } = new();
 
     public CoverageRecorder Coverage { get; }
+
+    public DatabaseGuard? Databases { get; }
+
+    public IBlobSource Source => _source;
+
+    public IBlobSink Sink => _sink;
 
     public BackupMeter Meter => _meter;
 
@@ -56,15 +67,24 @@ internal sealed class BackupRun
     {
         var issue = new FileIssue(path, kind, message);
         if (issue.IsLoss) _isIncomplete = true;
+        if (kind is FileIssueKind.ChangedWhileRead or FileIssueKind.Vanished) Databases?.NoteOtherChange();
         _meter.AddIssue();
         Request.OnIssue?.Invoke(issue);
     }
 
     public void Report(string path, LinuxError error) => Report(path, error.IsVanished ? FileIssueKind.Vanished : FileIssueKind.Unreadable, error.Message);
 
-    /// <summary>Whether a file is as its directory had it. What a run that is resumed had found is believed whatever its times: the backup after this one looks at them, from when the first run began.</summary>
+    /// <summary>Reports an entry that cannot be read. A database removes files as it works, which its recovery accounts for.</summary>
+    public void Report(OpenDirectory directory, string name, string path, LinuxError error)
+    {
+        if (directory.Rules is not null && error.IsVanished) return;
+        directory.Rules?.Lose(directory, name, $"cannot be read ({error.Message})");
+        Report(path, error);
+    }
+
+    /// <summary>Whether a file is as its directory had it. What a live run that is resumed had found is believed whatever its times: the backup after this one looks at them, from when the first run began.</summary>
     public bool IsUnchanged(in FileStat stat, Node before, PreviousDirectory previous) =>
-        FileVersion.IsUnchanged(stat, before, Request.IgnoreInode, Request.IgnoreChangeTime) && (_quiet is null || _quiet.IsQuiet(stat) || previous.IsResumed(before.Name));
+        FileVersion.IsUnchanged(stat, before, Request.IgnoreInode, Request.IgnoreChangeTime) && (previous.IsResumed(before.Name) ? IsResumable(stat) : _quiet is null || _quiet.IsQuiet(stat));
 
     /// <summary>Whether all of a content is in the vault.</summary>
     public bool Has(IReadOnlyList<BlobId> content)
@@ -87,7 +107,7 @@ internal sealed class BackupRun
 
     /// <summary>Where a file that the run before had begun is to be taken up, if it is still the same.</summary>
     public FileCheckpoint? ResumedFile(string snapshotPath, in FileStat stat) =>
-        _resumedFiles.Count > 0 && _resumedFiles.TryGetValue(snapshotPath, out var file) && file.Version == FileVersion.Of(stat) && Has(file.Content) ? file : null;
+        _resumedFiles.Count > 0 && _resumedFiles.TryGetValue(snapshotPath, out var file) && file.Version == FileVersion.Of(stat) && IsResumable(stat) && Has(file.Content) ? file : null;
 
     /// <summary>What is known of a directory's entries.</summary>
     /// <param name="snapshotPath">Its path.</param>
@@ -125,7 +145,13 @@ internal sealed class BackupRun
     /// <summary>An entry is saved, or cannot be; with the last one its directory is saved, and so on upwards.</summary>
     public async ValueTask CompleteAsync(OpenDirectory directory, int slot, Node? node, CancellationToken cancellationToken, long readBytes = 0)
     {
-        if (node is not null) Coverage.Saved(directory, node);
+        if (node is not null)
+        {
+            Coverage.Saved(directory, node);
+            if (directory.Rules is { } rules) rules.Saved(directory, node);
+            else Databases?.NoteOther(node);
+        }
+
         if (State.Complete(directory, slot, node, readBytes)) await CloseAsync(directory, cancellationToken);
     }
 
@@ -183,6 +209,8 @@ internal sealed class BackupRun
             gate.Publish(capture.SavedBytes);
         }
     }
+
+    private bool IsResumable(in FileStat stat) => _resumableBefore is not { } limit || stat.Changed.Seconds < limit;
 
     // What was read from one vault and says the same is in it. A source of another kind may hide some of what is in its trees.
     private BlobId? SameTree(OpenDirectory directory, List<Node> entries) => ReferenceEquals(_source, _sink) ? directory.Previous.SameTree(entries) : null;

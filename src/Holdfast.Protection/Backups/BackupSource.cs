@@ -13,6 +13,10 @@ public sealed record BackupSource(string Path)
     /// <value>The default is <see cref="Path"/>.</value>
     public string ReadFrom { get; init; } = Path;
 
+    /// <summary>Gets a name for the instant of the volume snapshot that it is read from. Sources of one instant have the same.</summary>
+    /// <value>The default is null: it is read live.</value>
+    public string? Instant { get; init; }
+
     /// <summary>Gets the root tree of the snapshot that it was in last: what did not change since is not read.</summary>
     /// <value>The default is null: <see cref="BackupRequest.Parent"/>.</value>
     public BlobId? Parent { get; init; }

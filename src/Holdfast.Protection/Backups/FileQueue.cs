@@ -14,19 +14,47 @@ internal sealed class FileQueue
     private readonly Channel<FileJob> _jobs = Channel.CreateUnbounded<FileJob>();
     private readonly Lock _lock = new();
     private TaskCompletionSource? _halfEmpty;
+    private TaskCompletionSource? _idle;
     private int _count;
+    private int _unfinished;
 
     /// <summary>Adds a file, and then waits if that filled the queue.</summary>
     public Task AddAsync(FileJob job, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
+            _unfinished++;
             _jobs.Writer.TryWrite(job);
             if (++_count < Capacity)
                 return Task.CompletedTask;
 
             _halfEmpty ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
             return _halfEmpty.Task.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Notes that a reader is done with a file that it took.</summary>
+    public void Finish()
+    {
+        lock (_lock)
+        {
+            if (--_unfinished > 0)
+                return;
+            _idle?.SetResult();
+            _idle = null;
+        }
+    }
+
+    /// <summary>Waits until every file that was added has been read.</summary>
+    public Task WhenIdleAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (_unfinished == 0)
+                return Task.CompletedTask;
+
+            _idle ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _idle.Task.WaitAsync(cancellationToken);
         }
     }
 

@@ -26,6 +26,7 @@ internal sealed class FileReader(BackupRun run)
                 if (node is null) run.Coverage.Failed(job.Directory, job.Name);
                 await run.CompleteAsync(job.Directory, job.Slot, node, cancellationToken, _readAtOnce);
                 if (_readAtOnce > 0) run.Gate?.AddSaved(_readAtOnce); // Not before: a checkpoint that it makes due could not tell of it yet.
+                jobs.Finish();
             }
         }
     }
@@ -38,7 +39,7 @@ internal sealed class FileReader(BackupRun run)
         }
         catch (LinuxError error)
         {
-            run.Report(job.Path.Text, error);
+            run.Report(job.Directory, job.Name, job.Path.Text, error);
             return null;
         }
     }
@@ -52,6 +53,7 @@ internal sealed class FileReader(BackupRun run)
         if (stat.Type != NodeType.File)
         {
             run.Report(job.Path.Text, FileIssueKind.Unreadable, "It is no longer a regular file.");
+            job.Directory.Rules?.Lose(job.Directory, job.Name, "is no longer a regular file");
             return null;
         }
 
@@ -74,8 +76,8 @@ internal sealed class FileReader(BackupRun run)
     private async ValueTask<(IReadOnlyList<BlobId> Content, ulong Size)> SaveAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
     {
         var (content, size) = await TrySaveSmallAsync(file, stat, cancellationToken) is { } small ? small : await SaveLargeAsync(job, file, stat, cancellationToken);
-        if (!FileStat.Of(file).IsSameContent(stat)) run.Report(job.Path.Text, FileIssueKind.ChangedWhileRead, "It changed while it was read.");
-        else run.HardLinks.Add(stat, content);
+        if (FileStat.Of(file).IsSameContent(stat)) run.HardLinks.Add(stat, content);
+        else if (job.Directory.Rules is null) run.Report(job.Path.Text, FileIssueKind.ChangedWhileRead, "It changed while it was read.");
         return (content, size);
     }
 
@@ -109,7 +111,7 @@ internal sealed class FileReader(BackupRun run)
 
     private async ValueTask<(IReadOnlyList<BlobId> Content, ulong Size)> SaveLargeAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
     {
-        var resumed = run.ResumedFile(job.SnapshotPath, stat);
+        var resumed = job.Directory.Rules?.MustRead(stat) == true ? null : run.ResumedFile(job.SnapshotPath, stat);
         var progress = new ContentProgress(resumed?.Offset ?? 0, resumed?.Content ?? [], run.Gate);
         if (run.Gate is not null) run.State.Open(job, FileVersion.Of(stat), progress);
         if (resumed is not null) run.Meter.AddBytes(resumed.Offset);

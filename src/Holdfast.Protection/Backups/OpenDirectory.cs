@@ -12,6 +12,8 @@ internal sealed class OpenDirectory(OpenDirectory? parent, int slot, string path
     private readonly List<Node> _fresh = [];
     private readonly List<BlobId> _checkpointed = [];
     private int _pending = 1; // The walk's own, until it has seen all entries.
+    private bool _isUnordered;
+    private bool _isDiscarded;
 
     public OpenDirectory? Parent => parent;
 
@@ -35,6 +37,25 @@ internal sealed class OpenDirectory(OpenDirectory? parent, int slot, string path
 
     /// <summary>Gets or sets the tallies of the sources that contain it, once they are needed.</summary>
     public SourceTally[]? Tallies { get; set; }
+
+    /// <summary>Gets or sets the rules of the database that it belongs to; null for ordinary files.</summary>
+    public DirectoryRules? Rules { get; set; } = parent?.Rules;
+
+    /// <summary>Adds an entry that the walk did not read. The walk must not have ended.</summary>
+    public void Add(Node entry)
+    {
+        lock (_lock)
+        {
+            _entries.Add(entry);
+            _isUnordered = true;
+        }
+    }
+
+    /// <summary>Has it saved as an empty directory. The walk must not have ended.</summary>
+    public void Discard()
+    {
+        lock (_lock) _isDiscarded = true;
+    }
 
     /// <summary>Makes a place for the next entry.</summary>
     public int AddSlot()
@@ -69,12 +90,14 @@ internal sealed class OpenDirectory(OpenDirectory? parent, int slot, string path
     {
         lock (_lock)
         {
+            if (_isDiscarded) return [];
             List<Node> entries = new(_entries.Count);
             foreach (var entry in _entries)
             {
                 if (entry is not null) entries.Add(entry);
             }
 
+            if (_isUnordered) entries.Sort(static (a, b) => ByteText.Compare(a.Name, b.Name));
             return entries;
         }
     }

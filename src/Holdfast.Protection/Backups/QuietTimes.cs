@@ -12,7 +12,7 @@ namespace Holdfast.Protection.Backups;
 /// <param name="byModification">Whether the time of the inode's change is not to be asked.</param>
 internal sealed class QuietTimes(DateTimeOffset parentBegan, DateTimeOffset now, bool byModification)
 {
-    private const long GrainSeconds = 2;
+    public const long GrainSeconds = 2;
 
     // The times of a file server are by its own clock, which may be behind.
     private const long ClocksApartSeconds = 60;

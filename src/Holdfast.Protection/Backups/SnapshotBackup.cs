@@ -49,6 +49,8 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
             : request.Parent is { } name ? SnapshotChoice.Parse(name).Find(snapshots, SnapshotFilter.All)
             : LatestOf(earlier, paths);
         var trees = request.Trees with { Sources = [.. request.Trees.Sources.Select(source => source.FollowTrailingSlash())] };
+        // A dry run must not put a server into backup mode, and a safety copy must keep every file as it is.
+        if (!request.DryRun && !request.Facts.IsSafetyCopy) trees = trees with { Databases = new(time) { MayOmitMembers = machine is not null } };
 
         IBlobSink sink = request.DryRun ? new RehearsalSink(vault) : vault;
         var backup = _backup = new TreeBackup(vault, sink, new Chunker(vault.Config.ChunkerPolynomial), time);
@@ -84,6 +86,6 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
     {
         var recorded = paths.Select(ByteText.ToRecorded).Order(StringComparer.Ordinal).ToList();
         return snapshots.FindLast(snapshot =>
-            snapshot.Facts.MissedSources.Count < paths.Count && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded));
+            paths.Except(snapshot.Facts.MissedSources).Any() && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded));
     }
 }

@@ -30,6 +30,12 @@ internal sealed class SourceTree
         return tree;
     }
 
+    /// <summary>For a directory on the way: its absolute path and where it is read, as its sources tell. Null if no entry is a source.</summary>
+    public (string Path, string ReadFrom)? FindOrigin() =>
+        Entries.Values.Select(entry => entry.Source).FirstOrDefault(source => source is not null && Path.GetFileName(source.ReadFrom) == Path.GetFileName(source.Path)) is { } inside
+            ? (PathParts.Parent(BytePaths.Absolute(inside.Path)), PathParts.Parent(BytePaths.Absolute(inside.ReadFrom)))
+            : null;
+
     // "/", "." and "..": their entries are the sources, for they have no name themselves.
     private static IEnumerable<BackupSource> Expand(BackupSource source)
     {

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Trees;
@@ -48,9 +49,11 @@ public sealed class TreeBackup(IBlobSource source, IBlobSink sink, Chunker chunk
 
         foreach (var task in beside.Where(task => task.IsFaulted)) await task;
         cancellationToken.ThrowIfCancellationRequested();
-        var tree = run.RootTree ?? throw new HoldfastException(ErrorKind.Invalid, "backup.empty", "Every source was excluded or unreadable.", "Check the exclude options and the warnings above.");
+        var databases = run.Databases?.Outcomes ?? [];
+        var tree = run.RootTree ?? throw databases.Select(database => database.ToError()).FirstOrDefault(error => error is not null) ?? new HoldfastException(ErrorKind.Invalid, "backup.empty", "Every source was excluded or unreadable.", "Check the exclude options and the warnings above.");
         await sink.FlushAsync(cancellationToken);
-        return new(tree, run.Counts, run.IsComplete) { Coverage = run.Coverage };
+        var consistency = FileConsistency.Of(request.IsOneInstant, databases, run.Databases?.OtherFiles ?? OtherFiles.InUse);
+        return new(tree, run.Counts, run.IsComplete) { Coverage = run.Coverage, Databases = databases, Consistency = consistency };
 
         // The first that fails ends the others, and its error is the one that counts.
         async Task Guard(Func<Task> part)

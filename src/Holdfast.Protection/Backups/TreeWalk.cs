@@ -1,4 +1,6 @@
 using Holdfast.Linux.Native;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
@@ -30,6 +32,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
             }
 
             await _walkers.RunAsync(token => WalkTopAsync(sources, root, run.Request.Parent, isFinished: false, token), cancellationToken);
+            if (run.Databases is { } databases) await databases.RunAsync(jobs, cancellationToken);
         }
         finally
         {
@@ -58,7 +61,26 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
     {
         directory.LeadsToSources = true;
         run.State.Open(directory);
-        var previous = directory.Previous = await run.PreviousAsync(directory.Path, before, isFinished, cancellationToken);
+        directory.Previous = await run.PreviousAsync(directory.Path, before, isFinished, cancellationToken);
+        if (run.Databases is { } databases && tree.FindOrigin() is { } origin && DatabaseGuard.KindOf(origin.Path, origin.ReadFrom, [.. tree.Entries.Keys]) is { } kind)
+        {
+            databases.Postpone(kind, new(run, directory, origin.Path, origin.ReadFrom, (_, token) => WalkTopEntriesAsync(tree, directory, token)));
+            return;
+        }
+
+        await WalkTopEntriesAsync(tree, directory, cancellationToken);
+        await EndAsync(directory, cancellationToken);
+    }
+
+    private async ValueTask WalkTopEntriesAsync(SourceTree tree, OpenDirectory directory, CancellationToken cancellationToken)
+    {
+        var previous = directory.Previous;
+        if (directory.Rules is { } rules && tree.FindOrigin() is { } origin)
+        {
+            foreach (var absent in DirectoryListing.Read(LinuxPath.Of(rules.ReadsLive ? RealPath.Of(origin.Path) : origin.ReadFrom + "/.")).Except(tree.Entries.Keys))
+                rules.Lose(directory, absent, "is not among the backup's paths");
+        }
+
         foreach (var (name, entry) in tree.Entries)
         {
             var slot = directory.AddSlot();
@@ -72,7 +94,8 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                     continue;
                 }
 
-                await VisitAsync(directory, slot, name, LinuxPath.Of(source.ReadFrom), recorded, DeviceOf(recorded), parentIsOnSource: false, await run.PreviousOfAsync(source, recorded, previous, cancellationToken), null, cancellationToken);
+                var readFrom = source.Instant is not null && directory.Rules is { ReadsLive: true } ? recorded : source.ReadFrom;
+                await VisitAsync(directory, slot, name, LinuxPath.Of(readFrom), recorded, DeviceOf(recorded), parentIsOnSource: false, await run.PreviousOfAsync(source, recorded, previous, cancellationToken), null, cancellationToken);
                 continue;
             }
 
@@ -92,8 +115,6 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
             var child = new OpenDirectory(directory, slot, SnapshotPaths.Join(directory.Path, name), node, previous.FindInParent(name));
             await WalkTopAsync(entry, child, previous.Find(name)?.Subtree, previous.IsResumed(name), cancellationToken);
         }
-
-        await EndAsync(directory, cancellationToken);
     }
 
     private async ValueTask VisitAsync(
@@ -102,6 +123,12 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
     {
         cancellationToken.ThrowIfCancellationRequested();
         Node? node = null;
+        if (directory.Rules?.Omits(directory, name) == true)
+        {
+            await run.CompleteAsync(directory, slot, null, cancellationToken);
+            return;
+        }
+
         try
         {
             if (seen is null && _filter.LeavesOut(recorded)) run.Coverage.Matched(directory, name);
@@ -120,7 +147,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 
                     if (stat.Type == NodeType.File)
                     {
-                        node = Unchanged(path, name, stat, seen?.Attributes, previous);
+                        node = directory.Rules?.MustRead(stat) == true ? null : Unchanged(path, name, stat, seen?.Attributes, previous);
                         if (node is null)
                         {
                             await jobs.AddAsync(new(directory, slot, name, path, previous.FindInParent(name)), cancellationToken);
@@ -138,7 +165,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         }
         catch (LinuxError error)
         {
-            run.Report(recorded, error);
+            run.Report(directory, name, recorded, error);
             run.Coverage.Failed(directory, name);
         }
 
@@ -147,7 +174,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 
     private bool TryHandOver(
         OpenDirectory directory, int slot, string name, LinuxPath path, string recorded, ulong? device, bool parentIsOnSource, PreviousDirectory previous, SeenEntry? seen) =>
-        previous.Find(name)?.Subtree is not null
+        directory.Rules is null && previous.Find(name)?.Subtree is not null
         && _walkers.TryHandOver(token => VisitAsync(directory, slot, name, path, recorded, device, parentIsOnSource, previous, seen, token, isHandedOver: true));
 
     private async ValueTask WalkAsync(
@@ -156,13 +183,35 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         await StackRoom.EnsureAsync();
         if (name == UnfinishedRestore.DirectoryName) throw Unfinished();
         var node = run.Nodes.Read(path, name, stat);
-        var seen = run.Request.Scan?.Take(path);
+        var seen = parent.Rules is null ? run.Request.Scan?.Take(path) : null;
         var names = seen?.Names ?? DirectoryListing.Read(path);
         var directory = new OpenDirectory(parent, slot, SnapshotPaths.Join(parent.Path, name), node, above.FindInParent(name));
         run.State.Open(directory);
-        var previous = directory.Previous = await run.PreviousAsync(directory.Path, above.Find(name)?.Subtree, above.IsResumed(name), cancellationToken);
+        directory.Previous = await run.PreviousAsync(directory.Path, above.Find(name)?.Subtree, above.IsResumed(name), cancellationToken);
         var tags = TagsOf(path);
-        if (tags.Count > 0) run.Coverage.Excluded(parent, name);
+        if (tags.Count > 0)
+        {
+            run.Coverage.Excluded(parent, name);
+        }
+        else if (run.Databases is { } databases && DatabaseGuard.KindOf(recorded, path.Text, names) is { } kind)
+        {
+            databases.Postpone(kind, Postponed(directory, path, recorded, stat, device));
+            return;
+        }
+
+        if (directory.Rules is null) run.Databases?.NoteOther(node);
+        await WalkEntriesAsync(directory, path, recorded, stat, device, names, seen, tags, cancellationToken);
+        await EndAsync(directory, cancellationToken);
+    }
+
+    // Its entries are listed again: what a database creates before its backup mode begins is not in its WAL.
+    private PostponedDirectory Postponed(OpenDirectory directory, LinuxPath path, string recorded, FileStat stat, ulong? device) =>
+        new(run, directory, recorded, path.Text, (from, token) => WalkEntriesAsync(directory, from, recorded, stat, device, DirectoryListing.Read(from), null, [], token));
+
+    private async ValueTask WalkEntriesAsync(
+        OpenDirectory directory, LinuxPath path, string recorded, FileStat stat, ulong? device, List<string> names, SeenDirectory? seen, List<DirectoryTag> tags, CancellationToken cancellationToken)
+    {
+        var previous = directory.Previous;
         for (var at = 0; at < names.Count; at++)
         {
             var entry = names[at];
@@ -177,8 +226,6 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 
             await VisitAsync(directory, place, entry, path.Child(entry), SnapshotPaths.Join(recorded, entry), device, stat.Device == device, previous, seen?.Entries[at], cancellationToken);
         }
-
-        await EndAsync(directory, cancellationToken);
     }
 
     private async ValueTask EndAsync(OpenDirectory directory, CancellationToken cancellationToken)

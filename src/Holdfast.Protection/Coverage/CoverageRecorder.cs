@@ -57,6 +57,7 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     /// <summary>Notes an entry that a pattern excluded. The pattern is recorded, so the path need not be.</summary>
     public void Matched(OpenDirectory directory, string name)
     {
+        directory.Rules?.Lose(directory, name, "is excluded");
         foreach (var tally in TalliesOf(directory, name))
             tally.HasExcluded = true;
     }
@@ -75,6 +76,9 @@ internal sealed class CoverageRecorder(SourceFilter filter)
             tally.HasUnreadable = true;
         _skipped.Add(SnapshotPaths.Join(directory.Path, name));
     }
+
+    /// <summary>Notes a directory whose entries are not saved.</summary>
+    public void LeftOut(OpenDirectory directory) => _skipped.Add(directory.Path);
 
     /// <summary>Describes the finished backup for its snapshot.</summary>
     public SnapshotCoverage Describe(Snapshot snapshot) =>

@@ -35,11 +35,14 @@ public sealed class SourceAudit
             return [];
 
         var audit = new SourceAudit(coverage, new(vault, earlier), result);
-        List<SourceFinding> findings = [];
+        List<SourceFinding> findings = [.. result.Databases.Select(one => one.ToFinding()).OfType<SourceFinding>()];
+        string[] reported = [.. findings.Select(finding => finding.Path)];
         foreach (var source in coverage.Sources.Where(source => source.Level != ContentLevel.Data))
         {
             if (source.Type is null)
                 findings.Add(SourceFinding.Missing(source.Path));
+            else if (reported.Any(path => PathParts.IsIn(path, source.Path) || PathParts.IsIn(source.Path, path)))
+                continue;
             else if (source.HasUnreadable && !result.IsComplete)
                 findings.Add(new(source.Path, "could not be read", IsMissed: true));
             else if (!allowEmpty && await audit.ExamineAsync(source, cancellationToken) is { } finding)
@@ -49,7 +52,7 @@ public sealed class SourceAudit
         return findings;
     }
 
-    /// <summary>Records in a snapshot what its backup skipped and missed.</summary>
+    /// <summary>Records in a snapshot its consistency, and what its backup skipped and missed.</summary>
     public static Snapshot Mark(Snapshot snapshot, BackupResult result, IEnumerable<SourceFinding> findings)
     {
         string[] missed = [.. findings.Where(finding => finding.IsMissed).Select(finding => finding.Path)];
@@ -57,6 +60,7 @@ public sealed class SourceAudit
         {
             Facts = snapshot.Facts with
             {
+                Consistency = result.Consistency,
                 IsIncomplete = !result.IsComplete || missed.Length > 0,
                 MissedSources = missed,
                 Coverage = result.Coverage?.Describe(snapshot),

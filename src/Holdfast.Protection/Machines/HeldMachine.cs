@@ -46,8 +46,7 @@ public sealed class HeldMachine : IAsyncDisposable
     public IReadOnlyList<string> Excludes { get; }
 
     /// <summary>Gets the sources. The root is last, so that its mount points do not take the place of their volumes.</summary>
-    public IReadOnlyList<BackupSource> Sources =>
-        [new(MachineSnapshot.MetadataDirectory) { ReadFrom = Metadata }, .. Trees.Sources.Reverse()];
+    public IReadOnlyList<BackupSource> Sources => field ??= ListSources();
 
     private static string Metadata => Path.Join(WorkDirectory, "metadata");
 
@@ -139,6 +138,14 @@ public sealed class HeldMachine : IAsyncDisposable
             await Trees.DisposeAsync();
             Directory.Delete(Metadata, recursive: true);
         }
+    }
+
+    private List<BackupSource> ListSources()
+    {
+        var volumes = Trees.Sources.Reverse().Select(Trees.WithInstant).ToList();
+        // Nothing writes to the description, so it must not make the snapshot live.
+        var instant = volumes.LastOrDefault()?.Instant;
+        return [new(MachineSnapshot.MetadataDirectory) { ReadFrom = Metadata, Instant = instant }, .. volumes];
     }
 
     private static void RequireMetadata(SourceFilter filter)

@@ -53,7 +53,9 @@ internal static class TreeBackupCommand
                 foreach (var line in MachineTexts.Describe(machine)) run.Report.Info(line);
             }
 
+            foreach (var database in result.Databases.Where(database => database.Problem is null && !run.Json)) run.Report.Info(NameText.ForPeople(database.Describe()));
             Summarise(run, snapshot, result, run.Surroundings.Time.GetElapsedTime(started), request.DryRun);
+            if (result.Databases.Select(database => database.ToError()).FirstOrDefault(error => error is not null) is { } unprotected) throw unprotected;
             if (!result.IsComplete)
             {
                 throw new HoldfastException(ErrorKind.Conflict, "backup.incomplete", "Some files could not be read and are not in the snapshot.", "See the warnings above; the rest is saved.");

@@ -19,9 +19,17 @@ internal static class DataFolderFilter
         "global/pg_control",
     ];
 
+    // A copy that is restored in place is the same server again: a standby stays one, and a member keeps its marker.
+    private static readonly string[] KeptInPlace = ["pg_wal", "recovery.signal", "standby.signal", OwnFolder, .. Replicated.MemberDirectory.OwnEntries];
+
     /// <summary>The filter of a snapshot whose data folder is <c>/data</c> and whose tablespaces are <c>/tablespace-ID</c>.</summary>
-    public static SourceFilter Filter { get; } = new()
+    public static SourceFilter Filter { get; } = Without(LeftOut);
+
+    /// <summary>The same for a data folder within a file backup.</summary>
+    public static SourceFilter InPlace { get; } = Without(LeftOut.Except(KeptInPlace));
+
+    private static SourceFilter Without(IEnumerable<string> entries) => new()
     {
-        Excludes = new([.. Emptied.Select(name => $"/data/{name}/*"), .. LeftOut.Select(name => "/data/" + name), "pgsql_tmp*", "pg_internal.init*", "/data/base/*/t[0-9]*_[0-9]*"]),
+        Excludes = new([.. Emptied.Select(name => $"/data/{name}/*"), .. entries.Select(name => "/data/" + name), "pgsql_tmp*", "pg_internal.init*", "/data/base/*/t[0-9]*_[0-9]*"]),
     };
 }

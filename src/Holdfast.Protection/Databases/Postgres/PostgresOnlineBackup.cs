@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Vault.Blobs;
@@ -17,8 +16,6 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// </remarks>
 internal sealed class PostgresOnlineBackup : IOnlineBackup
 {
-    private const int FirstWithNewNames = 150_000;
-
     private readonly PostgresOptions _options;
     private readonly string _folder;
     private readonly PsqlSession _session;
@@ -32,17 +29,17 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
 
     public static async Task<PostgresOnlineBackup> BeginAsync(PostgresOptions options, string folder, PsqlSession session, CancellationToken cancellationToken)
     {
-        var server = ServerFacts.Of(await session.AskJsonAsync(ServerFacts.Statement, cancellationToken));
+        var server = await ServerFacts.QueryAsync(session, cancellationToken);
         if (server.IsStandby)
         {
             throw new HoldfastException(ErrorKind.Conflict, "database.is-standby", $"The server of '{options.Name}' is a standby.", "Back up the primary instead.");
         }
 
         if (MemberDirectory.IsMember(folder)) server = server with { ConfigFiles = new MemberDirectory(folder).ConfigFiles };
-        await session.AskAsync("select pg_create_physical_replication_slot('holdfast_' || pg_backend_pid(), true, true)", cancellationToken);
+        await BackupMode.ReserveWalAsync(session, cancellationToken);
         // Before the checkpoint that this begins with: it ends after every write that is under way, so a file whose time is older has all that was written by then.
         var readFrom = options.Time.GetUtcNow();
-        await session.AskAsync(server.Version >= FirstWithNewNames ? "select pg_backup_start('holdfast', true)" : "select pg_start_backup('holdfast', true, false)", cancellationToken);
+        await BackupMode.StartAsync(session, server, "holdfast", cancellationToken);
         return new(options, folder, session, server, readFrom);
     }
 
@@ -65,26 +62,23 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
             new BackupRequest { Sources = [.. sources.SelectMany(links.Expand)], Filter = DataFolderFilter.Filter, Parent = parent?.Snapshot.Tree, Zone = TimeZoneInfo.Utc, CountTotals = true, OnIssue = onIssue }, cancellationToken);
 
         var archiver = await ArchiverStatus.QueryAsync(_session, cancellationToken);
-        var stop = await _session.AskJsonAsync(
-            $"select json_build_object('lsn', lsn::text, 'label', labelfile, 'map', spcmapfile, 'time', to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US0\"Z\"'), 'next', txid_snapshot_xmax(txid_current_snapshot())) from {(_server.Version >= FirstWithNewNames ? "pg_backup_stop(false)" : "pg_stop_backup(false, false)")}",
-            cancellationToken);
+        var stop = await BackupMode.StopAsync(_session, _server, cancellationToken);
         await RequireNoNewTablespaceAsync(cancellationToken);
-        var labelText = stop.GetProperty("label").GetString()!;
-        var label = BackupLabel.Parse(labelText);
+        var label = BackupLabel.Parse(stop.Label);
         var facts = new PostgresBase
         {
             Timeline = label.Timeline,
             Start = label.Start,
-            Stop = Lsn.TryParse(stop.GetProperty("lsn").GetString()) ?? throw new HoldfastException(ErrorKind.Conflict, "database.label-damaged", "The server reported no end position for the backup."),
-            StopTime = DateTimeOffset.Parse(stop.GetProperty("time").GetString()!, CultureInfo.InvariantCulture),
+            Stop = stop.Position,
+            StopTime = stop.Time,
             ReadFrom = _readFrom,
             ServerStart = _server.Start,
-            NextTransaction = stop.GetProperty("next").GetUInt64(),
+            NextTransaction = stop.NextTransaction,
             SegmentBytes = _server.SegmentBytes,
             Role = _options.Role,
         };
         var log = await SaveLogAsync(vault, chunker, facts, cancellationToken);
-        var tree = await CompleteAsync(vault, result.Tree, labelText, stop.GetProperty("map").GetString() ?? "", log.Tree, cancellationToken);
+        var tree = await CompleteAsync(vault, result.Tree, stop.Label, stop.TablespaceMap, log.Tree, cancellationToken);
         await vault.FlushAsync(cancellationToken);
         if (!archiver.IsOn) _warnings.Add($"WAL archiving is off ({(MemberDirectory.IsMember(_folder) ? "the role has no job of type log" : "archive_mode")}). Commits after this backup cannot be restored.");
         List<KeyValuePair<string, string>> details =
@@ -106,7 +100,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
     /// <summary>A base whose own WAL creates a tablespace could only be restored into the source's directory.</summary>
     private async Task RequireNoNewTablespaceAsync(CancellationToken cancellationToken)
     {
-        var now = ServerFacts.Of(await _session.AskJsonAsync(ServerFacts.Statement, cancellationToken));
+        var now = await ServerFacts.QueryAsync(_session, cancellationToken);
         if (!now.Tablespaces.Except(_server.Tablespaces).Any()) return;
         throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete",
             $"A tablespace was created during the backup of '{_options.Name}'.", "No snapshot was saved. Retry the backup.");
@@ -137,7 +131,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
     {
         var now = _options.Time.GetUtcNow();
         var like = (await Tree.LoadAsync(vault, root, cancellationToken)).Find("data") ?? throw new InvalidOperationException("The data folder is not in its own backup.");
-        var control = await TreeEditor.FileAsync(vault, like, "pg_control", await ReadControlAsync(cancellationToken), now, cancellationToken);
+        var control = await TreeEditor.FileAsync(vault, like, "pg_control", await BackupMode.ReadControlAsync(_folder, cancellationToken), now, cancellationToken);
         List<(string, Node)> additions =
         [
             ("data/global", control),
@@ -147,35 +141,5 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         ];
         if (map.Length > 0) additions.Add(("data", await TreeEditor.FileAsync(vault, like, "tablespace_map", Encoding.UTF8.GetBytes(map), now, cancellationToken)));
         return await TreeEditor.PutAsync(vault, vault, root, additions, cancellationToken);
-    }
-
-    /// <summary>The server writes it in one piece, but a reader may see half of that.</summary>
-    private async Task<byte[]> ReadControlAsync(CancellationToken cancellationToken)
-    {
-        var path = Path.Combine(_folder, "global", "pg_control");
-        var before = await File.ReadAllBytesAsync(path, cancellationToken);
-        while (true)
-        {
-            var now = await File.ReadAllBytesAsync(path, cancellationToken);
-            if (now.AsSpan().SequenceEqual(before)) return now;
-            before = now;
-        }
-    }
-
-    /// <summary>What is asked of the server first.</summary>
-    private sealed record ServerFacts(int Version, DateTimeOffset Start, bool IsStandby, long SegmentBytes, IReadOnlyList<(string Id, string Location)> Tablespaces, IReadOnlyList<string> ConfigFiles)
-    {
-        public const string Statement = """
-            select json_build_object(
-              'version', current_setting('server_version_num')::int, 'start', to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US0"Z"'),
-              'standby', pg_is_in_recovery(), 'segment', (select setting::bigint from pg_settings where name = 'wal_segment_size'),
-              'tablespaces', (select coalesce(json_agg(json_build_array(oid::text, pg_tablespace_location(oid))), '[]') from pg_tablespace where pg_tablespace_location(oid) like '/%'),
-              'files', json_build_array(current_setting('config_file'), current_setting('hba_file'), current_setting('ident_file')))
-            """;
-
-        public static ServerFacts Of(JsonElement answer) => new(
-            answer.GetProperty("version").GetInt32(), DateTimeOffset.Parse(answer.GetProperty("start").GetString()!, CultureInfo.InvariantCulture), answer.GetProperty("standby").GetBoolean(), answer.GetProperty("segment").GetInt64(),
-            [.. answer.GetProperty("tablespaces").EnumerateArray().Select(each => (each[0].GetString()!, each[1].GetString()!))],
-            [.. answer.GetProperty("files").EnumerateArray().Select(each => Path.GetFullPath(each.GetString()!))]);
     }
 }

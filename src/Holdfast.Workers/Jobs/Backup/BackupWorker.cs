@@ -144,7 +144,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         await using var drop = stop.UnsafeRegister(static trees => _ = ((HeldTrees)trees!).DropAsync(), held);
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(working, held.Lost);
         if (held.IsHeld && resume is not null)
-            talk.Log("resuming from a new volume snapshot; files already saved keep their earlier content");
+            talk.Log("resuming from a new volume snapshot; files that changed since are read again");
         var backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time);
         var issues = 0L;
         var left = new SourceFilter
@@ -156,11 +156,23 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
             ]),
         };
         var places = machine?.Sources
-            ?? sources.Zip(held.Sources, (source, place) => source with { ReadFrom = place.ReadFrom });
+            ?? sources.Zip(held.Sources, (source, place) =>
+                source with
+                {
+                    ReadFrom = place.ReadFrom,
+                    Instant = held.WithInstant(place).Instant,
+                }
+            );
         var request = new BackupRequest
         {
             Sources = [.. places.Select(source => source with { Parent = last.GetValueOrDefault(source.Path)?.Tree })],
             Filter = left,
+            Databases = new(time)
+            {
+                MayOmitMembers = machine is not null,
+                PrefersBackupApi =
+                    new JobOptionsReader(assignment.Job, assignment.Properties).Text("consistency") == "application",
+            },
             Resume = resume,
             Parent = before?.Tree,
             ParentBegan = last.Values.Min(snapshot => snapshot?.Began), // The earliest: where one was out meanwhile, a little more of the others is read than needed, once.
@@ -181,6 +193,8 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         var result = await talk.WhileTellingAsync(backup.Meter.Read, time, () =>
             backup.RunAsync(request, reading.Token)
         );
+        foreach (var database in result.Databases.Where(database => database.Problem is null))
+            talk.Log(database.Describe());
         var missing = Protected(job, assignment.Job).Paths.Except(paths).ToList();
         var audited = await SourceAudit.RunAsync(vault, result, chain, job.AllowEmpty, working);
         List<SourceFinding> findings = [.. missing.Select(PathParts.Clean).Select(SourceFinding.Missing), .. audited];
@@ -203,7 +217,8 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         var counts = result.Counts;
         return new WorkerMessage.Result(
             Completed: !isMissed,
-            ReasonOf(snapshot, missing, audited) + NotesOn(machine?.Description, snapshot),
+            (ReasonOf(snapshot, result) ?? ReasonOf(snapshot, missing, audited))
+                + NotesOn(machine?.Description, snapshot),
             isMissed ? ErrorClass.Permanent : null,
             Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>
@@ -246,6 +261,11 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
     private static string NotesOn(MachineDescription? machine, Snapshot snapshot) =>
         (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
         + (machine?.LayoutProblem is { } problem ? $"; no bare-metal recovery: {problem}" : "");
+
+    private static string? ReasonOf(Snapshot snapshot, BackupResult result) =>
+        result.Databases.Select(database => database.ToError()).FirstOrDefault(error => error is not null) is { } first
+            ? $"{first.Message} {first.Hint} Snapshot {snapshot.ShortId} has the other files and is marked incomplete [{first.Code}]"
+            : null;
 
     private static string ReasonOf(Snapshot snapshot, List<string> missing, IReadOnlyList<SourceFinding> findings)
     {
