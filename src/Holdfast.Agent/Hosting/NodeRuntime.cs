@@ -55,8 +55,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var operations = new OperationsFeature(node, planning, peers);
         var membership = new MembershipFeature(node, etcd, leases, operations, peers);
         var vaults = new VaultFeature(node, operations, membership, peers);
-        var jobs = new JobFeature(node, operations, vaults, peers);
         var rehearsals = new RehearsalFeature(node, operations, peers);
+        var jobs = new JobFeature(node, operations, vaults, peers, rehearsals.Freezes.BeginBackupAsync);
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);

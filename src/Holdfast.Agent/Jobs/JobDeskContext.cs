@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Events;
+using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
@@ -14,4 +15,7 @@ internal sealed record JobDeskContext(JobRegistry Jobs, ClusterFeed Feed, ILeash
 {
     /// <summary>Gets the disks that are being unmounted here.</summary>
     public LeavingDisks Leaving { get; } = new();
+
+    /// <summary>Gets what reserves a role's disks for a backup's freeze; null where nothing can be frozen.</summary>
+    public Func<RoleName, CancellationToken, Task<BackupFreeze>>? BeginFreeze { get; init; }
 }

@@ -21,7 +21,7 @@ internal sealed partial class JobLoop
 
     private NodeSettings OfNode => _desk.Feed.Current?.View.SettingsOf(_resource.Node) ?? NodeSettings.None;
 
-    private async Task<WorkerAssignment> AssignmentOfAsync(ResourceSpec resource, JobLedger ledger, JobRun row, RunAttempt attempt, JobCheckpoint? checkpoint, ImmutableSortedDictionary<string, VaultLogin> logins) => new()
+    private async Task<WorkerAssignment> AssignmentOfAsync(ResourceSpec resource, JobLedger ledger, JobRun row, RunAttempt attempt, JobCheckpoint? checkpoint, ImmutableSortedDictionary<string, VaultLogin> logins) => WithFreezable(resource, new()
     {
         Job = Job.Value, Run = row.Id, Due = row.Due, Attempt = attempt.Number, Epoch = _owner.Epoch.ToString(), Node = _resource.Node.Value, Claimed = row.Claimed, Late = [.. ledger.FindLate()],
         Checkpoint = checkpoint is null ? null : JsonDocument.Parse(checkpoint.Data).RootElement.Clone(),
@@ -33,7 +33,13 @@ internal sealed partial class JobLoop
         Shared = IsMachineBackup(resource) && _desk.Feed.Current is { } all ? Volumes.SharedVolumes.All(all.View) : [], StateDirectory = IsMachineBackup(resource) ? _desk.Files.StateDirectory : null,
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],
         Properties = _desk.Feed.Current is { } known ? DatabaseJobs.PropertiesOn(known.View, resource, _resource.Node) : resource.Properties,
-    };
+    });
+
+    /// <summary>Adds the disks that the leash mounted, if a file backup reads those of exactly one role.</summary>
+    private WorkerAssignment WithFreezable(ResourceSpec resource, WorkerAssignment assignment) =>
+        _desk.BeginFreeze is not null && JobKinds.OptionsOf(Job.Value, resource) is BackupJob && WorkerFreezes.RoleOf(assignment.Disks) is { } name
+        && _desk.Feed.Current is { } state && state.View.Roles.TryGetValue(name, out var role)
+            ? assignment with { Freezable = [.. BackupFreeze.UnitsOf(role.Value).Keys.Intersect(assignment.Disks.Select(disk => disk.Folder))] } : assignment;
 
     private bool IsMachineBackup(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is BackupJob { Machine: true };
 

@@ -19,6 +19,7 @@ namespace Holdfast.Agent.Jobs;
 internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owner, string run, RunAttempt attempt, string unit)
 {
     private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FrozenLookPause = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(1);
     private const int LogTail = 300;
 
@@ -26,6 +27,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     private readonly Dictionary<int, int> _exits = [];
     private readonly Signal _exited = new();
     private WorkerPipe? _pipe;
+    private RoleName? _freezable; // Null for an adopted worker: its requests are heard again, and their freeze has ended.
     private int _processId;
     private (JobState As, string Reason)? _stopped;
     private JobCheckpoint? _untold;
@@ -49,11 +51,14 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     /// <summary>Gets how it ended, once it has and everything that it said is settled.</summary>
     public Task<WorkerEnd> Completion { get; private set; } = Task.FromException<WorkerEnd>(new InvalidOperationException("The worker was not started."));
 
+    private WorkerFreezes Freezes => field ??= new(desk.BeginFreeze, _freezable, Note);
+
     /// <summary>Starts the worker.</summary>
     public async Task StartAsync(WorkerAssignment assignment, StartRequest request, Account account, CancellationToken abandoned)
     {
         var told = JsonSerializer.SerializeToUtf8Bytes(assignment, WorkerJson.Default.WorkerAssignment);
         if (told.Length >= WorkerPipe.Capacity) throw Resources.ResourceFailure.Of("job-too-large", $"The worker configuration for job {job} is too large: {told.Length} bytes.", $"Shorten the job's lists; the limit is {WorkerPipe.Capacity} bytes.");
+        _freezable = assignment.Freezable.IsEmpty ? null : WorkerFreezes.RoleOf(assignment.Disks);
         desk.Files.Prepare(job);
         _pipe = WorkerPipe.Create(desk.Files.Input(job, attempt.Nonce), account);
         // Before the start: the pipe holds it until the worker reads.
@@ -130,9 +135,10 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 var over = _exited.Task.IsCompleted; // Before the look: what it wrote until then is then seen.
                 var lines = _output.Next();
                 foreach (var line in lines) await HearAsync(line, abandoned);
+                await Freezes.EndIfExpiredAsync();
                 await TellCheckpointAsync(abandoned);
                 if (over && lines.Count == 0 && _untold is null) break;
-                if (lines.Count == 0) await Task.WhenAny(_exited.Task, desk.Time.PauseAsync(over ? AskAgain : LookPause, abandoned));
+                if (lines.Count == 0) await Task.WhenAny(_exited.Task, desk.Time.PauseAsync(over ? AskAgain : Freezes.IsActive ? FrozenLookPause : LookPause, abandoned));
                 abandoned.ThrowIfCancellationRequested();
             }
 
@@ -142,6 +148,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
         finally
         {
             _pipe?.Dispose();
+            await Freezes.EndAsync();
         }
     }
 
@@ -162,6 +169,9 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 var isOver = AttemptName.TryParse(name, out var other) && other.Cluster == desk.Feed.Current?.View.Settings?.Id && await desk.Jobs.IsOverAsync(other, abandoned);
                 if (isOver) Note($"removing a stale vault lock left by run {other!.Run} of job {other.Job}");
                 Answer(new WorkerAnswer(null, isOver, Party: name));
+                break;
+            case WorkerMessage.Freeze freeze:
+                Answer(await Freezes.AnswerAsync(freeze, abandoned));
                 break;
             case WorkerMessage.Result result:
                 _result = new JobResult { Completed = result.Completed, Reason = result.Reason, Error = result.Error, Snapshot = result.Snapshot, Figures = result.Figures ?? ImmutableSortedDictionary<string, long>.Empty, Proved = result.Proved, Screenshot = result.Screenshot };

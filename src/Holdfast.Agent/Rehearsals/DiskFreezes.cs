@@ -1,4 +1,5 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
@@ -15,9 +16,14 @@ namespace Holdfast.Agent.Rehearsals;
 /// Holds the disks of a role still that this node owns, while another node rehearses it on them. The leash does it and thaws by itself; here is what the leash
 /// cannot know: that the role shall move, and that a probe which waits for a frozen disk says nothing about the service.
 /// </summary>
+/// <remarks>Backups freeze the same disks. Only one of them all does so at a time, or one would thaw, and take for its own, the freeze of another.</remarks>
 internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash, EventJournal journal, TimeProvider time)
 {
+    private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(250);
+
     private readonly Dictionary<RoleName, Held> _held = [];
+    private readonly Dictionary<RoleName, long> _backupsUntil = []; // Under the lock of _held; the maximum while a backup has the role's disks.
 
     /// <summary>Freezes every disk of a role; answers when all of them are of one moment.</summary>
     /// <exception cref="HoldfastException">Codes <c>rehearsal.not-owner</c>, <c>rehearsal.no-freeze</c>.</exception>
@@ -32,6 +38,7 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
         {
             if (_held.TryGetValue(name, out var earlier) && earlier.Until > time.GetTimestamp())
                 throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"The disks of {name} are already frozen for another rehearsal.", "Retry later.");
+            if (_backupsUntil.GetValueOrDefault(name) == long.MaxValue) throw new HoldfastException(ErrorKind.Conflict, "rehearsal.busy", $"The disks of {name} are frozen for a backup.", "Retry in a few seconds.");
             _held[name] = held;
         }
 
@@ -47,6 +54,26 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
         }
 
         _ = ThawWhenLeftAsync(name, request.Epoch, held);
+    }
+
+    /// <summary>Reserves the disks of a role for a backup's freeze, after any other freeze of them.</summary>
+    /// <exception cref="HoldfastException">Code <c>freeze.failed</c>.</exception>
+    public async Task<BackupFreeze> BeginBackupAsync(RoleName name, CancellationToken cancellationToken)
+    {
+        for (var begun = time.GetTimestamp(); ; await Task.Delay(BusyPause, time, cancellationToken))
+        {
+            if (feed.Current?.View is not { } view || !view.Roles.TryGetValue(name, out var role) || !view.Placements.TryGetValue(name, out var placed)
+                || placed.Value is not { Phase: PlacementPhase.Assigned } placement || placement.Owner != node)
+                throw new HoldfastException(ErrorKind.Conflict, "freeze.failed", $"{name} is not running on {node}.");
+            var freeze = new BackupFreeze(leash, new(name.Value, placement.OwnerIncarnation, placement.Epoch.ToLeash()), BackupFreeze.UnitsOf(role.Value), Release, time);
+            if (TryReserve(name)) return freeze;
+            if (time.GetElapsedTime(begun) > BusyLimit) throw new HoldfastException(ErrorKind.Conflict, "freeze.failed", $"a rehearsal or another backup keeps the disks of {name} frozen.");
+        }
+
+        void Release()
+        {
+            lock (_held) _backupsUntil[name] = time.GetTimestamp();
+        }
     }
 
     /// <summary>Puts the thaw off once more.</summary>
@@ -69,7 +96,7 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
 
     /// <summary>Lets writers go on, and tells whether they had waited without a break.</summary>
     public async Task<PeerThawAnswer> ThawAsync(RoleName name) =>
-        Find(name) is { } held ? await EndAsync(held, null) : new PeerThawAnswer(false, 0, "its agent restarted");
+        Find(name) is { } held ? await EndAsync(held, null) : new PeerThawAnswer(false, 0, "its agent restarted, or a backup froze the disks after it had ended");
 
     /// <param name="because">Why this node ends it; null when who rehearses has asked.</param>
     private async Task<PeerThawAnswer> EndAsync(Held held, string? because)
@@ -96,7 +123,25 @@ internal sealed class DiskFreezes(NodeName node, ClusterFeed feed, ILeash leash,
     }
 
     /// <summary>Whether a disk of the role was held still at some time since then: a probe that failed meanwhile may only have waited for it.</summary>
-    public bool WasHeldSince(RoleName name, long since) => Find(name) is { } held && held.Until >= since;
+    public bool WasHeldSince(RoleName name, long since)
+    {
+        lock (_held) return (_held.TryGetValue(name, out var held) && held.Until >= since) || (_backupsUntil.TryGetValue(name, out var until) && until >= since);
+    }
+
+    private bool TryReserve(RoleName name)
+    {
+        lock (_held)
+        {
+            var rehearsal = _held.GetValueOrDefault(name);
+            if (_backupsUntil.GetValueOrDefault(name) == long.MaxValue || rehearsal?.Until > time.GetTimestamp()) return false;
+
+            // A late thaw of a rehearsal that is over must not reach the leash.
+            rehearsal?.Ended ??= rehearsal.Until;
+            _held.Remove(name);
+            _backupsUntil[name] = long.MaxValue;
+            return true;
+        }
+    }
 
     private Held? Find(RoleName name)
     {

@@ -21,7 +21,13 @@ internal sealed class JobFeature : IAgentFeature
     private readonly ClusterOperations _operations;
     private readonly JobSpool _spool;
 
-    public JobFeature(NodeContext node, OperationsFeature operations, VaultFeature vaults, PeerFeature peers)
+    public JobFeature(
+        NodeContext node,
+        OperationsFeature operations,
+        VaultFeature vaults,
+        PeerFeature peers,
+        Func<RoleName, CancellationToken, Task<BackupFreeze>> beginFreeze
+    )
     {
         (_node, _operations) = (node, operations.Cluster);
         var ledgers = new JobRegistry(node.Registry);
@@ -40,6 +46,9 @@ internal sealed class JobFeature : IAgentFeature
                 node.Time,
                 vaults.Logins.FindAsync
             )
+            {
+                BeginFreeze = beginFreeze,
+            }
         );
         Operations = new JobOperations(node.Local, _operations, peers.Client, Desk, node.Journal, node.Time);
     }

@@ -14,11 +14,23 @@ public sealed record BackupSettings(
     IReadOnlyList<string> Tags
 )
 {
-    internal static IReadOnlyList<PropertyRule> Properties { get; } =
-    [SharedKeys.Type, .. JobProperties.OfBackups, SharedKeys.Tags];
+    public const string ConsistencyKey = "consistency";
 
-    internal static BackupSettings Read(JobOptionsReader reader, params string[] types) =>
-        new(
+    /// <summary>The record format that <see cref="ConsistencyKey"/> needs, in a job and in a policy.</summary>
+    public const int ConsistencyFormat = 3;
+
+    /// <summary>Gets the values of <see cref="ConsistencyKey"/>, the weakest first.</summary>
+    public static IReadOnlyList<string> ConsistencyLevels { get; } = ["live", "crash", "application"];
+
+    internal static IReadOnlyList<PropertyRule> Properties { get; } =
+    [SharedKeys.Type, .. JobProperties.OfBackups, SharedKeys.Tags, SharedKeys.Consistency];
+
+    internal static BackupSettings Read(JobOptionsReader reader, params string[] types)
+    {
+        // A misspelt minimum must not accept every backup.
+        if (reader.Text(ConsistencyKey) is { } level && !ConsistencyLevels.Contains(level))
+            reader.Refuse(ConsistencyKey, $"is '{level}'; it must be live, crash or application.");
+        return new(
             reader.Choice("type", types) ?? "incremental",
             reader.Parse("full-every", ParseFullEvery),
             reader.Text("pre-command"),
@@ -26,6 +38,7 @@ public sealed record BackupSettings(
             reader.Parse("command-timeout", ParseTimeout) ?? TimeSpan.FromMinutes(10),
             reader.List("tags")
         );
+    }
 
     private static TimeSpan? ParseFullEvery(string text) =>
         Durations.TryParse(text, out var age) && age > TimeSpan.Zero

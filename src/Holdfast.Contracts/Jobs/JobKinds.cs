@@ -70,6 +70,13 @@ public static class JobKinds
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))
+                RecordFormat.RequireKey(
+                    BackupSettings.ConsistencyKey,
+                    BackupSettings.ConsistencyFormat,
+                    format,
+                    $"Job {role.Name}"
+                );
         }
     }
 }

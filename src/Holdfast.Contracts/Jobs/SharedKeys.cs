@@ -15,6 +15,10 @@ internal static class SharedKeys
         "type",
         "The backup type: full (read everything) or incremental (changes since the last backup; the default). Database jobs also support differential (changes since the last full backup) and log (archived logs in spool)."
     );
+    public static readonly PropertyRule Consistency = Text(
+        BackupSettings.ConsistencyKey,
+        "The minimum consistency of a backup, image or database job: live (the default), crash or application. A run that cannot reach it fails and saves no snapshot."
+    );
     public static readonly PropertyRule Database = Text(
         "database",
         "The database's name in the vault. Its backup chain continues under this name on any node."

@@ -30,6 +30,9 @@ public sealed record Policy
     /// <summary>Gets when backups run.</summary>
     public required PolicySchedule Schedule { get; init; }
 
+    /// <summary>Gets the minimum consistency of its backups: <c>live</c>, <c>crash</c> or <c>application</c>. A run that cannot reach it fails. Null accepts any. Needs record format 3.</summary>
+    public string? Consistency { get; init; }
+
     /// <summary>Gets which snapshots are kept. The default keeps all.</summary>
     public PolicyRetention Retention { get; init => field = value ?? new(); } = new();
 

@@ -1,6 +1,6 @@
 namespace Holdfast.Contracts.Policies;
 
 /// <summary>The status of a policy. It is not part of <see cref="Policy"/>, whose readers reject unknown fields.</summary>
-/// <param name="Reason">The cause of the status; null for an active or suspended policy.</param>
+/// <param name="Reason">The cause of the status. An active or suspended policy has one only if it should be applied again.</param>
 /// <param name="Job">The job that the reason is about, if any.</param>
 public sealed record PolicyStatusInfo(string Policy, PolicyStatus Status, string? Reason = null, string? Job = null);

@@ -87,7 +87,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 List<VaultCopy> copies = [];
                 foreach (var vault in policy.Vaults)
                 {
-                    PolicyJob? Made(string purpose) => compiled.Jobs.FirstOrDefault(job => job.Purpose == purpose && job.Thing == thing.Key && job.Vault == vault);
+                    PolicyJob? Made(string purpose) => compiled.Jobs.FirstOrDefault(job => job.Purpose == purpose && job.Thing == thing.JobKey && job.Vault == vault);
                     var copy = await CopyAsync(vault, Made("backup"), jobs, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
                     if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases && await CopyAsync(vault, logs, jobs, cancellationToken) is { Snapshots: { } more, NextDue: var due })
@@ -142,7 +142,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     {
         try
         {
-            var page = await repository.Operations.ListAsync(new OperationsQuery(Kind: "proof", Policy: policy.Name, Thing: thing.Key) { Limit = 50 }, cancellationToken);
+            var page = await repository.Operations.ListAsync(new OperationsQuery(Kind: "proof", Policy: policy.Name, Thing: thing.JobKey) { Limit = 50 }, cancellationToken);
             return [.. page.Items.Where(row => row is { Started: not null, Ended: not null, State: "completed" or "failed" })
                 .Select(row => new MeasuredRestore(row.Ended!.Value, row.State == "completed", Bytes(row.Figures) ?? 0, Took(row)))];
         }

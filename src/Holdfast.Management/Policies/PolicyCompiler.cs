@@ -26,6 +26,7 @@ public static class PolicyCompiler
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []);
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
+        things = RoleBackups.Group(things, inventory, warnings);
         CheckKeepOfDatabases(policy, things, problems);
         if (things.Any(thing => thing.Kind == ThingKind.Cluster) && Environment.IsPrivilegedProcess && policy.User != "root")
             problems.Add(new("user", "must be root to protect the cluster, because its manifest contains the cluster's keys."));
@@ -34,6 +35,8 @@ public static class PolicyCompiler
         // The cluster creates a vault as the agent's account, which alone can then write to it.
         foreach (var vault in vaults.Where(vault => policy.User is null && Environment.IsPrivilegedProcess && policy.Vaults.Contains(vault.Name) && vault.Location.StartsWith('/') && SealedPassword.IsReference(vault.PasswordFile)))
             warnings.Add(new("user", $"is not set, so the jobs run as nobody, who needs to own {vault.Location}. A vault that the cluster created belongs to root; set user: root."));
+        if (policy is { Consistency: "crash", User: not "root" } && Environment.IsPrivilegedProcess && things.Any(thing => thing.Kind is not (ThingKind.Database or ThingKind.Image or ThingKind.Cluster)))
+            warnings.Add(new("things", "include files, and consistency: crash needs a volume snapshot of them, which only root can take. Set user: root."));
         warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => policy.Vaults.Contains(vault.Name)), inventory));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
@@ -68,9 +71,9 @@ public static class PolicyCompiler
 
     private static IEnumerable<(string Purpose, ProtectedThing? Thing, JobText Text)> JobsOf(Policy policy, ImmutableArray<ProtectedThing> things, PolicyVault vault)
     {
-        foreach (var thing in things)
+        foreach (var thing in things.Select(thing => thing.Group ?? thing).DistinctBy(thing => thing.Key))
         {
-            var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, thing.Name, null);
+            var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, RoleBackups.IsGroup(thing.Key) ? thing.Role! : thing.Name, null);
             yield return ("backup", thing, thing.Kind == ThingKind.Cluster ? Manifest(policy, thing, vault, backup) : thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Kind == ThingKind.Database ? Database(policy, thing, thing.Server, vault, backup) : Files(policy, thing, vault, backup));
             // A log job empties the spool: with one per vault, every vault would get WAL with gaps. The members of a replicated role wait for all jobs.
             if (thing.IsReplicated || (thing.HasWal && vault.Name == policy.Vaults[0])) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
@@ -85,7 +88,7 @@ public static class PolicyCompiler
     }
 
     private static JobText Files(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
-        Begin(policy, thing, vault, name, "backup").AddPlace(thing, policy.Schedule).Add(policy.Schedule)
+        Begin(policy, thing, vault, name, "backup").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("consistency", policy.Consistency)
             .Add("allow-empty", thing.AllowEmpty ? "on" : null)
             .Add("machine", thing.Kind == ThingKind.Machine ? "on" : null)
             .Add("paths", thing.Kind == ThingKind.Machine ? [] : thing.Paths).Add("one-file-system", thing.Kind is ThingKind.Tree or ThingKind.Machine ? null : "on").Add("exclude", thing.Exclude).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]); // A comma separates tags.
@@ -94,10 +97,10 @@ public static class PolicyCompiler
         Begin(policy, thing, vault, name, "manifest").AddPlace(thing, policy.Schedule).Add(policy.Schedule, except: Configuration.Jobs.JobProperties.OfBackups.Select(rule => rule.Name).Append("type")).Add("tags", [$"hf:thing={thing.Key}"]);
 
     private static JobText Image(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
-        Begin(policy, thing, vault, name, "image").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("path", thing.Name).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]);
+        Begin(policy, thing, vault, name, "image").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("consistency", policy.Consistency).Add("path", thing.Name).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]);
 
     private static JobText Database(Policy policy, ProtectedThing thing, DatabaseServer? server, PolicyVault vault, string name) =>
-        Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule).Add(policy.Schedule)
+        Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("consistency", policy.Consistency)
             .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("engine", server?.Engine).Add("data", server?.Data).Add("superuser", server?.User).Add("socket", server?.Socket);
 
     // Log is what is lost between two backups, so it goes three times as often as the objective asks, and needs no window: there is little of it.

@@ -3,6 +3,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Collecting;
@@ -89,13 +90,19 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     {
         // Compared with nothing, a policy would look as if it had no jobs, or meant no things.
         var cluster = follower.Status ?? throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "The management service has not loaded the cluster state yet.", "Try again in a moment.");
+        return await RolesAsync(cluster.Roles.Select(role => role.Name), cancellationToken);
+    }
+
+    /// <summary>Those of these roles that still exist.</summary>
+    public async Task<IReadOnlyList<RoleSpec>> RolesAsync(IEnumerable<string> names, CancellationToken cancellationToken)
+    {
         List<RoleSpec> roles = [];
-        foreach (var role in cluster.Roles)
+        foreach (var name in names)
         {
             try
             {
-                var detail = await agent.CallAsync(RoleApi.Get.At(role.Name), cancellationToken);
-                roles.AddRange(schema.Read(detail.Declaration, role.Name, null).Roles);
+                var detail = await agent.CallAsync(RoleApi.Get.At(name), cancellationToken);
+                roles.AddRange(schema.Read(detail.Declaration, name, null).Roles);
             }
             catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)
             {
@@ -107,7 +114,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     }
 
     /// <summary>Gives what came to be the jobs that a policy wants for it; nobody asked for it, so nothing else changes.</summary>
-    /// <param name="roles">What there is (<see cref="RolesAsync"/>).</param>
+    /// <param name="roles">What there is (<see cref="RolesAsync(CancellationToken)"/>).</param>
     /// <returns>The new jobs.</returns>
     public async Task<ImmutableArray<string>> GrowAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
     {
@@ -186,6 +193,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             Cluster.Upgrades.RecordFormat.RequireKey("cluster", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {protecting.Name}");
         if (batch.Policies.FirstOrDefault(policy => policy.Things.Any(item => item.Kind == ThingKind.Machine)) is { } whole)
             Cluster.Upgrades.RecordFormat.RequireKey("machine", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {whole.Name}");
+        if (batch.Policies.FirstOrDefault(policy => policy.Consistency is not null) is { } consistent)
+            Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

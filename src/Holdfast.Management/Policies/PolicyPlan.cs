@@ -51,6 +51,8 @@ public static class PolicyPlan
         }
 
         if (jobs.Any(job => job.Action == "retire")) warnings.Add(new("", "Snapshots of the removed jobs stay in their vaults, and retention no longer applies to them."));
+        var retiring = jobs.Where(job => job.Action == "retire").Select(job => job.Name).ToHashSet();
+        warnings.AddRange(ReplacedJobs.Of(compiled, existing).Where(replaced => retiring.Contains(replaced.Job)).Select(replaced => new PolicyProblem("things", replaced.Warning)));
         return new([.. problems], [.. warnings], string.Join('\n', diff), [.. jobs.OrderBy(job => job.Name, StringComparer.Ordinal)]);
     }
 

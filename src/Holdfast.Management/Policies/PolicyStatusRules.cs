@@ -33,6 +33,18 @@ internal static class PolicyStatusRules
             : new(policy.Name, PolicyStatus.Active);
     }
 
+    /// <summary>Adds the backup jobs that still run although the job of their role has replaced them.</summary>
+    public static PolicyStatusInfo WithReplaced(PolicyStatusInfo status, IReadOnlyList<string> jobs) =>
+        jobs.Count == 0
+            ? status
+            : status with
+            {
+                Reason = (
+                    $"{status.Reason} One job now backs up a role's disks together. "
+                    + $"Apply the policy again to delete {string.Join(", ", jobs)}."
+                ).TrimStart(),
+            };
+
     private static PolicyStatusInfo? OfJob(string policy, JobInfo job)
     {
         return job switch

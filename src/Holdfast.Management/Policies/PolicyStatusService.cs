@@ -20,8 +20,13 @@ internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, 
             List<JobInfo> jobs = [];
             foreach (var job in byPolicy[policy.Name])
                 jobs.Add(await WithLastOutcomeAsync(job, cancellationToken));
-            var problems = policies.Compile(policy).Problems;
-            statuses.Add(PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, problems));
+            var compiled = policies.Compile(policy);
+            var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
+            var strays = byPolicy[null]
+                .Select(job => job.Name)
+                .Where(name => name.StartsWith($"{policy.Name}-", StringComparison.Ordinal));
+            var replaced = ReplacedJobs.Of(compiled, await policies.RolesAsync(strays, cancellationToken));
+            statuses.Add(PolicyStatusRules.WithReplaced(status, [.. replaced.Select(job => job.Job)]));
         }
 
         return statuses;

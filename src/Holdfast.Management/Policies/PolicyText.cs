@@ -86,6 +86,7 @@ public static class PolicyText
         var schedule = new YamlBuilder().Add("when", policy.Schedule.When);
         foreach (var (key, value) in policy.Schedule.Rules) schedule.Add(key, value);
         root.Add("schedule", schedule.Add("preferred", policy.Schedule.Preferred).Add("required", policy.Schedule.Required));
+        root.Add("consistency", policy.Consistency);
         root.Add("retention", new YamlBuilder().Add("keep", policy.Retention.Keep).Add("when", policy.Retention.When).Add("delay", policy.Retention.Delay));
         var verification = policy.Verification;
         var checks = new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add(documentedKeys ? "verify" : "proof", verification.ProofWhen).Add("scratch", verification.Scratch)
@@ -114,7 +115,7 @@ public static class PolicyText
         var policy = new Policy
         {
             Name = name ?? "", Description = fields.TakeText("description"), User = fields.TakeText("user"),
-            Suspended = fields.TakeBoolean("suspended", false),
+            Suspended = fields.TakeBoolean("suspended", false), Consistency = fields.TakeText("consistency"),
             Things = ReadThings(fields, reading), Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
             Retention = Within(fields, "retention", reading) is { } retention ? ReadRetention(retention, reading) : new(),
             Verification = Within(fields, "verification", reading) is { } verification ? ReadVerification(verification) : new(),

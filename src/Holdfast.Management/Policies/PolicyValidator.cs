@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
@@ -35,6 +36,7 @@ public static partial class PolicyValidator
         foreach (var twice in policy.Vaults.GroupBy(name => name).Where(group => group.Count() > 1)) Wrong("vaults", $"lists {twice.Key} more than once.");
         if (string.IsNullOrWhiteSpace(policy.Schedule?.When)) Wrong("schedule.when", "is required: a cron expression, every 6h, continuous or on-demand.");
 
+        if (policy.Consistency is { } level && !BackupSettings.ConsistencyLevels.Contains(level)) Wrong("consistency", $"is '{level}'; it must be live, crash or application.");
         CheckRetention(policy.Retention, Wrong);
         CheckVerification(policy.Verification, Wrong);
         PolicyBoot.Validate(policy, Wrong);

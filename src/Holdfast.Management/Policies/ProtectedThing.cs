@@ -25,6 +25,12 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     /// <summary>Gets what tells it from every other thing, whichever policy protects it: <c>tree:/srv@a</c>.</summary>
     public string Key => $"{KindWord(Kind)}:{Name}{(Node is not null ? $"@{Node}" : Role is not null && Kind is ThingKind.Tree or ThingKind.Image or ThingKind.Database ? $"@role/{Role}" : "")}";
 
+    /// <summary>Gets the disks of its role that one job backs up together with it; null if it has jobs of its own.</summary>
+    public ProtectedThing? Group { get; init; }
+
+    /// <summary>Gets the <see cref="PolicyJob.Thing"/> of the jobs that protect it.</summary>
+    public string JobKey => (Group ?? this).Key;
+
     /// <summary>The word for a kind, as in the API.</summary>
     public static string KindWord(ThingKind kind) => kind == ThingKind.SharedVolume ? "shared-volume" : kind.ToString().ToLowerInvariant();
 }

@@ -12,6 +12,7 @@ public sealed record UntoldThing(ThingKind Kind, string Name, string? Node)
     /// <param name="key">As <see cref="ProtectedThing.Key"/> has it.</param>
     public bool Covers(string key)
     {
+        if (RoleBackups.IsGroup(key)) return RoleBackups.DisksOf(key).Any(Covers);
         var (begin, end) = ($"{ProtectedThing.KindWord(Kind)}:", Node is null ? "" : $"@{Node}");
         return key.Length >= begin.Length + end.Length && key.StartsWith(begin, StringComparison.Ordinal) && key.EndsWith(end, StringComparison.Ordinal) && Pattern.Matches(Name, key[begin.Length..^end.Length]);
     }

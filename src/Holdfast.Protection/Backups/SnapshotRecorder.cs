@@ -17,6 +17,9 @@ public sealed record SnapshotRecorder
     /// <summary>Gets what adds to the snapshot's facts what only its job knows: the node, the shared volumes. By default they stay as they are.</summary>
     public Func<SnapshotFacts, SnapshotFacts> Facts { get; init; } = static facts => facts;
 
+    /// <summary>Gets what throws if a snapshot with these facts must not be written, such as one below its job's minimum consistency.</summary>
+    public Action<SnapshotFacts> Validate { get; init; } = static _ => { };
+
     /// <summary>Gets what grants a snapshot's name, or throws. By default nobody is asked.</summary>
     public Func<string, CancellationToken, Task> Claim { get; init; } = static (_, _) => Task.CompletedTask;
 
@@ -25,6 +28,7 @@ public sealed record SnapshotRecorder
     public async Task<Snapshot> WriteAsync(VaultRepository vault, VaultLock held, Snapshot snapshot, CancellationToken cancellationToken)
     {
         var tagged = snapshot with { Tags = [.. snapshot.Tags, .. Tags], Facts = Facts(snapshot.Facts) };
+        Validate(tagged.Facts);
         var prepared = vault.Prepare(VaultFileKind.Snapshot, SnapshotJson.Write(tagged));
         await Claim(prepared.File.Name, cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);

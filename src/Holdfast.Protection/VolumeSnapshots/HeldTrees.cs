@@ -17,15 +17,25 @@ public sealed class HeldTrees : IAsyncDisposable
     private readonly CancellationTokenSource _lost = new();
     private readonly List<DetachedMount> _liveMounts = [];
     private readonly Dictionary<string, SnapshotKind> _kinds = new(StringComparer.Ordinal);
-    private readonly bool _usesLvm;
+    private readonly TreeSource _source;
+    private readonly Action<string> _tell;
 
-    private HeldTrees(bool usesLvm) => _usesLvm = usesLvm;
+    private HeldTrees(TreeSource source, Action<string> tell) => (_source, _tell) = (source, tell);
 
     /// <summary>Gets what to back up, each with where it is read.</summary>
     public IReadOnlyList<BackupSource> Sources { get; private set; } = [];
 
     /// <summary>Gets whether anything is read from a volume snapshot.</summary>
     public bool IsHeld => _snapshots.Count > 0;
+
+    /// <summary>Gets whether all sources show one instant: they are read from one snapshot, or from several taken under one freeze.</summary>
+    public bool IsOneInstant => WhyLive is null;
+
+    /// <summary>Gets why the sources do not show one instant, without a full stop; null if they do.</summary>
+    public string? WhyLive { get; private set; }
+
+    /// <summary>Gets whether only the freeze failed, so that another attempt may get one instant.</summary>
+    public bool FreezeFailed { get; private set; }
 
     /// <summary>Gets what fires when the states were given up before their reader was done.</summary>
     public CancellationToken Lost => _lost.Token;
@@ -39,26 +49,21 @@ public sealed class HeldTrees : IAsyncDisposable
     /// <param name="tell">Is told why a tree is read as it is.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="methods">What may be used besides btrfs snapshots.</param>
     /// <exception cref="HoldfastException"><c>snapshot.unavailable</c>, or what the tools say, when it must be a snapshot.</exception>
-    public static async Task<HeldTrees> TakeAsync(
-        IReadOnlyList<string> paths, IReadOnlyCollection<string> leftOut, TreeSource source, string job, string run, Action<string> tell, TimeProvider time, CancellationToken cancellationToken)
+    public static Task<HeldTrees> TakeAsync(
+        IReadOnlyList<string> paths, IReadOnlyCollection<string> leftOut, TreeSource source, string job, string run, Action<string> tell, TimeProvider time, CancellationToken cancellationToken, SnapshotMethods? methods = null)
     {
         // An LVM snapshot slows writes and can overflow, so a job that has always read live files must ask for it.
-        var held = new HeldTrees(usesLvm: source == TreeSource.Snapshot);
-        Dictionary<string, VolumeSnapshot?> taken = new(StringComparer.Ordinal);
-        return await held.FillAsync(paths, path => held.PlaceOfAsync(path, leftOut, source, new(job, run, "tree"), taken, tell, time, cancellationToken));
+        methods = new(source == TreeSource.Snapshot || methods is { UsesLvm: true }, methods?.Freezer);
+        return new HeldTrees(source, tell).FillAsync(paths, leftOut, isolatesLive: false, methods, new(job, run, "tree"), time, cancellationToken);
     }
 
     /// <summary>Takes whole volumes, by their mount points. Nothing that is or gets mounted below one is read through it.</summary>
     /// <exception cref="HoldfastException"><c>snapshot.unavailable</c>, <c>volume.failed</c>, or what the tools say.</exception>
-    public static async Task<HeldTrees> TakeVolumesAsync(
-        IReadOnlyList<string> mountPoints, TreeSource source, string job, string run, Action<string> tell, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var held = new HeldTrees(usesLvm: true);
-        Dictionary<string, VolumeSnapshot?> taken = new(StringComparer.Ordinal);
-        return await held.FillAsync(mountPoints, async path =>
-            await held.PlaceOfAsync(path, leftOut: ["/"], source, new(job, run, "tree"), taken, tell, time, cancellationToken) is var place && place != path ? place : held.Isolate(path));
-    }
+    public static Task<HeldTrees> TakeVolumesAsync(
+        IReadOnlyList<string> mountPoints, TreeSource source, string job, string run, Action<string> tell, TimeProvider time, CancellationToken cancellationToken) =>
+        new HeldTrees(source, tell).FillAsync(mountPoints, leftOut: ["/"], isolatesLive: true, new(UsesLvm: true), new(job, run, "tree"), time, cancellationToken);
 
     /// <summary>How one of the paths is held.</summary>
     public SnapshotKind KindOf(string path) => _kinds.GetValueOrDefault(path, SnapshotKind.None);
@@ -78,12 +83,36 @@ public sealed class HeldTrees : IAsyncDisposable
         _lost.Dispose();
     }
 
-    private async Task<HeldTrees> FillAsync(IReadOnlyList<string> paths, Func<string, Task<string>> placeOf)
+    private async Task<HeldTrees> FillAsync(
+        IReadOnlyList<string> paths, IReadOnlyCollection<string> leftOut, bool isolatesLive, SnapshotMethods methods, SnapshotName name, TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {
+            Dictionary<string, SnapshotOrigin> origins = new(StringComparer.Ordinal);
+            Dictionary<string, (SnapshotOrigin Origin, LvmTree? Logical)> places = new(StringComparer.Ordinal);
+            foreach (var path in paths)
+            {
+                // Another path below this one is read on its own, so this one's snapshot need not cover it.
+                string[] elsewhere = [.. leftOut, .. paths.Where(other => DeviceMounts.IsBelow(other, path))];
+                if (await FindVolumeAsync(path, elsewhere, methods.UsesLvm, cancellationToken) is not var (volume, logical)) continue;
+                origins.TryAdd(volume, new(logical is null ? volume : path, logical, name, time));
+                places[path] = (origins[volume], logical);
+            }
+
+            var snapshots = await TakeAllAsync(origins.Values, methods.Freezer, time, cancellationToken);
             List<BackupSource> sources = [];
-            foreach (var path in paths) sources.Add(new(path) { ReadFrom = await placeOf(path) });
+            foreach (var path in paths)
+            {
+                var readFrom = path;
+                if (places.TryGetValue(path, out var place) && snapshots.TryGetValue(place.Origin, out var snapshot))
+                {
+                    _kinds[path] = snapshot.Kind;
+                    readFrom = place.Logical?.PathIn(snapshot) ?? Path.GetFullPath(Path.Combine(snapshot.Path, Path.GetRelativePath(place.Origin.Path, path)));
+                }
+
+                sources.Add(new(path) { ReadFrom = isolatesLive && readFrom == path ? Isolate(path) : readFrom });
+            }
+
             Sources = sources;
             return this;
         }
@@ -107,40 +136,90 @@ public sealed class HeldTrees : IAsyncDisposable
         }
     }
 
-    private async Task<string> PlaceOfAsync(
-        string path, IReadOnlyCollection<string> leftOut, TreeSource source, SnapshotName name, Dictionary<string, VolumeSnapshot?> taken, Action<string> tell, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Returns the subvolume or logical volume whose snapshot would hold all of a path; null if the path is read live.</summary>
+    private async Task<(string Volume, LvmTree? Logical)?> FindVolumeAsync(string path, IReadOnlyCollection<string> leftOut, bool usesLvm, CancellationToken cancellationToken)
     {
-        if (source == TreeSource.Live) return path;
-        var logical = _usesLvm ? await LvmTree.FindAsync(path, cancellationToken) : null;
-        if ((logical is null ? await WhyNotAsync(path, leftOut, cancellationToken) : OtherVolumeIn(path, leftOut)) is { } why)
+        if (_source == TreeSource.Live)
         {
-            if (source == TreeSource.Snapshot) throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"A volume snapshot cannot cover all of '{path}': {why}.", "Exclude the other volume, back it up in a separate job, or set source: auto to read live files.");
-            tell($"reading live files in {path}: {why}");
-            return path;
+            WhyLive = "source is live";
+            return null;
         }
 
-        var volume = logical?.Device ?? BtrfsSnapshots.SubvolumeOf(path)!;
-        if (!taken.TryGetValue(volume, out var snapshot)) taken[volume] = snapshot = await TakeAsync(logical is null ? volume : path, logical, source, name, tell, time, cancellationToken);
-        if (snapshot is null) return path;
-        _kinds[path] = snapshot.Kind;
-        return logical?.PathIn(snapshot) ?? Path.GetFullPath(Path.Combine(snapshot.Path, Path.GetRelativePath(volume, path)));
+        LvmTree? logical = null;
+        if (usesLvm && !await TryAsync(path, async () => logical = await LvmTree.FindAsync(path, cancellationToken))) return null;
+        if ((logical is null ? await WhyNotAsync(path, leftOut, cancellationToken) : OtherVolumeIn(path, leftOut)) is not { } why) return (logical?.Device ?? BtrfsSnapshots.SubvolumeOf(path)!, logical);
+        if (_source == TreeSource.Snapshot) throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"A volume snapshot cannot cover all of '{path}': {why}.", "Exclude the other volume, back it up in a separate job, or set source: auto to read live files.");
+        ReadLive(path, why);
+        return null;
     }
 
-    private async Task<VolumeSnapshot?> TakeAsync(string subvolume, LvmTree? logical, TreeSource source, SnapshotName name, Action<string> tell, TimeProvider time, CancellationToken cancellationToken)
+    private async Task<Dictionary<SnapshotOrigin, VolumeSnapshot>> TakeAllAsync(IEnumerable<SnapshotOrigin> found, IDiskFreezer? freezer, TimeProvider time, CancellationToken cancellationToken)
+    {
+        List<SnapshotOrigin> origins = [];
+        foreach (var origin in found)
+        {
+            if (await TryAsync(origin.Path, () => origin.PrepareAsync(cancellationToken))) origins.Add(origin);
+        }
+
+        var frozen = freezer is null ? null : new FrozenSnapshots(freezer, _tell, time);
+        // With one live source, a freeze would pause writers for nothing.
+        if (WhyLive is null && origins.Count > 1 && await TakeTogetherAsync(origins, frozen, cancellationToken) is { } together) return together;
+        Dictionary<SnapshotOrigin, VolumeSnapshot> snapshots = [];
+        foreach (var origin in origins) await TryAsync(origin.Path, async () => _snapshots.Add(snapshots[origin] = await (frozen?.TakeAloneAsync(origin, cancellationToken) ?? origin.TakeAsync(cancellationToken))));
+        return snapshots;
+    }
+
+    private async Task<Dictionary<SnapshotOrigin, VolumeSnapshot>?> TakeTogetherAsync(List<SnapshotOrigin> origins, FrozenSnapshots? frozen, CancellationToken cancellationToken)
+    {
+        if (frozen is null)
+        {
+            WhyLive = "its volume snapshots are taken one after another";
+            return null;
+        }
+
+        try
+        {
+            if ((WhyLive = frozen.FindObstacle(origins)) is null)
+            {
+                var snapshots = await frozen.TakeAsync(origins, cancellationToken);
+                _snapshots.AddRange(snapshots.Values);
+                return snapshots;
+            }
+        }
+        catch (HoldfastException failed) when (IsOfFreeze(failed) || IsOfTool(failed))
+        {
+            (WhyLive, FreezeFailed) = (failed.Message.TrimEnd('.'), IsOfFreeze(failed));
+        }
+
+        _tell($"taking the volume snapshots one after another: {WhyLive}");
+        return null;
+    }
+
+    /// <summary>Runs a step of a snapshot. Returns false if it failed and the path may be read live instead.</summary>
+    private async Task<bool> TryAsync(string path, Func<Task> step)
     {
         try
         {
-            if (logical is null) await BtrfsSnapshots.ReapAsync(subvolume, name.Job, name.Run, cancellationToken);
-            var snapshot = await (logical?.TakeAsync(name, time, cancellationToken) ?? BtrfsSnapshots.TakeAsync(subvolume, name, Timeout.InfiniteTimeSpan, time, cancellationToken));
-            _snapshots.Add(snapshot);
-            return snapshot;
+            await step();
+            return true;
         }
-        catch (HoldfastException unable) when (source == TreeSource.Auto && unable.Code.StartsWith("tool.", StringComparison.Ordinal))
+        catch (HoldfastException unable) when (_source == TreeSource.Auto && (IsOfTool(unable) || IsOfFreeze(unable)))
         {
-            tell($"reading live files in {subvolume}: {unable.Message}");
-            return null;
+            FreezeFailed |= IsOfFreeze(unable);
+            ReadLive(path, unable.Message);
+            return false;
         }
     }
+
+    private void ReadLive(string path, string why)
+    {
+        _tell($"reading live files in {path}: {why}");
+        WhyLive ??= $"{path}: {why.TrimEnd('.')}";
+    }
+
+    private static bool IsOfFreeze(HoldfastException error) => error.Code == "freeze.failed";
+
+    private static bool IsOfTool(HoldfastException error) => error.Code.StartsWith("tool.", StringComparison.Ordinal);
 
     /// <summary>Why a snapshot would lack a part of a tree; null when it would not. What is another volume is an empty folder in it.</summary>
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
@@ -162,6 +241,6 @@ public sealed class HeldTrees : IAsyncDisposable
             ? $"{mounted.Target} is {(InstantMounts.Is(mounted) ? "a mounted instant restore" : "another volume")}" : null;
 
     // A subvolume has a device number of its own: what leads to the path may be a link, or a mount, out of it.
-    private static bool IsSameDevice(string one, string other) =>
+    internal static bool IsSameDevice(string one, string other) =>
         (VolumeCalls.Stat(one), VolumeCalls.Stat(other)) is var (here, there) && (here.DeviceMajor, here.DeviceMinor) == (there.DeviceMajor, there.DeviceMinor);
 }

@@ -22,10 +22,15 @@ public static class LvmSnapshots
 
     /// <summary>Takes one of a logical volume. A thick one has room for a fifth of the volume to be overwritten meanwhile; LVM drops it when that is used up, and reading then fails.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c>, <c>tool.failed</c>, <c>snapshot.unavailable</c>.</exception>
-    public static async Task<VolumeSnapshot> TakeAsync(string device, SnapshotName name, TimeSpan deadline, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var volume = LogicalVolume.Parse(await Tool.RunAsync("lvs", ["--reportformat", "json", "-o", "vg_name,lv_name,segtype", device], cancellationToken))
+    public static async Task<VolumeSnapshot> TakeAsync(string device, SnapshotName name, TimeSpan deadline, TimeProvider time, CancellationToken cancellationToken) =>
+        await TakeAsync(await FindAsync(device, cancellationToken), name, deadline, time, cancellationToken);
+
+    internal static async Task<LogicalVolume> FindAsync(string device, CancellationToken cancellationToken) =>
+        LogicalVolume.Parse(await Tool.RunAsync("lvs", ["--reportformat", "json", "-o", "vg_name,lv_name,segtype", device], cancellationToken))
             ?? throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"'{device}' is not a logical volume.");
+
+    internal static async Task<VolumeSnapshot> TakeAsync(LogicalVolume volume, SnapshotName name, TimeSpan deadline, TimeProvider time, CancellationToken cancellationToken)
+    {
         var lvmName = NameOf(name);
         string[] room = volume.IsThin ? ["--setactivationskip", "n"] : ["--extents", "20%ORIGIN"];
         await Tool.RunAsync("lvcreate", ["--snapshot", "--permission", "r", "--name", lvmName, .. room, $"{volume.Group}/{volume.Name}"], cancellationToken);

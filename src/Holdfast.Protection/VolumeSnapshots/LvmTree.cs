@@ -29,18 +29,21 @@ internal sealed record LvmTree(string Device, string FileSystem, string Within)
 
     public string PathIn(VolumeSnapshot snapshot) => Path.Join(snapshot.Path, Within);
 
-    /// <summary>Takes a snapshot and mounts it, after removing those of the job's earlier runs.</summary>
+    /// <summary>Takes a snapshot and mounts it.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c> or <c>tool.failed</c>.</exception>
-    public async Task<VolumeSnapshot> TakeAsync(SnapshotName name, TimeProvider time, CancellationToken token)
+    public async Task<VolumeSnapshot> TakeAsync(
+        LvmSnapshots.LogicalVolume volume,
+        SnapshotName name,
+        TimeProvider time,
+        CancellationToken token
+    )
     {
-        await LvmSnapshots.ReapAsync(name.Job, name.Run, token);
-
         // The device number keeps the name short: device-mapper allows 127 characters, with the volume group's.
         var own = name with { Of = $"{name.Of}{VolumeCalls.Stat(Device).DeviceNumberMinor}" };
 
         // A killed lvcreate can leave the volume suspended, or a snapshot that nothing removes.
         token.ThrowIfCancellationRequested();
-        var device = await LvmSnapshots.TakeAsync(Device, own, Timeout.InfiniteTimeSpan, time, CancellationToken.None);
+        var device = await LvmSnapshots.TakeAsync(volume, own, Timeout.InfiniteTimeSpan, time, CancellationToken.None);
         try
         {
             // LVM froze the file system, so there is no log to replay. XFS refuses the origin's UUID.

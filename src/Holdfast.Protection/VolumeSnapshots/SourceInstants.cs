@@ -9,7 +9,12 @@ public static class SourceInstants
 {
     /// <summary>Sets <see cref="BackupSource.Instant"/> for one of <see cref="HeldTrees.Sources"/>.</summary>
     public static BackupSource WithInstant(this HeldTrees held, BackupSource source) =>
-        held.KindOf(source.Path) == SnapshotKind.None ? source : source with { Instant = SnapshotOf(source) };
+        held.KindOf(source.Path) == SnapshotKind.None
+            ? source
+            : source with
+            {
+                Instant = held.IsOneInstant ? "all" : SnapshotOf(source),
+            };
 
     // Each btrfs or LVM snapshot has a device number of its own.
     private static string? SnapshotOf(BackupSource source)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Jobs;
@@ -16,9 +17,10 @@ internal static class RunSnapshots
     /// <param name="assignment">The run.</param>
     /// <param name="talk">Where the name is claimed.</param>
     /// <param name="held">The shared volumes whose content it holds, and what else.</param>
-    public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held) => new()
+    /// <param name="trees">The sources of a file backup, which explain a consistency below the minimum.</param>
+    public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held, HeldTrees? trees = null) => new()
     {
-        Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync,
+        Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync, Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
         Facts = facts => facts with { Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)] },
     };
 

@@ -35,7 +35,8 @@ internal abstract class Worker<TOptions>(JobKind<TOptions> kind) : IWorker
         var isTransient =
             error.Kind == ErrorKind.Unavailable
             || (error.Kind == ErrorKind.Conflict && (!ConflictsArePermanent || error.Code == "lock.held"));
-        var reason = ConflictsArePermanent ? $"{error.Message} {error.Hint}".TrimEnd() : error.Message;
+        var hasNextStep = ConflictsArePermanent || error.Code == RunConsistency.TooLow;
+        var reason = hasNextStep ? $"{error.Message} {error.Hint}".TrimEnd() : error.Message;
         return new(
             Completed: false,
             $"{reason.TrimEnd('.')} [{error.Code}]",

@@ -14,6 +14,8 @@ internal sealed class WorkerTalk(WorkerEnvironment environment)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, WorkerAnswer> _claims = new(StringComparer.Ordinal);
     private readonly Dictionary<string, bool> _parties = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, WorkerAnswer> _freezes = [];
+    private int _freezeRequests;
     private TaskCompletionSource _heard = NewSignal();
     private long _lastProgress;
     private int _told;
@@ -119,6 +121,17 @@ internal sealed class WorkerTalk(WorkerEnvironment environment)
         }
     }
 
+    /// <summary>Asks for exactly these disks to be frozen (<see cref="WorkerMessage.Freeze"/>).</summary>
+    /// <exception cref="HoldfastException">Code <c>freeze.failed</c>.</exception>
+    public async Task FreezeAsync(IReadOnlyList<string> mountPoints, bool begins, CancellationToken stop)
+    {
+        var number = Interlocked.Increment(ref _freezeRequests);
+        Say(new WorkerMessage.Freeze(number, mountPoints, begins));
+        WorkerAnswer? answer = null;
+        await UntilAsync(() => _freezes.TryGetValue(number, out answer) || _isOver, stop);
+        if (answer is not { Granted: true }) throw new HoldfastException(ErrorKind.Unavailable, "freeze.failed", $"The freeze failed: {answer?.Reason ?? "the agent did not answer"}.");
+    }
+
     /// <summary>Does a part of the work that is a span of its own, where somebody looks on.</summary>
     /// <param name="name">Which, the same words in every run.</param>
     public async Task<T> PhaseAsync<T>(string name, Func<Task<T>> work)
@@ -185,6 +198,7 @@ internal sealed class WorkerTalk(WorkerEnvironment environment)
         lock (_gate)
         {
             if (answer is null) _isOver = true;
+            else if (answer.Freeze is { } freeze) _freezes.TryAdd(freeze, answer);
             else if (answer.Party is { } party) _parties[party] = answer.Granted;
             else if (answer.Snapshot is { } snapshot) _claims[snapshot] = answer;
             else if (!answer.Granted) _late = answer.Reason ?? "another attempt took over the run";

@@ -76,6 +76,25 @@ public sealed class DiskFreezesTests : IAsyncLifetime
         Assert.False((await _freezes.ThawAsync(Orders)).Held);
     }
 
+    [Fact]
+    public async Task Backups_and_rehearsals_freeze_a_role_in_turn_and_probes_that_waited_for_a_backup_are_excused()
+    {
+        var before = TimeProvider.System.GetTimestamp();
+        var first = await _freezes.BeginBackupAsync(Orders, None);
+        Assert.Null(await first.ChangeAsync(["/srv/orders"], None));
+
+        var second = _freezes.BeginBackupAsync(Orders, None);
+        Assert.False(second.IsCompleted);
+        Assert.Equal("rehearsal.busy", (await Assert.ThrowsAsync<HoldfastException>(() => _freezes.FreezeAsync(Orders, Wanted, None))).Code);
+        Assert.False((await _freezes.ThawAsync(Orders)).Held);
+        Assert.Equal(["orders/data"], _leash.Frozen);
+
+        await first.EndAsync();
+        await (await second).EndAsync();
+        Assert.True(_freezes.WasHeldSince(Orders, before));
+        Assert.False(_freezes.WasHeldSince(Orders, TimeProvider.System.GetTimestamp()));
+    }
+
     private async Task WriteAsync(PlacementPhase phase)
     {
         var role = TestRole.Declared("data: { type: disk, device: /dev/sdb, target: /srv/orders }");

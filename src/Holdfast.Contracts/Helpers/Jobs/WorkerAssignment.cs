@@ -68,6 +68,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the disks of roles that it reads: the worker looks that they are mounted before it reads and before its snapshot counts.</summary>
     public ImmutableArray<NeededDisk> Disks { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the mount points of the disks that it may have frozen (<see cref="WorkerMessage.Freeze"/>). They belong to one role.</summary>
+    public ImmutableArray<string> Freezable { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Gets the job's properties, by their names in declarations.</summary>
     public required ImmutableSortedDictionary<string, PropertyValue> Properties { get; init; }
 }

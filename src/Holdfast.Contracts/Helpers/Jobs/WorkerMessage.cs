@@ -15,6 +15,7 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 [JsonDerivedType(typeof(Log), "log")]
 [JsonDerivedType(typeof(Phase), "phase")]
 [JsonDerivedType(typeof(Party), "party")]
+[JsonDerivedType(typeof(Freeze), "freeze")]
 public abstract record WorkerMessage
 {
     private WorkerMessage()
@@ -40,6 +41,12 @@ public abstract record WorkerMessage
     /// <summary>The vault is locked by another attempt, of whatever job: it asks whether that one is over for good, and waits a little for the <c>WorkerAnswer</c>.</summary>
     /// <param name="Name">What the lock says of it: the <c>WorkerAssignment.Party</c> that it was told.</param>
     public sealed record Party(string Name) : WorkerMessage;
+
+    /// <summary>It wants exactly these disks frozen, and waits for the <c>WorkerAnswer</c>. An empty list ends the freeze.</summary>
+    /// <param name="Number">Grows with every request.</param>
+    /// <param name="MountPoints">Some of <c>WorkerAssignment.Freezable</c>.</param>
+    /// <param name="Begins">Whether it begins a freeze; with an empty list, it only keeps others from freezing the disks. Any other request is refused once that freeze has ended.</param>
+    public sealed record Freeze(int Number, IReadOnlyList<string> MountPoints, bool Begins = false) : WorkerMessage;
 
     /// <summary>It is over.</summary>
     /// <param name="Completed">Whether it did what it should.</param>

@@ -36,7 +36,7 @@ public sealed record BackupJob(
                 List("exclude", "Patterns to exclude from the backup."),
                 Text(
                     "source",
-                    "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a btrfs or LVM snapshot). With auto, only a machine backup uses LVM."
+                    "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a btrfs or LVM snapshot). With auto, only machine backups, a policy's jobs and jobs with consistency above live use LVM."
                 ),
                 Text(
                     "allow-empty",

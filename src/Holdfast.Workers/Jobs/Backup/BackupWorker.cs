@@ -137,7 +137,8 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
                 $"{assignment.Run}-{assignment.Attempt}",
                 talk.Log,
                 time,
-                working
+                working,
+                assignment.MethodsFor(SourceOf(job), talk)
             );
         var held = machine?.Trees ?? trees!;
         // Where the volume goes nobody waits for a backup: the state is gone before its reader is.
@@ -163,6 +164,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
                     Instant = held.WithInstant(place).Instant,
                 }
             );
+        assignment.RequireReachable(held, left, hasGuests: false);
         var request = new BackupRequest
         {
             Sources = [.. places.Select(source => source with { Parent = last.GetValueOrDefault(source.Path)?.Tree })],
@@ -170,8 +172,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
             Databases = new(time)
             {
                 MayOmitMembers = machine is not null,
-                PrefersBackupApi =
-                    new JobOptionsReader(assignment.Job, assignment.Properties).Text("consistency") == "application",
+                PrefersBackupApi = assignment.MinimumConsistency() == SnapshotConsistency.Application,
             },
             Resume = resume,
             Parent = before?.Tree,
@@ -211,7 +212,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
             ? HeldVolumes.OfTrees(assignment.Attached, directories, left)
             : ([], SnapshotRest.Node);
         var snapshot = await assignment
-            .RecorderTo(talk, job.Settings.Tags, volumes)
+            .RecorderTo(talk, job.Settings.Tags, volumes, held)
             .WriteAsync(vault, opened.Lock, marked, working);
         var isMissed = snapshot.Facts.MissedSources.Count > 0;
         var counts = result.Counts;
