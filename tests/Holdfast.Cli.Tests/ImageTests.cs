@@ -31,6 +31,7 @@ public sealed class ImageTests : IAsyncLifetime
     {
         var image = _scratch["disk+1.img"];
 
+        File.SetLastWriteTimeUtc(image, new(2100, 1, 1)); // A file that has been at rest is not read live.
         var first = await BackUpAsync();
         await using (var file = new FileStream(image, FileMode.Open, FileAccess.Write)) file.Write("changed"u8);
         var second = await BackUpAsync();

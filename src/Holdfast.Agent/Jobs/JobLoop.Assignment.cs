@@ -29,6 +29,7 @@ internal sealed partial class JobLoop
         Cluster = _desk.Feed.Current?.View.Settings?.Id,
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
+        VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),
         Attached = AttachedHere, Logins = logins,
         Shared = IsMachineBackup(resource) && _desk.Feed.Current is { } all ? Volumes.SharedVolumes.All(all.View) : [], StateDirectory = IsMachineBackup(resource) ? _desk.Files.StateDirectory : null,
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],

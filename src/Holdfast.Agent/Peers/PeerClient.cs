@@ -230,6 +230,27 @@ internal sealed class PeerClient : IPeers, IDisposable
         await (await answer.Content.ReadAsStreamAsync(cancellationToken)).CopyToAsync(begin(), cancellationToken);
     }
 
+    /// <summary>Opens a connection to a node that leaves HTTP for another protocol.</summary>
+    /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>
+    public async Task<Stream> UpgradeAsync(NodeRecord node, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var message = new HttpRequestMessage(HttpMethod.Get, Address(node, path)) { Headers = { { "Connection", "Upgrade" }, { "Upgrade", "holdfast" } } };
+            var answer = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            if (answer.StatusCode == System.Net.HttpStatusCode.SwitchingProtocols) return await answer.Content.ReadAsStreamAsync(cancellationToken);
+            using (answer)
+            {
+                if (answer.StatusCode != System.Net.HttpStatusCode.NotFound) throw await ProblemAsync(answer, cancellationToken);
+                throw new HoldfastException(ErrorKind.Unavailable, "node.answer", $"Node {node.Name} runs an earlier release, which cannot do this.", "Finish the rolling upgrade.");
+            }
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node.Name} cannot be reached: {exception.Message}", "Check the network and that the Holdfast agent runs there.", exception);
+        }
+    }
+
     // What was sent over an open connection to a node that has just lost its power is never answered, and a restart there or a rehearsal may take minutes: so it is TCP that has to notice.
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {

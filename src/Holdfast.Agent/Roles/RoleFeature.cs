@@ -16,6 +16,7 @@ using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Members;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Vaults;
 using Holdfast.Leash.Protocol;
@@ -70,7 +71,8 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
                 CreateServer = options => new PostgresServer(options),
             }
         );
-        _migrations = CreateMigrations(node, leases.Keeper);
+        GuestBackups = new(new(Path.Join(node.Options.StateDirectory, "vm-scratch")), node.Time);
+        _migrations = CreateMigrations(node, leases.Keeper, GuestBackups);
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -114,6 +116,8 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     }
 
     public IDatabaseMembers Databases => _databases;
+
+    public GuestBackups GuestBackups { get; }
 
     public DatabaseSecretStore DatabaseSecrets { get; }
 
@@ -169,7 +173,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
 
     public void Dispose() => _probes.Dispose();
 
-    private static LiveMigrations CreateMigrations(NodeContext node, LeaseKeeper keeper) =>
+    private static LiveMigrations CreateMigrations(NodeContext node, LeaseKeeper keeper, GuestBackups backups) =>
         new(
             new()
             {
@@ -178,6 +182,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
                 Registry = node.Registry,
                 Journal = node.Journal,
                 Time = node.Time,
+                Backups = backups,
                 Keys = node.Local.Keys,
                 IncarnationFor = view => keeper.MayActOn(view) ? keeper.Standing.Incarnation : null,
                 CreateContext = (role, resource, warrant) =>

@@ -2,6 +2,7 @@ using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Snapshots;
@@ -28,12 +29,13 @@ internal sealed class ImageDevice(StoredImage image, IBlobSource source, Action<
         Snapshot snapshot,
         CancellationToken token
     ) =>
-        await ImageSnapshot.FindAsync(source, snapshot, token)
+        await VmSnapshot.FindImageAsync(source, snapshot, token)
+        ?? await ImageSnapshot.FindAsync(source, snapshot, token)
         ?? throw new HoldfastException(
             ErrorKind.Invalid,
             "image.not-one",
             $"Snapshot {snapshot.ShortId} is not a volume image, so it cannot be used as a disk.",
-            "Choose a snapshot made with 'holdfast backup --image'. For files, use 'holdfast mount'."
+            "Choose a snapshot made with 'holdfast backup --image', or one of a running VM role. For files, use 'holdfast mount'."
         );
 
     public async ValueTask ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken)

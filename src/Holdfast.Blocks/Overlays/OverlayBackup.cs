@@ -30,6 +30,16 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
+        if (chain.ContinuesOriginal && original.Facts.VmDisks.Count > 0)
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "image.not-one",
+                $"Snapshot {original.ShortId} holds files, so the image of one disk cannot continue its chain.",
+                "Back up the disk as a chain of its own."
+            );
+        }
+
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disk.Closing);
 
         // The served index may list blobs that were pruned since. Deduplicating against it would lose data.
@@ -64,6 +74,7 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                     Facts = new()
                     {
                         Type = result.KeptBytes == 0 ? SnapshotType.Full : SnapshotType.Incremental,
+                        Consistency = SnapshotConsistency.Crash,
                         DeltaBytes = result.NewBytes,
                         UsedBytes = original.Facts.UsedBytes,
                         Node = HostName.Current,

@@ -21,7 +21,14 @@ public sealed record RecoveryRecord(
 
 /// <summary>A snapshot that a recovery is based on. A change of tags changes only its <paramref name="Id"/>.</summary>
 /// <param name="Tags">Its tags when it was chosen.</param>
-public sealed record RecordedSnapshot(string Id, string LastingId, string Tree, IReadOnlyList<string>? Tags = null);
+/// <param name="Disk">The path of the VM's disk that is used, if the snapshot holds files.</param>
+public sealed record RecordedSnapshot(
+    string Id,
+    string LastingId,
+    string Tree,
+    IReadOnlyList<string>? Tags = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Disk = null
+);
 
 internal sealed record RecordVersion(int Version);
 

@@ -26,6 +26,7 @@ public static class QemuCommandLine
                 .Concat(Disks(vm))
                 .Concat(Network(vm))
                 .Concat(Cards(vm))
+                .Concat(GuestAgent(vm))
                 .SelectMany(option => (string[])[option.Name, option.Value]),
         ];
 
@@ -140,6 +141,17 @@ public static class QemuCommandLine
             yield return ("-device", $"virtio-net-pci,netdev=card{index},mac={card.Mac},romfile=");
         }
     }
+
+    // It comes last, so that the other devices keep their PCI addresses when it is added.
+    private static (string Name, string Value)[] GuestAgent(VmDefinition vm) =>
+        vm.GuestAgentSocket?.Replace(",", ",,", StringComparison.Ordinal) is { } socket
+            ?
+            [
+                ("-chardev", $"socket,id=guest-agent,path={socket},server=on,wait=off"),
+                ("-device", "virtio-serial-pci"),
+                ("-device", "virtserialport,chardev=guest-agent,name=org.qemu.guest_agent.0"),
+            ]
+            : [];
 
     // Paths are passed in JSON, where a comma has no meaning.
     private static string FileNode(string name, string path, bool readOnly) =>

@@ -26,6 +26,9 @@ public sealed record VmDefinition(
     /// <summary>Gets the paths on which QMP listens. Without any, it is on standard input and output.</summary>
     public IReadOnlyList<string> MonitorSockets { get; init; } = [];
 
+    /// <summary>Gets the socket that leads to the guest's qemu-guest-agent; null for no such channel.</summary>
+    public string? GuestAgentSocket { get; init; }
+
     /// <summary>Gets whether qemu waits for a live migration instead of booting.</summary>
     public bool IsIncoming { get; init; }
 

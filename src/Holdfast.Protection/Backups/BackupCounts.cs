@@ -69,6 +69,14 @@ public sealed class BackupCounts
         Interlocked.Add(ref _addedPackedBytes, saved.AddedBytes);
     }
 
+    internal void AddContent(BackupCounts other)
+    {
+        Interlocked.Add(ref _dataBlobs, other.DataBlobs);
+        Interlocked.Add(ref _addedBytes, other.AddedBytes);
+        Interlocked.Add(ref _addedPackedBytes, other.AddedPackedBytes);
+        AddRead(other.ReadBytes);
+    }
+
     internal void AddRead(long bytes) => Interlocked.Add(ref _readBytes, bytes);
 
     internal void AddHole(long bytes) => Interlocked.Add(ref _reusedHoleBytes, bytes);

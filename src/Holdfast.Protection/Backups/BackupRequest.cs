@@ -28,6 +28,9 @@ public sealed record BackupRequest
     /// <value>The default is null: all times are believed.</value>
     public DateTimeOffset? ParentBegan { get; init; }
 
+    /// <summary>Gets the files whose content is in the vault already, by their recorded paths. They are not read.</summary>
+    public IReadOnlyDictionary<string, PreparedContent>? Prepared { get; init; }
+
     /// <summary>Gets where a run that was cut off had come to.</summary>
     public BackupCheckpoint? Resume { get; init; }
 

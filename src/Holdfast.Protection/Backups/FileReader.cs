@@ -1,3 +1,5 @@
+using Holdfast.Linux.Native;
+using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -10,6 +12,7 @@ internal sealed class FileReader(BackupRun run)
 {
     // A file up to this long is one chunk: most are, and for them no machinery is set up.
     private const int SmallBytes = Chunker.MinBytes - 1;
+    private const string GuestWrote = "a running virtual machine wrote to this disk, so its copy was inconsistent and is left out. A backup job reads the disks of a VM role through qemu; stop or exclude any other VM";
 
     private readonly byte[] _small = GC.AllocateUninitializedArray<byte>(SmallBytes + 1);
     private int _readAtOnce;
@@ -75,8 +78,10 @@ internal sealed class FileReader(BackupRun run)
 
     private async ValueTask<(IReadOnlyList<BlobId> Content, ulong Size)> SaveAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
     {
+        var hadGuest = stat.Size > SmallBytes && QemuImageLock.IsHeld(file.Number); // It may stop before the read ends.
         var (content, size) = await TrySaveSmallAsync(file, stat, cancellationToken) is { } small ? small : await SaveLargeAsync(job, file, stat, cancellationToken);
         if (FileStat.Of(file).IsSameContent(stat)) run.HardLinks.Add(stat, content);
+        else if (hadGuest || QemuImageLock.IsHeld(file.Number)) throw new LinuxError(Errno.Busy, "read", GuestWrote);
         else if (job.Directory.Rules is null) run.Report(job.Path.Text, FileIssueKind.ChangedWhileRead, "It changed while it was read.");
         return (content, size);
     }

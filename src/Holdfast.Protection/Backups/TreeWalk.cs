@@ -147,7 +147,8 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 
                     if (stat.Type == NodeType.File)
                     {
-                        node = directory.Rules?.MustRead(stat) == true ? null : Unchanged(path, name, stat, seen?.Attributes, previous);
+                        node = run.Request.Prepared?.GetValueOrDefault(recorded)?.ToNode(run, path, name, stat, previous)
+                            ?? (directory.Rules?.MustRead(stat) == true ? null : Unchanged(path, name, stat, seen?.Attributes, previous));
                         if (node is null)
                         {
                             await jobs.AddAsync(new(directory, slot, name, path, previous.FindInParent(name)), cancellationToken);

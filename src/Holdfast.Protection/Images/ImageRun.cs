@@ -63,7 +63,7 @@ internal sealed class ImageRun
     public BlobId? UnchangedSegment(int index)
     {
         var bounds = Layout.RangeOf(index);
-        return HasParent(index) && _parent!.Layout.RangeOf(index) == bounds && !Plan.Read.Overlaps(bounds) && !Plan.Zero.Overlaps(bounds) ? _parent.SegmentTree(index) : null;
+        return HasParent(index) && _parent!.HasSegmentTrees && _parent.Layout.RangeOf(index) == bounds && !Plan.Read.Overlaps(bounds) && !Plan.Zero.Overlaps(bounds) ? _parent.SegmentTree(index) : null;
     }
 
     /// <summary>Whether a segment is more than zeroes.</summary>
@@ -148,7 +148,7 @@ internal sealed class ImageRun
 
     /// <summary>What stands for a segment that the backup has not come to: the parent's, or zeroes.</summary>
     public async Task<BlobId> PlaceholderAsync(int index, CancellationToken cancellationToken) =>
-        HasParent(index) && _parent!.Layout.RangeOf(index) == Layout.RangeOf(index) ? _parent.SegmentTree(index)
+        HasParent(index) && _parent!.HasSegmentTrees && _parent.Layout.RangeOf(index) == Layout.RangeOf(index) ? _parent.SegmentTree(index)
         : HasParent(index) ? await SaveSegmentAsync(index, (await BeginAsync(index, cancellationToken)).Before, cancellationToken)
         : await SaveZeroSegmentAsync(index, cancellationToken);
 

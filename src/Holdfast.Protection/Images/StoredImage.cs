@@ -9,9 +9,11 @@ namespace Holdfast.Protection.Images;
 public sealed class StoredImage
 {
     private readonly BlobId[] _segments;
+    private readonly BlobId[]? _blobs;
 
-    private StoredImage(BlobId tree, ImageInfo info, BlobId[] segments)
+    private StoredImage(BlobId tree, ImageInfo info, BlobId[] segments, BlobId[]? blobs = null)
     {
+        _blobs = blobs;
         Tree = tree;
         Info = info;
         _segments = segments;
@@ -40,12 +42,22 @@ public sealed class StoredImage
         return new(tree, info, segments);
     }
 
+    /// <summary>Gets whether its segments are trees in the vault, which another image can share.</summary>
+    internal bool HasSegmentTrees => _blobs is null;
+
+    /// <summary>An image that is stored as a file. Its trees are only names.</summary>
+    /// <param name="blobs">All its blobs, none where it is zero.</param>
+    internal static StoredImage OfBlobs(string name, ImageLayout layout, BlobId[] blobs) => new(
+        BlobId.Of(System.Text.Encoding.UTF8.GetBytes(name)), new() { Length = layout.Length, BlobSize = layout.BlobSize, SegmentSize = layout.SegmentSize },
+        [.. Enumerable.Range(0, layout.Segments).Select(segment => BlobId.Of(BitConverter.GetBytes(segment)))], blobs);
+
     /// <summary>The tree of a segment.</summary>
     internal BlobId SegmentTree(int segment) => _segments[segment];
 
     /// <summary>The blobs of a segment, none where it is zero.</summary>
     internal async Task<BlobId[]> LoadSegmentAsync(IBlobSource source, int segment, CancellationToken cancellationToken) =>
-        SegmentContent.Decode(Layout, segment, await ImageTrees.LoadSegmentAsync(source, _segments[segment], cancellationToken));
+        _blobs?.AsSpan((int)(Layout.RangeOf(segment).Offset / Layout.BlobSize), Layout.BlobsOf(segment)).ToArray()
+        ?? SegmentContent.Decode(Layout, segment, await ImageTrees.LoadSegmentAsync(source, _segments[segment], cancellationToken));
 
     private static ImageInfo Parse(byte[] json)
     {

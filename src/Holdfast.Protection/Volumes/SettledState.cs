@@ -12,6 +12,7 @@ namespace Holdfast.Protection.Volumes;
 internal static class SettledState
 {
     private const int SuperblockBytes = 1024; // All of it, with the checksum at its end.
+    private const int MagicOffset = 0x38;
 
     /// <summary>The state's name; null where there is nothing that would tell.</summary>
     public static string? NameOf(IImageSource device)
@@ -20,6 +21,15 @@ internal static class SettledState
         var block = new byte[SuperblockBytes];
         device.Read(ExtSuperblock.Offset, block);
         return NameOf(block, device.Length);
+    }
+
+    /// <summary>Whether it holds an ext file system that was not put away cleanly, so that another host may be writing to it.</summary>
+    public static bool MayBeMounted(IImageSource device)
+    {
+        if (device.Length < ExtSuperblock.Offset + SuperblockBytes) return false;
+        var block = new byte[SuperblockBytes];
+        device.Read(ExtSuperblock.Offset, block);
+        return block.AsSpan(MagicOffset) is [0x53, 0xEF, ..] && !ExtSuperblock.IsClean(block);
     }
 
     internal static string? NameOf(ReadOnlySpan<byte> superblock, long length) =>

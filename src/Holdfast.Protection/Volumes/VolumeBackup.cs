@@ -1,9 +1,11 @@
+using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Allocation;
 using Holdfast.Protection.ChangedBlocks;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Native;
 using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Volumes;
 
@@ -13,6 +15,8 @@ namespace Holdfast.Protection.Volumes;
 /// <param name="time">The clock.</param>
 public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvider time)
 {
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2.1); // See VolumeSource.IdentityOf.
+
     /// <summary>Backs up a volume.</summary>
     /// <param name="path">A block device or an image file.</param>
     /// <param name="parent">The image of the same volume that the last snapshot of its chain has; null for a first, full one.</param>
@@ -45,7 +49,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         ReflinkSnapshots.Reap(path, options.Job, options.Run, before is null ? new HashSet<string>() : new HashSet<string> { before.Name });
         var (state, heldBy, isOfBefore) = Hold(path, options);
         if (isOfBefore) identity = null; // It is of the file as it is now: the next backup would take what was written since the run began for saved.
-        if (state is null) return await RunAsync(path, null, heldBy, parent, new(null, "the file system does not support reflinks"), null, identity, options, cancellationToken);
+        if (state is null) return await BackUpUnheldFileAsync(path, parent, identity, options, cancellationToken);
 
         var folder = Path.GetDirectoryName(path)!;
         var copy = Path.Combine(folder, state.Name);
@@ -61,6 +65,25 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
             throw;
         }
     }
+
+    /// <summary>Reads the file itself. That is one instant only if it is not written meanwhile, and a guest's disk is useless otherwise.</summary>
+    private async Task<VolumeBackupResult> BackUpUnheldFileAsync(string path, StoredImage? parent, FileIdentity? identity, VolumeBackupOptions options, CancellationToken cancellationToken)
+    {
+        var hasGuest = QemuImageLock.IsHeld(path);
+        if (hasGuest && identity is null)
+        {
+            await Task.Delay(SettleTime, time, cancellationToken);
+            identity = VolumeSource.IdentityOf(path, time.GetUtcNow()) ?? throw GuestWrites(path);
+        }
+
+        var result = await RunAsync(path, null, SnapshotKind.None, parent, new(null, "the file system does not support reflinks"), null, identity, options, cancellationToken);
+        if (identity is not null && identity == VolumeSource.IdentityOf(path, time.GetUtcNow())) return result;
+        return hasGuest || QemuImageLock.IsHeld(path) ? throw GuestWrites(path) : result with { Consistency = SnapshotConsistency.Live };
+    }
+
+    private static HoldfastException GuestWrites(string path) => new(
+        ErrorKind.Conflict, "volume.in-use", $"A running virtual machine writes to '{path}', so its image would be inconsistent. No snapshot was saved.",
+        "For a VM role, back up its volume with a policy or a backup job, which reads the disks through qemu. Otherwise stop the VM.");
 
     /// <summary>The state that is read, and whether an earlier attempt of the run took it.</summary>
     private static (KeptState? State, SnapshotKind Kind, bool IsOfBefore) Hold(string path, VolumeBackupOptions options)
@@ -90,7 +113,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         var noMap = new ChangeMap(null, "devices have no changed block tracking");
         // What has a device open need not have mounted it here: a virtual machine has not.
         var isUsed = mount is not null || (!DeviceMounts.IsMounted(device) && await IsUsedAsync(device, cancellationToken));
-        if (!isUsed) return await RunAsync(device, device, SnapshotKind.None, parent, noMap, null, null, options, cancellationToken);
+        if (!isUsed) return await BackUpUnusedDeviceAsync(device, parent, noMap, options, cancellationToken);
         if (LvmSnapshots.IsLogicalVolume(device))
         {
             await LvmSnapshots.ReapAsync(options.Job, options.Run, cancellationToken);
@@ -113,6 +136,15 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         {
             throw new HoldfastException(ErrorKind.Conflict, "snapshot.lost", $"Reading '{device}' exceeded the {options.FreezeLimit.TotalSeconds:0} s freeze limit of '{mount}'.", "Unmount it, or move the data to LVM, btrfs or XFS, which need no freeze.");
         }
+    }
+
+    private async Task<VolumeBackupResult> BackUpUnusedDeviceAsync(string device, StoredImage? parent, ChangeMap map, VolumeBackupOptions options, CancellationToken cancellationToken)
+    {
+        if (QemuImageLock.IsHeld(device)) throw GuestWrites(device); // qemu does not claim a device as a mount does.
+        var result = await RunAsync(device, device, SnapshotKind.None, parent, map, null, null, options, cancellationToken);
+        if (QemuImageLock.IsHeld(device)) throw GuestWrites(device);
+        using var now = VolumeSource.Open(device);
+        return DeviceMounts.WritableMountOf(device) is not null || SettledState.MayBeMounted(now) ? result with { Consistency = SnapshotConsistency.Live } : result;
     }
 
     private static async Task<bool> IsUsedAsync(string device, CancellationToken cancellationToken) =>

@@ -3,6 +3,7 @@ using Holdfast.Protection.Images;
 using Holdfast.Protection.Ranges;
 using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Volumes;
 
@@ -23,6 +24,9 @@ public sealed record VolumeBackupResult
 
     /// <summary>Gets how the state was held while it was read.</summary>
     public required SnapshotKind HeldBy { get; init; }
+
+    /// <summary>Gets whether the image is of one instant. It is, unless nothing held a source that may have been written.</summary>
+    public SnapshotConsistency Consistency { get; init; } = SnapshotConsistency.Crash;
 
     /// <summary>Gets why the map of changed blocks was not used; null when it was.</summary>
     public string? MapReason { get; init; }

@@ -54,6 +54,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
             Facts = new()
             {
                 Type = image is null || result is { Image: not null, MapReason: not null } ? SnapshotType.Full : SnapshotType.Incremental,
+                Consistency = result.Consistency,
                 DeltaBytes = result.Image?.NewBytes ?? 0,
                 UsedBytes = result.UsedBytes ?? parent?.Facts.UsedBytes,
                 Node = HostName.Current,
@@ -94,9 +95,11 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
 
     private static void Warn(VolumeSnapshotRequest request, string path, VolumeBackupResult result)
     {
-        if (result is { HeldBy: SnapshotKind.None, Image: not null } && File.Exists(path) && !Native.VolumeCalls.Stat(path).IsBlockDevice)
+        if (result.Consistency == SnapshotConsistency.Live)
         {
-            request.OnWarning?.Invoke($"'{path}' was read live, because its file system does not support reflinks. If it was written to meanwhile, the image is inconsistent.");
+            request.OnWarning?.Invoke(Native.VolumeCalls.Stat(path).IsBlockDevice
+                ? $"'{path}' was read live: its file system is mounted, here or on another host, or was not unmounted cleanly. If it was written to meanwhile, the image is inconsistent."
+                : $"'{path}' was read live, because its file system does not support reflinks. If it was written to meanwhile, the image is inconsistent.");
         }
 
         if (!result.Mismatches.IsEmpty)

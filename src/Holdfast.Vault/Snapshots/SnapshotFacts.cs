@@ -88,6 +88,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the mount points that a machine backup read live, without a volume snapshot.</summary>
     public IReadOnlyList<string> LiveVolumes { get; init; } = [];
 
+    /// <summary>Gets a record, as JSON, of each file that is the disk of a running VM and was read through qemu.</summary>
+    public IReadOnlyList<string> VmDisks { get; init; } = [];
+
     /// <summary>Gets facts of a later version, kept when the snapshot is written again.</summary>
     public IReadOnlyList<string> Unknown { get; init; } = [];
 
@@ -104,7 +107,7 @@ public sealed record SnapshotFacts
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
-        List<string> volumes = [], shared = [], missed = [], live = [], unknown = [];
+        List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], unknown = [];
         Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
@@ -127,6 +130,7 @@ public sealed record SnapshotFacts
                 case "missed" when value.Length > 0: missed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
                 case "live" when value.Length > 0: live.Add(value); break;
+                case "vm-disk" when value.Length > 0: vmDisks.Add(value); break;
                 case var key when SnapshotCoverage.HasKey(key):
                     coverage.TryAdd(key, []);
                     coverage[key].Add(value);
@@ -138,7 +142,7 @@ public sealed record SnapshotFacts
         return new()
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
-            IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
+            VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy,
         };
     }
@@ -160,6 +164,7 @@ public sealed record SnapshotFacts
         foreach (var source in MissedSources) yield return Fact("missed", source);
         if (IsMachine) yield return Fact("machine", "yes");
         foreach (var volume in LiveVolumes) yield return Fact("live", volume);
+        foreach (var disk in VmDisks) yield return Fact("vm-disk", disk);
         foreach (var entry in Coverage?.Format(Fact) ?? []) yield return entry;
         foreach (var entry in Unknown) yield return entry;
     }

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Machines;
 using Holdfast.Protection.Reporting;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -20,11 +21,12 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         CancellationToken cancellationToken
     )
     {
-        if (choice.Path.Length > 0)
-            throw new UsageException("image-option", "An export is of a whole image.", $"Remove ':{choice.Path}'.");
         var leftOut = VaultWarnings.LeftOut(report.Warn);
         var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter, leftOut, cancellationToken);
         RestoreChecks.CheckCompleteness(report.Warn, choice, snapshot);
+        if (choice.Path.Length > 0 && snapshot.Facts.VmDisks.Count == 0)
+            throw new UsageException("image-option", "An export is of a whole image.", $"Remove ':{choice.Path}'.");
+        snapshot = VmSnapshot.SelectDisk(snapshot, choice.Path);
 
         var meter = new ImageMeter(request.Target, time);
         request = request with { Progress = meter };

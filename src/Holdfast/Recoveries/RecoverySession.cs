@@ -229,7 +229,7 @@ internal sealed partial class RecoverySession : IAsyncDisposable
                 kind,
                 _run.Surroundings.Time.GetUtcNow(),
                 vault?.Backend.Location,
-                [.. Snapshots.Select(one => new RecordedSnapshot(one.Id, one.LastingId, one.Tree.ToString(), one.Tags))]
+                [.. Snapshots.Select(one => RecoverySnapshots.Record(one, _request))]
             )
         );
     }
@@ -239,7 +239,7 @@ internal sealed partial class RecoverySession : IAsyncDisposable
             Record.Id,
             $"recovery {Name} ({Environment.MachineName}:{State.Path})",
             Record.Created,
-            [.. Snapshots.Select(snapshot => snapshot.LastingId)]
+            [.. Snapshots.Select(snapshot => snapshot.LastingId).Distinct()]
         );
 
     private RecoveryStatus Status() =>

@@ -1,6 +1,8 @@
 using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -32,7 +34,7 @@ internal static class RecoverySnapshots
                 cancellationToken
             );
             RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
-            snapshots.Add(snapshot);
+            snapshots.AddRange(Expand(snapshot, choice, request));
         }
 
         return snapshots;
@@ -47,17 +49,28 @@ internal static class RecoverySnapshots
     )
     {
         var all = await LockedVault.SnapshotsAsync(run, vault, cancellationToken);
-        List<Snapshot> snapshots = [.. record.Snapshots.Select(Find)];
-        var choices = request.SnapshotNames.Select(SnapshotChoice.Parse).ToList();
-        if (request.ChooseAsync is null && (choices.Count != snapshots.Count || !choices.Index().All(Matches)))
-            throw OtherSnapshots(request, record);
-        return snapshots;
+        if (request.ChooseAsync is not null)
+            return [.. record.Snapshots.Select(Find)];
+
+        List<Snapshot> found = [.. record.Snapshots.Select(Find)];
+        List<Snapshot> snapshots = [];
+        foreach (var choice in request.SnapshotNames.Select(SnapshotChoice.Parse))
+        {
+            if (snapshots.Count >= found.Count || !Matches((snapshots.Count, choice)))
+                throw OtherSnapshots(request, record);
+            snapshots.AddRange(Expand(found[snapshots.Count], choice, request));
+        }
+
+        var disks = snapshots.Select(one => Record(one, request)).Select(one => (one.Tree, one.Disk));
+        return disks.SequenceEqual(record.Snapshots.Select(one => (one.Tree, one.Disk)))
+            ? snapshots
+            : throw OtherSnapshots(request, record);
 
         bool Matches((int Index, SnapshotChoice Choice) entry) =>
             entry.Choice.IsLatest
-                ? MatchesFilter(snapshots[entry.Index], record.Snapshots[entry.Index])
+                ? MatchesFilter(found[entry.Index], record.Snapshots[entry.Index])
                 : entry.Choice.Name.Length > 0
-                    && new[] { snapshots[entry.Index].Id, record.Snapshots[entry.Index].Id }.Any(id =>
+                    && new[] { found[entry.Index].Id, record.Snapshots[entry.Index].Id }.Any(id =>
                         id.StartsWith(entry.Choice.Name, StringComparison.OrdinalIgnoreCase)
                     );
 
@@ -80,6 +93,15 @@ internal static class RecoverySnapshots
             );
     }
 
+    public static RecordedSnapshot Record(Snapshot snapshot, RecoveryRequest request) =>
+        new(
+            snapshot.Id,
+            snapshot.LastingId,
+            snapshot.Tree.ToString(),
+            snapshot.Tags,
+            request.Kind == RecoveryKind.Vm ? VmSnapshot.SelectedDisk(snapshot)?.Path : null
+        );
+
     public static HoldfastException OtherSnapshots(RecoveryRequest request, RecoveryRecord record) =>
         new(
             ErrorKind.Conflict,
@@ -94,4 +116,18 @@ internal static class RecoverySnapshots
             "Resume it with its original snapshots and filters, choose another state directory, "
                 + $"or first run: holdfast recovery discard {request.StateDirectory}"
         );
+
+    /// <summary>A VM gets one entry for each of its disks in a snapshot of files.</summary>
+    private static IReadOnlyList<Snapshot> Expand(Snapshot snapshot, SnapshotChoice choice, RecoveryRequest request)
+    {
+        if (request.Kind != RecoveryKind.Vm)
+            return [snapshot];
+        return choice.Path.Length > 0 && snapshot.Facts.VmDisks.Count == 0
+            ? throw new UsageException(
+                "vm-disks",
+                $"'{choice.Name}:{choice.Path}' selects a directory, but a VM needs a whole image.",
+                "Remove the colon and the path."
+            )
+            : VmSnapshot.SelectDisks(snapshot, choice.Path);
+    }
 }

@@ -9,7 +9,9 @@ internal sealed class VmOptions
 {
     private readonly Argument<string[]> _snapshots = new("SNAPSHOT")
     {
-        Description = "An image snapshot: its ID or ID prefix, or latest. The first is the boot disk.",
+        Description =
+            "An image snapshot: its ID or ID prefix, or latest. The first is the boot disk. "
+            + "For a backup of running VMs, add :ROLE or :PATH of one disk.",
         Arity = ArgumentArity.OneOrMore,
     };
 
@@ -71,11 +73,6 @@ internal sealed class VmOptions
                 "vm-disks",
                 $"A VM has at most {VmHardware.MaxDisks} disks.",
                 "Name fewer snapshots."
-            ),
-            var names when Array.Find(names, name => name.Contains(':')) is { } name => throw new UsageException(
-                "vm-disks",
-                $"'{name}' selects a directory, but a VM needs a whole image.",
-                "Remove the colon and the path."
             ),
             var names => names,
         };

@@ -9,6 +9,8 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Reporting;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.VirtualMachines;
@@ -144,7 +146,7 @@ internal sealed class VmStartCommand
         // The vault is not repeated as typed, because its URL may hold a password.
         string[] resume =
         [
-            .. session.Snapshots.Select(snapshot => snapshot.ShortId),
+            .. session.Snapshots.Select(VmSnapshot.NameOf),
             "--state",
             path,
             "--vault",
@@ -190,7 +192,7 @@ internal sealed class VmStartCommand
         run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
             run.Report.Line(
                 $"VM {session.Name} is running ({VmTexts.Describe(vm)}) "
-                    + $"from {string.Join(", ", session.Snapshots.Select(one => $"snapshot {one.ShortId}"))}. "
+                    + $"from {string.Join(", ", session.Snapshots.Select(one => $"snapshot {NameText.ForPeople(VmSnapshot.NameOf(one))}"))}. "
                     + $"State: {session.State.Path}. "
                     + $"Screen: {location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"
             )

@@ -81,6 +81,55 @@ public sealed class VirtualMachineTests(ThreeNodesWithDiskAndStandbys lab) : IAs
     }
 
     [ClusterFact]
+    public async Task A_job_without_privileges_backs_up_a_guest_on_another_node_if_it_may_read_all_disks()
+    {
+        const string Vault = "--vault /srv/guest-vault --password-file /srv/guest-key";
+        const string Second = $"{LabVolume.Path}/second.raw";
+        var a = lab["a"];
+        await StartAsync();
+        await a.ShellAsync(
+            $"""
+            rm -rf /srv/guest-vault; echo secret >/srv/guest-key; holdfast vault init {Vault}
+            chown -R nobody /srv/guest-vault /srv/guest-key; chmod 600 /srv/guest-key
+            head -c 1M /dev/urandom >{Second}; chmod a+rX {LabVolume.Path} {Disk} {Second}
+            """
+        );
+        await Cluster.CommandAsync(a, "role", "stop", "vm", "--wait");
+        await Cluster.ApplyAsync(
+            a,
+            $$"""
+            {{Role().Replace($"disks: {Disk}", $"disks: [{Disk}, {Second}]", StringComparison.Ordinal)}}
+            ---
+            kind: Job
+            name: guests
+            run: backup
+            schedule: on-demand
+            vault: /srv/guest-vault
+            password-file: /srv/guest-key
+            paths: [{{Disk}}, {{Second}}]
+            placement: { with: {{LabVolume.Name}} }
+            """
+        );
+        await Cluster.CommandAsync(a, "role", "start", "vm", "--wait");
+        await RunsOnlyOnAsync(a, boots: 2);
+
+        await Cluster.CommandAsync(a, "job", "run", "guests", "--wait");
+        await Cluster.MoveAsync(a, "vm", "b");
+        await Cluster.CommandAsync(a, "job", "run", "guests", "--wait");
+        await a.ShellAsync($"chmod 600 {Second}");
+        var refused = await Cluster.TryCommandAsync(a, "job", "run", "guests", "--wait");
+
+        Assert.Contains("[vm-backup.refused]", refused.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "second.raw: read 0 ",
+            await a.ShellAsync("cat /var/lib/holdfast/log/guests.log"),
+            StringComparison.Ordinal
+        );
+        await a.ShellAsync($"holdfast dump latest {Second} {Vault} | cmp - {Second}");
+        await RunsOnlyOnAsync(lab["b"], boots: 2);
+    }
+
+    [ClusterFact]
     public async Task A_new_agent_on_the_target_keeps_the_guest_that_was_handed_over_to_it()
     {
         await StartAsync();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Cluster.Naming;
 using Holdfast.Linux.Network;
 using Holdfast.Linux.Qemu;
@@ -169,6 +170,7 @@ internal sealed class GuestMonitor : IDisposable
         };
         await ExecuteAsync("migrate-set-parameters", parameters, cancellationToken);
         await EnableAsync("auto-converge", cancellationToken);
+        await IncludeBitmapsAsync(cancellationToken);
         if (!SocketTransfer.TrySend(_stream.Socket, connection.Socket))
             return "it did not accept the connection to the target";
         await ExecuteAsync("getfd", new() { ["fdname"] = Connection }, cancellationToken);
@@ -213,6 +215,52 @@ internal sealed class GuestMonitor : IDisposable
         throw _exited();
     }
 
+    public async Task<JsonNode?> ExecuteAsync(
+        string command,
+        JsonObject? arguments,
+        CancellationToken cancellationToken
+    )
+    {
+        var reply = await _qmp.SendAsync(command, arguments).WaitAsync(cancellationToken) ?? throw _exited();
+        return reply["error"] is { } error
+            ? throw ResourceFailure.Of("start-failed", $"qemu failed in {command}: {(string?)error["desc"]}")
+            : reply["return"];
+    }
+
+    /// <summary>Runs a command whose error means that there was nothing to do.</summary>
+    public Task TryExecuteAsync(string command, JsonObject? arguments, CancellationToken cancellationToken) =>
+        _qmp.SendAsync(command, arguments).WaitAsync(cancellationToken);
+
+    public async Task<JsonArray> BlockNodesAsync(CancellationToken cancellationToken) =>
+        (await ExecuteAsync("query-named-block-nodes", new() { ["flat"] = true }, cancellationToken))!.AsArray();
+
+    /// <summary>Has the next migration send the dirty bitmaps that exist only in memory.</summary>
+    public async Task IncludeBitmapsAsync(CancellationToken cancellationToken)
+    {
+        JsonNode[] mapping =
+        [
+            .. from disk in GuestDisk.Parse(await BlockNodesAsync(cancellationToken))
+            let bitmaps = BitmapPlan
+                .ToMigrate(disk)
+                .Select(JsonNode (name) => new JsonObject { ["name"] = name, ["alias"] = name })
+                .ToArray()
+            where bitmaps.Length > 0
+            select new JsonObject
+            {
+                ["node-name"] = disk.Node,
+                ["alias"] = disk.Node,
+                ["bitmaps"] = new JsonArray(bitmaps),
+            },
+        ];
+        if (mapping.Length > 0)
+            await EnableAsync("dirty-bitmaps", cancellationToken);
+        await ExecuteAsync(
+            "migrate-set-parameters",
+            new() { ["block-bitmap-mapping"] = new JsonArray(mapping) },
+            cancellationToken
+        );
+    }
+
     public void Dispose() => _stream.Dispose();
 
     private static string UriOf(string address, int port) =>
@@ -251,18 +299,6 @@ internal sealed class GuestMonitor : IDisposable
             new() { ["capabilities"] = new JsonArray(enabled) },
             cancellationToken
         );
-    }
-
-    private async Task<JsonNode?> ExecuteAsync(
-        string command,
-        JsonObject? arguments,
-        CancellationToken cancellationToken
-    )
-    {
-        var reply = await _qmp.SendAsync(command, arguments).WaitAsync(cancellationToken) ?? throw _exited();
-        return reply["error"] is { } error
-            ? throw ResourceFailure.Of("start-failed", $"qemu failed in {command}: {(string?)error["desc"]}")
-            : reply["return"];
     }
 
     private async Task PauseAsync(Task nextEvent, CancellationToken cancellationToken) =>

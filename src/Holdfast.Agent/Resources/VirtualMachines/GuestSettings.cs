@@ -12,6 +12,7 @@ internal static class GuestSettings
     // Changing either default would change the hardware of existing guests, and break their migration in an upgrade.
     public const string DefaultMachine = "pc-q35-7.2";
     public const string DefaultCpuModel = "Westmere";
+    public const string GuestAgentKey = "guest-agent";
 
     private const string NatMacAddress = "52:54:00:12:34:56";
 
@@ -28,6 +29,8 @@ internal static class GuestSettings
     /// <summary>The files that every owner must share, as normalized paths.</summary>
     public static IEnumerable<string> FilesOf(ResourceSpec resource) =>
         resource.Phrases("disks").Append(resource.Text("uefi-variables")).OfType<string>().Select(Path.GetFullPath);
+
+    public static bool HasGuestAgent(ResourceSpec resource) => Booleans.Parse(resource.Text(GuestAgentKey)) == true;
 
     public static long BytesPerSecondOf(ResourceSpec resource) =>
         resource.Text("migration-bandwidth") is { } text && ByteSize.TryParseRate(text, out var rate)

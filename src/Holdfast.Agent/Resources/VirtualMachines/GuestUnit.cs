@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
+using Holdfast.Cluster.Naming;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Qemu;
 
@@ -29,17 +31,23 @@ internal sealed class GuestUnit
     public GuestUnit(ResourceContext context)
     {
         _context = context;
-        _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Node}/{context.Unit}")))[..16];
+        _id = IdOf(context.Node, context.Unit);
+        Files = FilesOf(context.RunDirectory, context.Node, context.Unit);
         _digest = ResourceDigest.Of(VirtualMachineType.Instance, context.Resource);
         _log = new(ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name));
     }
 
-    public string RuntimeDirectory => Path.Join(_context.RunDirectory, "vms", _id);
+    public GuestFiles Files { get; }
+
+    public string RuntimeDirectory => Files.Directory;
 
     // A monitor serves one client at a time, so the resource and the migration each have their own.
     public string ControlSocket => Path.Join(RuntimeDirectory, "control");
 
-    public string MigrationSocket => Path.Join(RuntimeDirectory, "migration");
+    public string MigrationSocket => Files.Monitor;
+
+    public static GuestFiles FilesOf(string runDirectory, NodeName node, string unit) =>
+        new(Path.Join(runDirectory, "vms", IdOf(node, unit)));
 
     /// <summary>Whether a unit runs this declaration at this epoch, booted here or received.</summary>
     public bool Matches(HeldUnit held) =>
@@ -59,9 +67,11 @@ internal sealed class GuestUnit
     {
         await KillAsync(cancellationToken);
         Directory.CreateDirectory(RuntimeDirectory, OwnerOnly);
+        Files.DeleteMarkers();
         var vm = GuestSettings.DefinitionOf(_context.Resource, _id) with
         {
             MonitorSockets = [ControlSocket, MigrationSocket],
+            GuestAgentSocket = GuestSettings.HasGuestAgent(_context.Resource) ? Files.GuestAgent : null,
             IsIncoming = migration is not null,
         };
         string[] prepare = vm is { Hardware.Firmware: Firmware.Uefi, IsIncoming: false }
@@ -97,6 +107,9 @@ internal sealed class GuestUnit
 
     public Task KillAsync(CancellationToken cancellationToken) =>
         StopAsync(SignalNames.Kill, TimeSpan.Zero, cancellationToken);
+
+    private static string IdOf(NodeName node, string unit) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{node}/{unit}")))[..16];
 
     private Task StopAsync(int signal, TimeSpan grace, CancellationToken cancellationToken) =>
         _context

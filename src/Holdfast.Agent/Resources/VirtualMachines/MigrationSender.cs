@@ -14,6 +14,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private GuestMonitor? _qemu;
+    private IDisposable? _backupsSuspended;
 
     /// <summary>A handover whose commit was sent can still arrive, until another change of the placement is seen.</summary>
     private bool _mayHaveHandedOver = attempt.IsInherited;
@@ -46,6 +47,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         finally
         {
             _qemu?.Dispose();
+            _backupsSuspended?.Dispose();
         }
     }
 
@@ -53,6 +55,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
 
     private async Task SendAsync(MigrationConnection connection, CancellationToken cancellationToken)
     {
+        _backupsSuspended = await services.Backups.SuspendAsync(_unit.Files, cancellationToken);
         var qemu = _qemu = await _unit.ConnectAsync(_unit.MigrationSocket, cancellationToken);
         _connected.SetResult(qemu);
         await attempt.WaitUntilAsync(() => attempt.Current?.Stage == MigrationStage.Listening, cancellationToken);

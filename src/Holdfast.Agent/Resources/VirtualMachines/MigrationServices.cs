@@ -1,4 +1,5 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -20,6 +21,8 @@ internal sealed record MigrationServices
     public required EventJournal Journal { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    public required GuestBackups Backups { get; init; }
 
     /// <summary>Gets the node's certificates; null with the embedded store, which has no other nodes.</summary>
     public required NodeKeys? Keys { get; init; }

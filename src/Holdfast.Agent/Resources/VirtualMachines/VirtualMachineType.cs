@@ -52,6 +52,10 @@ internal sealed partial class VirtualMachineType : IResourceType
             Requirement = text =>
                 Machine().IsMatch(text) ? null : $"a version of q35, such as {GuestSettings.DefaultMachine}",
         },
+        RecoveryKey.Flag(
+            GuestSettings.GuestAgentKey,
+            "Whether the guest has a channel for qemu-guest-agent, which freezes its file systems for backups. The default is no."
+        ),
         new("vnc", "The loopback ADDRESS:PORT of a VNC server for the screen. The default is none.")
         {
             Requirement = text =>
@@ -93,6 +97,9 @@ internal sealed partial class VirtualMachineType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [.. HardwareKeys.Select(key => key.Rule), .. MigrationKeys.Select(key => key.Rule with { InPlace = true })];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        resource.Text(GuestSettings.GuestAgentKey) is null ? [] : [(GuestSettings.GuestAgentKey, 3)];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {

@@ -59,6 +59,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets every shared volume of the cluster, wherever it is attached. Only a machine backup is told.</summary>
     public ImmutableArray<AttachedVolume> Shared { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the cluster's VM roles. Only a backup of files is told.</summary>
+    public ImmutableArray<VirtualMachines.AssignedVm> VirtualMachines { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Gets the agent's state directory. Only a machine backup is told.</summary>
     public string? StateDirectory { get; init; }
 

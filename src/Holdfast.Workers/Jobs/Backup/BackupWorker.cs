@@ -164,9 +164,12 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
                     Instant = held.WithInstant(place).Instant,
                 }
             );
-        assignment.RequireReachable(held, left, hasGuests: false);
+        var guests = new VmBackups(vault, assignment, talk, time);
+        await guests.RunAsync(new(host, directories, left, machine is not null), last.Values, reading.Token);
+        assignment.RequireReachable(held, left, hasGuests: guests.Files.Count > 0);
         var request = new BackupRequest
         {
+            Prepared = guests.Files,
             Sources = [.. places.Select(source => source with { Parent = last.GetValueOrDefault(source.Path)?.Tree })],
             Filter = left,
             Databases = new(time)
@@ -208,6 +211,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         );
         if (machine is not null)
             marked = marked with { Facts = machine.Label(marked.Facts) };
+        marked = marked with { Facts = guests.Label(marked.Facts, result) };
         var volumes = machine is null
             ? HeldVolumes.OfTrees(assignment.Attached, directories, left)
             : ([], SnapshotRest.Node);

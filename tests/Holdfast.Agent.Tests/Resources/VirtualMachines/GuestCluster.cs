@@ -3,6 +3,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
@@ -203,6 +204,8 @@ internal sealed class GuestCluster : IClusterStore
 
         public NodeKeys Keys { get; }
 
+        public GuestBackups Backups { get; private set; } = null!;
+
         public QemuLeash Leash { get; } = new();
 
         public ResourceContext Context =>
@@ -251,6 +254,7 @@ internal sealed class GuestCluster : IClusterStore
                     Registry = new(_cluster),
                     Journal = _cluster.Journal,
                     Time = _cluster._clock,
+                    Backups = Backups = new(new(Path.Join(_cluster.Root, $"scratch-{Name}")), Time),
                     Keys = Keys,
                     IncarnationFor = _ => 1,
                     CreateContext = ContextOf,

@@ -3,9 +3,11 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.VirtualMachines;
 using Holdfast.Linux.Qemu;
 using Holdfast.Store;
 using Node = Holdfast.Agent.Tests.Resources.VirtualMachines.GuestCluster.GuestNode;
@@ -50,6 +52,49 @@ public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
 
         await A.Resource().OfflineAsync(_cluster.Token);
         Assert.Equal((1, 0, 1), (_cluster.Guest.Boots, _cluster.Guest.Conflicts, _cluster.Guest.Shutdowns));
+    }
+
+    [Fact]
+    public async Task A_migration_ends_a_backup_and_takes_the_dirty_bitmap_along()
+    {
+        await _cluster.StartAsync();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var first = await CaptureAsync(A, since: null);
+        var before = await VmBackupProtocol.ReadReplyAsync(first.GetStream(), _cluster.Token);
+
+        await _cluster.RequestAsync(B);
+        await _cluster.ReachesAsync(MigrationStage.HandedOver);
+        await ResumesOnAsync(A, B);
+        using var second = await CaptureAsync(B, before.Checkpoint);
+
+        var ended = await VmBackupProtocol.ReadReplyAsync(first.GetStream(), _cluster.Token);
+        var after = await VmBackupProtocol.ReadReplyAsync(second.GetStream(), _cluster.Token);
+        Assert.Equal("the guest is being migrated", ended.Error);
+        Assert.Null(Assert.Single(before.Disks!).Changes);
+        Assert.NotNull(Assert.Single(after.Disks!).Changes);
+
+        async Task<TcpClient> CaptureAsync(Node node, string? since)
+        {
+            var (worker, disk) = (new TcpClient(), Path.Join(_cluster.Root, "disk.img"));
+            await worker.ConnectAsync((IPEndPoint)listener.LocalEndpoint, _cluster.Token);
+            var agent = await listener.AcceptTcpClientAsync(_cluster.Token);
+            var request = new VmBackupRequest(VmBackupRequest.CurrentVersion, "orders")
+            {
+                Since = since is null ? null : new Dictionary<string, string> { [disk] = since },
+            };
+            _ = ServeAsync();
+            return worker;
+
+            async Task ServeAsync()
+            {
+                using (agent)
+                {
+                    var guest = new BackupGuest(new GuestUnit(node.Context).Files, [disk], HasGuestAgent: false);
+                    await node.Backups.ServeAsync(agent.GetStream(), request, guest, _cluster.Token);
+                }
+            }
+        }
     }
 
     [Theory]
