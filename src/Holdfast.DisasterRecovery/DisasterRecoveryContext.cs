@@ -14,6 +14,7 @@ namespace Holdfast.DisasterRecovery;
 internal sealed class DisasterRecoveryContext : IDisposable
 {
     private readonly Dictionary<string, RemoteClusterClient> _remotes = [];
+    private readonly Dictionary<string, string> _fixedManifests = [];
     private IReadOnlyList<Snapshot>? _snapshots;
     private AvailableBlobs? _blobs;
 
@@ -40,6 +41,11 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>Gets the node whose job runs a confirmed plan; null while a plan is made for a user to review.</summary>
     public string? ConfirmedOn { get; init; }
+
+    /// <summary>Gets or sets the time of <c>--as-of</c>. It applies to planning; steps use the plan's snapshots.</summary>
+    public DateTimeOffset? AsOf { get; set; }
+
+    public ManifestCatalog Manifests => field ??= new(Vault, SnapshotsAsync);
 
     public required TimeProvider Time { get; init; }
 
@@ -81,16 +87,48 @@ internal sealed class DisasterRecoveryContext : IDisposable
         }
     }
 
+    /// <summary>The selector for a cluster's data, with <see cref="AsOf"/>.</summary>
+    public SnapshotSelector SelectorFor(ClusterLayout cluster) =>
+        cluster.SelectorAt(Time.GetUtcNow()) with
+        {
+            AsOf = AsOf,
+        };
+
     /// <summary>The newest manifest of the chosen cluster, or of the only cluster in the vault.</summary>
     /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
     public async Task<ClusterManifest> RequireManifestAsync(CancellationToken cancellationToken) =>
-        await FindManifestAsync(ClusterChoice, cancellationToken) ?? throw ManifestStore.NotFound(ClusterChoice);
+        await FindManifestAsync(ClusterChoice, cancellationToken) ?? throw Manifests.NotFound(ClusterChoice);
 
+    /// <summary>A cluster's newest manifest. It ignores <see cref="AsOf"/>, because it gives access to the running cluster.</summary>
     /// <param name="cluster">A name or ID; null for the only cluster in the vault.</param>
     public async Task<ClusterManifest?> FindManifestAsync(string? cluster, CancellationToken cancellationToken) =>
-        ManifestStore.FindLatest(await SnapshotsAsync(cancellationToken), cluster) is { } snapshot
+        await SelectManifestAsync(cluster, asOf: null, cancellationToken) is { } snapshot
             ? await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken)
             : null;
+
+    /// <summary>What is recorded about a running cluster's disks, also by a predecessor.</summary>
+    public async Task<ClusterLayout?> FindRecordedLayoutAsync(
+        ClusterLayout cluster,
+        CancellationToken cancellationToken
+    ) =>
+        await Manifests.SelectAsync(cluster.SelectorAt(Time.GetUtcNow()), cancellationToken) is { } snapshot
+            ? (await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken)).Layout
+            : null;
+
+    /// <summary>The chosen cluster's manifest at <see cref="AsOf"/>.</summary>
+    /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
+    public async Task<(Snapshot Snapshot, ClusterManifest Manifest)> RequireManifestAsOfAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshot = await SelectManifestAsync(ClusterChoice, AsOf, cancellationToken)
+            ?? throw Manifests.NotFound(ClusterChoice);
+        return (snapshot, await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken));
+    }
+
+    /// <summary>Fixes the manifest of a cluster that is restored from it, and so accepts only its certificate.</summary>
+    /// <param name="snapshot">The manifest's lasting ID.</param>
+    public void UseManifest(string clusterId, string snapshot) => _fixedManifests[clusterId] = snapshot;
 
     /// <summary>The local agent if it belongs to the cluster, or else a TLS client from the cluster's manifest.</summary>
     public async Task<IClusterClient> ConnectAsync(string clusterId, CancellationToken cancellationToken)
@@ -99,7 +137,7 @@ internal sealed class DisasterRecoveryContext : IDisposable
             return known;
         if ((await FindLocalLayoutAsync(cancellationToken))?.Id == clusterId)
             return LocalAgent!;
-        var manifest = await FindManifestAsync(clusterId, cancellationToken) ?? throw ManifestStore.NotFound(clusterId);
+        var manifest = await FindManifestAsync(clusterId, cancellationToken) ?? throw Manifests.NotFound(clusterId);
         return _remotes[clusterId] = new RemoteClusterClient(manifest, Time);
     }
 
@@ -107,5 +145,19 @@ internal sealed class DisasterRecoveryContext : IDisposable
     {
         foreach (var remote in _remotes.Values)
             remote.Dispose();
+    }
+
+    private async Task<Snapshot?> SelectManifestAsync(
+        string? cluster,
+        DateTimeOffset? asOf,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = Time.GetUtcNow();
+        if (await Manifests.FindClusterAsync(cluster, now, cancellationToken) is not { } id)
+            return null;
+        return _fixedManifests.TryGetValue(id, out var planned)
+            ? (await SnapshotsAsync(cancellationToken)).FirstOrDefault(one => one.LastingId == planned)
+            : await Manifests.SelectAsync(new(now) { Cluster = id, AsOf = asOf }, cancellationToken);
     }
 }

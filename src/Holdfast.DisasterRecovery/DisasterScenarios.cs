@@ -5,12 +5,12 @@ internal static class DisasterScenarios
 {
     public static IReadOnlyList<IDisasterScenario> All { get; } =
     [
-        new Nodes.NodeScenario(),
-        new Sites.NodesScenario(),
-        new Volumes.VolumeScenario(),
-        new Storage.StorageScenario(),
-        new Sites.SiteScenario(),
-        new Storage.FailbackScenario(),
+        new SelectingScenario(new Nodes.NodeScenario()),
+        new SelectingScenario(new Sites.NodesScenario()),
+        new SelectingScenario(new Volumes.VolumeScenario()),
+        new SelectingScenario(new Storage.StorageScenario()),
+        new SelectingScenario(new Sites.SiteScenario()),
+        new SelectingScenario(new Storage.FailbackScenario()),
     ];
 
     /// <exception cref="HoldfastException">Code <c>recover.scenario-unknown</c>.</exception>

@@ -27,6 +27,7 @@ internal interface IDisasterScenario
     Task<string> CancelAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken);
 
     /// <summary>This scenario's section of a cluster's runbook, as lines of Markdown without a heading.</summary>
+    /// <param name="snapshots">Those that the cluster's selector accepts, newest first.</param>
     IEnumerable<string> RunbookSection(ClusterManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault);
 }
 

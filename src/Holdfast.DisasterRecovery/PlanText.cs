@@ -1,5 +1,6 @@
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Reporting;
 
 namespace Holdfast.DisasterRecovery;
 
@@ -21,7 +22,7 @@ internal static class PlanText
 
     public static string Describe(RecoverySnapshot snapshot, DateTimeOffset now) =>
         $"{snapshot.Item}: {(snapshot.ListedId ?? snapshot.Id)[..8]} from {Phrases.Instant(snapshot.Time)} ({Approximate(now - snapshot.Time)} old), "
-        + $"{snapshot.Kind}, {SizeText.Format(snapshot.Bytes)}, host {snapshot.Host}";
+        + $"{snapshot.Kind}, {SizeText.Format(snapshot.Bytes)}, host {snapshot.Host}, consistency {snapshot.Consistency ?? "unknown"}";
 
     /// <summary>The command that resumes a recovery, without its password option.</summary>
     public static string CommandOf(DisasterRecoveryJournal journal)
@@ -53,5 +54,7 @@ internal static class PlanText
         : $"{span.TotalDays:0} days";
 
     private static IEnumerable<string> Section(string title, IEnumerable<string> lines) =>
-        lines.ToList() is { Count: > 0 } all ? ["", $"{title}:", .. all.Select(line => $"  {line}")] : [];
+        lines.ToList() is { Count: > 0 } all
+            ? ["", $"{title}:", .. all.Select(line => $"  {NameText.ForPeople(line)}")]
+            : [];
 }

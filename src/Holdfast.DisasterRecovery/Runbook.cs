@@ -14,15 +14,23 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault,
         IEnumerable<IDisasterScenario> scenarios,
-        DateTimeOffset now
+        SnapshotSelector selector
     )
     {
         var layout = manifest.Layout;
+        List<Snapshot> eligible = [.. snapshots.Where(selector.Accepts).OrderByDescending(one => one.Time)];
+        string[] asOf = selector.AsOf is { } time
+            ?
+            [
+                $"It lists the snapshots as of {Phrases.Instant(time)}. To use them, add `--as-of '{Phrases.Instant(time)}'` to each command.",
+            ]
+            : [];
         string[] lines =
         [
             $"# Recovery runbook for cluster {layout.Name}",
             "",
-            $"Written {Phrases.Instant(now)} from the manifest of {Phrases.Instant(manifest.Created)}.",
+            $"Written {Phrases.Instant(selector.Now)} from the manifest of {Phrases.Instant(manifest.Created)}.",
+            .. asOf,
             "",
             "## What you need",
             "",
@@ -42,7 +50,7 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
             .. Table(["Volume", "Device", "Size", "Content", "WWID", "Possible owners"], layout.Volumes.Select(RowOf)),
             .. scenarios.SelectMany(scenario =>
                 (IEnumerable<string>)
-                    ["", $"## {scenario.Info.Situation}", "", .. scenario.RunbookSection(manifest, snapshots, vault)]
+                    ["", $"## {scenario.Info.Situation}", "", .. scenario.RunbookSection(manifest, eligible, vault)]
             ),
         ];
         return new(layout.Name, manifest.Created, string.Join('\n', lines));

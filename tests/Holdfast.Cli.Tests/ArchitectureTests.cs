@@ -21,7 +21,10 @@ public sealed class ArchitectureTests
 
     [Theory]
     [InlineData("Holdfast.Workers", "DiskInspector")]
-    [InlineData("Holdfast.DisasterRecovery", "DeclarationReader DiskInspector MachineGauge ReplacementToken")]
+    [InlineData(
+        "Holdfast.DisasterRecovery",
+        "DeclarationReader DiskEncryption DiskInspector MachineGauge ReplacementToken"
+    )]
     public void A_service_uses_only_the_agents_stateless_readers(string assembly, string types) =>
         Assert.Equal(types, string.Join(' ', TypesUsedBy(assembly, "Holdfast.Agent").Order()));
 

@@ -45,7 +45,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         var response = new RestoreResponse(backup.Cluster.Name, backup.TakenAt, backup.TakenBy, another, [.. steps.Select(step => new RestoreChange(step.Key, step.Action.ToString().ToLowerInvariant()))]);
         if (request.DryRun) return response;
 
-        if (another && !steps.IsEmpty) await OutgrowAsync(settings, settingsRecord.Revision, backup.Cluster.Generation, cancellationToken);
+        if (another && !steps.IsEmpty) await OutgrowAsync(settings, settingsRecord.Revision, backup.Cluster, cancellationToken);
         var written = 0;
         foreach (var transaction in RestorePlan.Transactions(steps, present))
         {
@@ -101,10 +101,10 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         }
     }
 
-    /// <summary>What the other cluster's roles wrote carries its epochs; those of this one must be greater from now on.</summary>
-    private async Task OutgrowAsync(ClusterSettings settings, long revision, int generation, CancellationToken cancellationToken)
+    /// <summary>What the other cluster's roles wrote carries its epochs; those of this one must be greater from now on. Its snapshots become this one's.</summary>
+    private async Task OutgrowAsync(ClusterSettings settings, long revision, ClusterSettings former, CancellationToken cancellationToken)
     {
-        var next = settings with { Generation = Generations.Fresh(Math.Max(settings.Generation, generation), time.GetUtcNow()) };
+        var next = settings.Succeeding(former, time.GetUtcNow()) with { Generation = Generations.Fresh(Math.Max(settings.Generation, former.Generation), time.GetUtcNow()) };
         if (await local.RetryingRegistry.PutAsync(RegistryKeys.Settings, next, RegistryJson.Default.ClusterSettings, revision, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(0, 0);
     }
 

@@ -32,6 +32,7 @@ internal static class ClusterLayouts
             ]
         )
         {
+            Predecessors = view.Settings?.Predecessors ?? [],
             Vaults =
             [
                 .. view

@@ -95,7 +95,12 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
         {
             Hostname = original.Hostname,
             Tags = [.. snapshot.Tags, .. original.Tags.Where(NamesChain)],
-            Facts = snapshot.Facts with { Volumes = original.Facts.Volumes, Rest = original.Facts.Rest },
+            Facts = snapshot.Facts with
+            {
+                Volumes = original.Facts.Volumes,
+                Rest = original.Facts.Rest,
+                Cluster = original.Facts.Cluster,
+            },
         };
 
     private static bool NamesChain(string tag) =>

@@ -6,6 +6,8 @@ namespace Holdfast.Cluster.Settings;
 /// <summary>What holds for the whole cluster: key <c>settings/cluster</c>.</summary>
 public sealed record ClusterSettings
 {
+    private const int PredecessorsFormat = 3;
+
     /// <summary>Gets the id, made once by <c>cluster create</c>.</summary>
     public required string Id { get; init; }
 
@@ -34,4 +36,15 @@ public sealed record ClusterSettings
     /// <summary>Gets whether failed roles without a quarantine of their own are retried. Set when a cluster is created.</summary>
     [SinceFormat(2)]
     public bool RetryFailedRoles { get; init; }
+
+    /// <summary>Gets the clusters that this one was restored from, directly or through others; null for none.</summary>
+    [SinceFormat(PredecessorsFormat)]
+    public IReadOnlyList<ClusterPredecessor>? Predecessors { get; init; }
+
+    /// <summary>Records that a backup of another cluster is restored into this one, if the record format allows it.</summary>
+    public ClusterSettings Succeeding(ClusterSettings former, DateTimeOffset now)
+    {
+        ClusterPredecessor[] all = [new(former.Id, now), .. former.Predecessors ?? [], .. Predecessors ?? []];
+        return Format < PredecessorsFormat ? this : this with { Predecessors = [.. all.Where(one => one.Id != Id).DistinctBy(one => one.Id)] };
+    }
 }

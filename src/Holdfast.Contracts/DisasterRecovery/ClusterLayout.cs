@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Settings;
 
 namespace Holdfast.Contracts.DisasterRecovery;
 
@@ -13,6 +14,13 @@ public sealed record ClusterLayout(
 {
     /// <summary>Gets the vaults of its jobs, as the nodes reach them.</summary>
     public IReadOnlyList<LayoutVault> Vaults
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
+    /// <summary>Gets the clusters that it was restored from, whose snapshots a recovery accepts.</summary>
+    public IReadOnlyList<ClusterPredecessor> Predecessors
     {
         get;
         init => field = value ?? [];

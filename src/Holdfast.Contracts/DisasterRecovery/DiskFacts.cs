@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.DisasterRecovery;
 
 /// <summary>A block device or image file, as one machine sees it.</summary>
@@ -8,6 +10,10 @@ public sealed record DiskFacts(string Path, long Bytes)
     public string? StablePath { get; init; }
 
     public string? Wwid { get; init; }
+
+    /// <summary>Gets whether it is a dm-crypt device or lies on one. Earlier releases did not record it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsEncrypted { get; init; }
 
     /// <summary>Gets the signature on it: a file system, a partition table, or a RAID, LVM or LUKS header.</summary>
     public string? Content { get; init; }

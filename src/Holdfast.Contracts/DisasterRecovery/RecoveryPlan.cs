@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Contracts.DisasterRecovery;
 
@@ -113,6 +114,7 @@ public sealed record RecoveryPlan
 /// <param name="Host">The host name that the snapshot records.</param>
 /// <param name="Bytes">The size of its data.</param>
 /// <param name="ListedId">Its ID in <c>holdfast snapshots</c>, which differs after a copy or a change of tags.</param>
+/// <param name="Consistency"><c>application</c>, <c>crash</c>, <c>live</c> or <c>unknown</c>; absent in plans of earlier releases.</param>
 public sealed record RecoverySnapshot(
     string Id,
     string Item,
@@ -120,7 +122,8 @@ public sealed record RecoverySnapshot(
     string Host,
     DateTimeOffset Time,
     long Bytes,
-    string? ListedId = null
+    string? ListedId = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Consistency = null
 );
 
 /// <param name="Id">Unique within the plan. The journal records it.</param>

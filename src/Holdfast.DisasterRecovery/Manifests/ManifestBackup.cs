@@ -26,7 +26,7 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
     {
         var begun = time.GetUtcNow();
         var layout = await agent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
-        var previous = await ReadPreviousAsync(snapshots, layout.Id, cancellationToken);
+        var previous = await ReadPreviousAsync(snapshots, layout, cancellationToken);
         var keys = await agent.CallAsync(DisasterRecoveryApi.GetKeys, cancellationToken);
 
         // Before the configuration is read, so that it contains the certificate's grant.
@@ -56,13 +56,13 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
 
     private async Task<ClusterManifest?> ReadPreviousAsync(
         IReadOnlyList<Snapshot> snapshots,
-        string clusterId,
+        ClusterLayout layout,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return ManifestStore.FindLatest(snapshots, clusterId) is { } snapshot
+            return ManifestStore.Select(snapshots, layout.SelectorAt(time.GetUtcNow())).Snapshot is { } snapshot
                 ? await ManifestStore.ReadAsync(vault, snapshot, cancellationToken)
                 : null;
         }

@@ -19,25 +19,24 @@ internal static class ManifestStore
 
     public static string PathOf(ClusterLayout cluster) => $"/{Root}/{cluster.Name}/{cluster.Id}/{FileName}";
 
-    /// <param name="cluster">A name or ID; null for the only cluster in the vault.</param>
-    /// <exception cref="HoldfastException">Code <c>manifest.ambiguous</c>.</exception>
-    public static Snapshot? FindLatest(IEnumerable<Snapshot> snapshots, string? cluster)
+    /// <summary>Selects a manifest of the selector's cluster. A predecessor's serves only until it has its own.</summary>
+    public static SelectedSnapshot Select(IEnumerable<Snapshot> snapshots, SnapshotSelector selector)
     {
-        var latest = (
+        // The path names the cluster in the manifests of every release.
+        var byCluster = (
             from snapshot in snapshots
-            let owner = ClusterOf(snapshot)
-            where owner is { } known && (cluster is null || cluster == known.Name || cluster == known.Id)
-            group snapshot by owner!.Value into chain
-            select (Cluster: chain.Key, Snapshot: chain.MaxBy(snapshot => snapshot.Time)!)
-        ).ToList();
-        return latest.Count <= 1
-            ? latest.FirstOrDefault().Snapshot
-            : throw new HoldfastException(
-                ErrorKind.Invalid,
-                "manifest.ambiguous",
-                $"The vault has manifests of several clusters: {string.Join(", ", latest.Select(one => $"{one.Cluster.Name} (ID {one.Cluster.Id})"))}.",
-                "Choose one with --cluster NAME or --cluster ID."
-            );
+            let owner = ClusterOf(snapshot)?.Id
+            where owner is not null
+            select snapshot with
+            {
+                Facts = snapshot.Facts with { Cluster = owner },
+            }
+        ).ToLookup(snapshot => snapshot.Facts.Cluster);
+        var own = byCluster[selector.Cluster];
+        var candidates = own.Any(selector.Accepts)
+            ? own
+            : own.Concat(selector.Predecessors.Keys.SelectMany(id => byCluster[id]));
+        return selector.Select(candidates, "the cluster manifest");
     }
 
     /// <exception cref="HoldfastException">Code <c>manifest.unreadable</c>, or what the vault says.</exception>
@@ -106,6 +105,8 @@ internal static class ManifestStore
             Facts = new()
             {
                 Type = SnapshotType.Full,
+                Consistency = SnapshotConsistency.Application,
+                Cluster = manifest.Layout.Id,
                 UsedBytes = content.Length,
                 DeltaBytes = result.Counts.AddedBytes,
             },
@@ -120,6 +121,6 @@ internal static class ManifestStore
             "Store one by running 'holdfast recover protect' on a node, or add a cluster item to a policy."
         );
 
-    private static (string Name, string Id)? ClusterOf(Snapshot snapshot) =>
+    public static (string Name, string Id)? ClusterOf(Snapshot snapshot) =>
         snapshot.Paths is [var path] && path.Split('/') is ["", Root, var name, var id, FileName] ? (name, id) : null;
 }

@@ -7,15 +7,37 @@ namespace Holdfast.DisasterRecovery.Nodes;
 /// <summary>Finds and describes the machine backups of nodes, for any scenario.</summary>
 internal static class MachineBackups
 {
-    /// <summary>Returns those of a node outside the trash, newest first.</summary>
+    /// <summary>Returns those of a node, newest first.</summary>
     public static IEnumerable<Snapshot> Of(IEnumerable<Snapshot> snapshots, string node) =>
-        snapshots
-            .Where(one => one.Facts.IsMachine && one.Facts.Node == node && one.DeleteAfter() is null)
-            .OrderByDescending(one => one.Time);
+        snapshots.Where(one => one.Facts.IsMachine && one.Facts.Node == node).OrderByDescending(one => one.Time);
+
+    /// <summary>Selects the backup of a cluster's node. A predecessor's has another identity, and could not rejoin.</summary>
+    public static async Task<SelectedSnapshot> SelectAsync(
+        DisasterRecoveryContext context,
+        string clusterId,
+        string node,
+        CancellationToken token
+    )
+    {
+        var selector = SelectorOf(context) with { Cluster = clusterId };
+        List<Snapshot> candidates = [];
+        foreach (var snapshot in Of(await context.SnapshotsAsync(token), node))
+        {
+            // Earlier releases name the cluster only in the description. What is skipped anyway may be unreadable.
+            var isKnown = snapshot.Facts.Cluster is not null || !selector.Accepts(snapshot);
+            candidates.Add(
+                isKnown ? snapshot : WithCluster(await MachineSnapshot.OpenAsync(context.Vault, snapshot, token))
+            );
+            if (selector.Accepts(candidates[^1]))
+                break;
+        }
+
+        return selector.Select(candidates, $"machine {node}");
+    }
 
     /// <param name="choice">An ID or ID prefix; null for the node's newest.</param>
     /// <exception cref="HoldfastException"><c>machine.*</c> or <c>snapshot.*</c>.</exception>
-    public static async Task<MachineSnapshot> FindAsync(
+    public static async Task<(MachineSnapshot Machine, IReadOnlyList<string> Warnings)> FindAsync(
         DisasterRecoveryContext context,
         string node,
         string? choice,
@@ -23,61 +45,38 @@ internal static class MachineBackups
     )
     {
         var all = await context.SnapshotsAsync(token);
-        var candidates = Of(all, node).ToList();
         if (choice is not (null or "latest"))
-        {
-            var chosen = await MachineSnapshot.OpenAsync(
-                context.Vault,
+            return await OpenNamedAsync(
+                context,
+                node,
                 SnapshotChoice.Parse(choice).Find(all, SnapshotFilter.All),
                 token
             );
-            return chosen.Snapshot.Facts.Node == node
-                ? chosen
-                : throw new HoldfastException(
-                    ErrorKind.Invalid,
-                    "machine.other-node",
-                    $"Snapshot {chosen.Snapshot.ShortId} is of {chosen.Snapshot.Facts.Node}, not of {node}.",
-                    "List the snapshots with 'holdfast snapshots'."
-                );
-        }
 
-        List<MachineSnapshot> machines = [];
-        foreach (var candidate in candidates)
-        {
-            var machine = await MachineSnapshot.OpenAsync(context.Vault, candidate, token);
-            if (
-                context.ClusterChoice is not { } cluster
-                || cluster == machine.Description.Node?.Cluster
-                || cluster == machine.Description.Node?.ClusterId
-            )
-                machines.Add(machine);
-        }
-
-        var clusters = machines
-            .Select(one => one.Description.Node)
-            .OfType<MachineNode>()
-            .DistinctBy(one => one.ClusterId)
-            .ToList();
-        if (clusters.Count > 1)
-        {
-            throw new HoldfastException(
-                ErrorKind.Invalid,
-                "machine.ambiguous",
-                $"The vault has backups of a node {node} in several clusters: {string.Join(", ", clusters.Select(one => $"{one.Cluster} (ID {one.ClusterId})"))}.",
-                "Choose one with --cluster or --snapshot."
-            );
-        }
+        // Without --cluster, backups from before the machine joined its only cluster, or after it left, count too.
+        var cluster = await FindClusterAsync(context, node, token);
+        var selected =
+            context.ClusterChoice is null ? SelectorOf(context).Select(Of(all, node), $"machine {node}")
+            : cluster is null ? new(null, [])
+            : await SelectAsync(context, cluster, node, token);
+        if (selected.Snapshot is { } snapshot)
+            return (await MachineSnapshot.OpenAsync(context.Vault, snapshot, token), selected.Warnings);
 
         var known = all.Where(one => one.Facts.IsMachine).Select(one => one.Facts.Node).Distinct().Order().ToList();
-        return machines.FirstOrDefault()
-            ?? throw new HoldfastException(
-                ErrorKind.NotFound,
-                "machine.not-found",
-                $"The vault has no machine backup of {node}{(context.ClusterChoice is { } name ? $" in cluster {name}" : "")}.",
-                known.Count > 0
-                    ? $"It has machine backups of: {string.Join(", ", known)}."
-                    : "Make them with 'holdfast backup --machine' or a policy."
-            );
+        throw new HoldfastException(
+            ErrorKind.NotFound,
+            "machine.not-found",
+            string.Join(
+                ' ',
+                [
+                    $"The vault has no {(selected.Warnings.Count > 0 ? "usable " : "")}machine backup of {node}{(context.ClusterChoice is { } name ? $" in cluster {name}" : "")}.",
+                    .. selected.Warnings,
+                ]
+            ),
+            selected.Warnings.Count > 0 ? "To use one of them anyway, name it with --snapshot ID."
+                : known.Count > 0 ? $"It has machine backups of: {string.Join(", ", known)}."
+                : "Make them with 'holdfast backup --machine' or a policy."
+        );
     }
 
     /// <summary>Opens the snapshot that a plan has fixed.</summary>
@@ -125,8 +124,6 @@ internal static class MachineBackups
     /// <summary>What a plan must say about the backup.</summary>
     public static IEnumerable<string> Warnings(Snapshot snapshot, MachineDescription machine)
     {
-        if (snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired))
-            yield return $"Snapshot {snapshot.ShortId} is incomplete or repaired, so files are missing. Choose another with --snapshot.";
         if (snapshot.Facts.LiveVolumes.Count > 0)
             yield return $"Read live, so files that were being written may be inconsistent: {string.Join(", ", snapshot.Facts.LiveVolumes)}.";
         foreach (
@@ -137,5 +134,78 @@ internal static class MachineBackups
             yield return $"The original's {device.Path} ({device.FileSystem}) is not restored: it was not mounted.";
         if (machine.Node is { HasOnlyStore: true })
             yield return "This node has the only copy of the cluster store, so the configuration returns to the time of the snapshot.";
+    }
+
+    private static SnapshotSelector SelectorOf(DisasterRecoveryContext context) =>
+        new(context.Time.GetUtcNow()) { AsOf = context.AsOf };
+
+    private static Snapshot WithCluster(MachineSnapshot machine) =>
+        machine.Snapshot with
+        {
+            Facts = machine.Snapshot.Facts with { Cluster = machine.Description.Node?.ClusterId ?? "none" },
+        };
+
+    private static bool IsChosen(DisasterRecoveryContext context, MachineNode? node) =>
+        context.ClusterChoice is not { } choice || choice == node?.Cluster || choice == node?.ClusterId;
+
+    private static async Task<(MachineSnapshot, IReadOnlyList<string>)> OpenNamedAsync(
+        DisasterRecoveryContext context,
+        string node,
+        Snapshot snapshot,
+        CancellationToken token
+    )
+    {
+        var machine = await MachineSnapshot.OpenAsync(context.Vault, snapshot, token);
+        if (snapshot.Facts.Node != node)
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "machine.other-node",
+                $"Snapshot {snapshot.ShortId} is of {snapshot.Facts.Node}, not of {node}.",
+                "List the snapshots with 'holdfast snapshots'."
+            );
+        }
+
+        var selector = SelectorOf(context) with
+        {
+            Cluster = IsChosen(context, machine.Description.Node) ? null : context.ClusterChoice,
+        };
+        return (machine, selector.Named(WithCluster(machine), $"machine {node}").Warnings);
+    }
+
+    /// <summary>The ID of the only cluster that has such a node and matches the user's choice; null for none.</summary>
+    private static async Task<string?> FindClusterAsync(
+        DisasterRecoveryContext context,
+        string node,
+        CancellationToken token
+    )
+    {
+        // Skipped backups count here, so that skipping them never leads to a node of another cluster.
+        Dictionary<string, MachineNode> clusters = [];
+        foreach (var snapshot in Of(await context.SnapshotsAsync(token), node))
+        {
+            if (snapshot.Facts.Cluster is { } id && clusters.ContainsKey(id))
+                continue;
+            try
+            {
+                if ((await MachineSnapshot.OpenAsync(context.Vault, snapshot, token)).Description.Node is { } found)
+                    clusters.TryAdd(found.ClusterId, found);
+            }
+            catch (HoldfastException error)
+                when (error.Kind != ErrorKind.Unavailable && !SelectorOf(context).Accepts(snapshot))
+            {
+                // The trash is the way past an unreadable backup. The selector reports it as skipped.
+            }
+        }
+
+        var chosen = clusters.Values.Where(one => IsChosen(context, one)).ToList();
+        return chosen.Count <= 1
+            ? chosen.FirstOrDefault()?.ClusterId
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "machine.ambiguous",
+                $"The vault has backups of a node {node} in several clusters: {string.Join(", ", chosen.Select(one => $"{one.Cluster} (ID {one.ClusterId})"))}.",
+                "Choose one with --cluster or --snapshot."
+            );
     }
 }

@@ -64,7 +64,7 @@ internal sealed class NodeScenario : IDisasterScenario
     )
     {
         Validate(options);
-        var machine = await MachineBackups.FindAsync(
+        var (machine, skipped) = await MachineBackups.FindAsync(
             context,
             options["node"],
             options.GetValueOrDefault("snapshot"),
@@ -86,6 +86,7 @@ internal sealed class NodeScenario : IDisasterScenario
             Blockers = blockers,
             Warnings =
             [
+                .. skipped,
                 .. MachineBackups.Warnings(machine.Snapshot, machine.Description),
                 .. presence?.Warnings() ?? [],
             ],
@@ -159,7 +160,7 @@ internal sealed class NodeScenario : IDisasterScenario
         foreach (var node in manifest.Layout.Nodes)
         {
             yield return MachineBackups.Of(snapshots, node.Name).FirstOrDefault() is { } newest
-                ? $"- {node.Name} ({node.Address}, last backup {Phrases.Instant(newest.Time)}): `holdfast recover node {node.Name} --disks DISK {vault.OnMedia}`"
+                ? $"- {node.Name} ({node.Address}, last backup {Phrases.Instant(newest.Time)}, consistency {newest.Facts.Consistency.ToName()}): `holdfast recover node {node.Name} --disks DISK {vault.OnMedia}`"
                 : $"- {node.Name} ({node.Address}) has no machine backup in this vault. Evict it and add a new node.";
         }
     }
@@ -222,6 +223,7 @@ internal sealed class NodeScenario : IDisasterScenario
             Warnings =
             [
                 .. plan.Warnings,
+                .. MachineChanges.OnSingleDisk(machine.Description),
                 $"Start the virtual machine with BIOS firmware{(cards.Length > 0 ? $" and these MAC addresses: {cards}" : "")}.",
             ],
             EstimatedSeconds = 2 * plan.EstimatedSeconds,

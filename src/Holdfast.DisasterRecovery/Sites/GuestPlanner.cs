@@ -25,7 +25,11 @@ internal sealed record NodeBackup(RecoverySnapshot Snapshot, MachineDescription 
 }
 
 /// <param name="HasGuest">Whether the appliance has a virtual machine of it from an earlier recovery.</param>
-internal sealed record NodeFacts(LayoutNode Node, Presence Presence, NodeBackup? Backup, bool HasGuest = false);
+internal sealed record NodeFacts(LayoutNode Node, Presence Presence, NodeBackup? Backup, bool HasGuest = false)
+{
+    /// <summary>Gets the warnings about its backups that were skipped.</summary>
+    public IReadOnlyList<string> SelectionWarnings { get; init; } = [];
+}
 
 /// <summary>What the appliance can offer to virtual machines.</summary>
 internal sealed record HostFacts(
@@ -172,6 +176,12 @@ internal static class GuestPlanner
     {
         foreach (var one in facts.Nodes.Except(chosen).Where(one => one.Presence != Presence.Answers))
             yield return $"Node {one.Node.Name} is not restored{(one.Backup is null ? ": the vault has no complete machine backup of it" : "")}.";
+        foreach (
+            var warning in facts
+                .Nodes.Where(one => one.Presence != Presence.Answers)
+                .SelectMany(one => one.SelectionWarnings)
+        )
+            yield return warning;
         if (facts.Host.KvmObstacle is { } obstacle)
             yield return $"The nodes will be emulated, which is slow and needs the timing profile wan, because {obstacle}.";
         foreach (var role in facts.Configuration.Roles.Values.Select(role => role.Value))
@@ -187,7 +197,7 @@ internal static class GuestPlanner
     {
         if (lost.Backup is not { } backup)
             yield break;
-        foreach (var warning in backup.Warnings)
+        foreach (var warning in MachineChanges.OnSingleDisk(backup.Machine).Concat(backup.Warnings))
             yield return $"Node {lost.Node.Name}: {warning}";
         foreach (var (index, card) in RankedCards(lost, facts).Index())
         {

@@ -13,6 +13,7 @@ using Holdfast.Linux.Network;
 using Holdfast.Linux.Processes;
 using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Machines;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Sites;
 
@@ -57,14 +58,16 @@ internal static class GuestSurvey
             var name = Guest.NameOf(layout.Id, node.Name);
             var hasGuest =
                 roles.Any(role => role.Name == name) || GuestHost.HasState(Path.Join(appliance.Guests, name));
-            nodes.Add(
-                new(
-                    node,
-                    presence,
-                    await FindBackupAsync(context, layout.Id, node.Name, presence, cancellationToken),
-                    hasGuest && !isDrill
-                )
+            var (snapshot, warnings) = await MachineBackups.SelectAsync(
+                context,
+                layout.Id,
+                node.Name,
+                cancellationToken
             );
+            var backup = snapshot is null
+                ? null
+                : await ReadBackupAsync(context, snapshot, presence, cancellationToken);
+            nodes.Add(new(node, presence, backup, hasGuest && !isDrill) { SelectionWarnings = warnings });
         }
 
         var host = new HostFacts(
@@ -96,47 +99,31 @@ internal static class GuestSurvey
             _ => Presence.Silent,
         };
 
-    internal static async Task<NodeBackup?> FindBackupAsync(
+    internal static async Task<NodeBackup> ReadBackupAsync(
         DisasterRecoveryContext context,
-        string clusterId,
-        string node,
+        Snapshot snapshot,
         Presence presence,
         CancellationToken stop
     )
     {
-        var snapshots = MachineBackups.Of(await context.SnapshotsAsync(stop), node).ToList();
-        foreach (var snapshot in snapshots.Where(one => !VolumeSnapshots.LacksData(one)))
+        var machine = await MachineSnapshot.OpenAsync(context.Vault, snapshot, stop);
+
+        // Its copy of the store is not used here, even if it is the only one.
+        var described = machine.Description with { Node = null };
+        var backup = new NodeBackup(MachineBackups.Describe(snapshot), machine.Description)
         {
-            var machine = await MachineSnapshot.OpenAsync(context.Vault, snapshot, stop);
-            if (machine.Description.Node?.ClusterId != clusterId)
-                continue;
-
-            // Its copy of the store is not used here, even if it is the only one.
-            var described = machine.Description with { Node = machine.Description.Node with { HasOnlyStore = false } };
-            var backup = new NodeBackup(MachineBackups.Describe(snapshot), machine.Description)
-            {
-                Warnings =
-                [
-                    .. VolumeSnapshots.SkipWarnings(snapshots, "the machine"),
-                    .. MachineBackups.Warnings(snapshot, described),
-                ],
-            };
-            if (
-                presence != Presence.Answers
-                && await MachineBackups.FindDamageAsync(context, snapshot, stop) is { } damage
-            )
-                return backup with { Problem = $"{damage} {VolumeSnapshots.SkipHint(snapshot)}" };
-            try
-            {
-                await new MachineDisk(machine, context.Time).ValidateAsync(stop);
-                return backup;
-            }
-            catch (HoldfastException error)
-            {
-                return backup with { Problem = $"{error.Message} {error.Hint}".TrimEnd() };
-            }
+            Warnings = [.. MachineBackups.Warnings(snapshot, described)],
+        };
+        if (presence != Presence.Answers && await MachineBackups.FindDamageAsync(context, snapshot, stop) is { } damage)
+            return backup with { Problem = $"{damage} {VolumeSnapshots.SkipHint(snapshot)}" };
+        try
+        {
+            await new MachineDisk(machine, context.Time).ValidateAsync(stop);
+            return backup;
         }
-
-        return null;
+        catch (HoldfastException error)
+        {
+            return backup with { Problem = $"{error.Message} {error.Hint}".TrimEnd() };
+        }
     }
 }

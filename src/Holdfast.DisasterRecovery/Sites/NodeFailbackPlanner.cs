@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery.Storage;
+using Holdfast.Protection.Machines;
 
 namespace Holdfast.DisasterRecovery.Sites;
 
@@ -25,7 +26,14 @@ internal static class NodeFailbackPlanner
             : null;
 
     /// <param name="movedTo">The device that an earlier failback has already moved the disk to.</param>
-    public static RecoveryPlan Plan(ClusterLayout cluster, NodeFailback failback, DiskFacts disk, string? movedTo)
+    /// <param name="original">The machine as its backup describes it; null if that is unknown.</param>
+    public static RecoveryPlan Plan(
+        ClusterLayout cluster,
+        NodeFailback failback,
+        DiskFacts disk,
+        string? movedTo,
+        MachineDescription? original = null
+    )
     {
         var (node, target) = (failback.Node, failback.Target.Location);
         var others = cluster.Volumes.Where(volume => !Holds(volume, target, disk));
@@ -63,6 +71,7 @@ internal static class NodeFailbackPlanner
             Warnings =
             [
                 $"Node {node} hands its roles over and shuts down. Then boot the repaired machine from this disk, with BIOS firmware.",
+                .. ChangesOf(node, original),
                 .. quorum,
             ],
             Parameters = new Dictionary<string, string>
@@ -76,6 +85,15 @@ internal static class NodeFailbackPlanner
                 ),
             },
         };
+    }
+
+    private static IEnumerable<string> ChangesOf(string node, MachineDescription? original)
+    {
+        yield return $"Node {node} keeps the layout of its virtual machine: one unencrypted ext4 file system. The original's partitions are not recreated.";
+        if (original is null)
+            yield return "Its backup cannot be read, so it is unknown whether the original had encryption, LVM, RAID or UEFI.";
+        foreach (var change in original is null ? [] : MachineChanges.OnSingleDisk(original))
+            yield return $"Node {node}: {change}";
     }
 
     // The UUID also finds a lost disk that the appliance stands in for, which has changes that its snapshot lacked.

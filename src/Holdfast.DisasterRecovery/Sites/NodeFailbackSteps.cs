@@ -6,6 +6,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Linux.Iscsi;
+using Holdfast.Protection.Machines;
 
 namespace Holdfast.DisasterRecovery.Sites;
 
@@ -65,7 +66,8 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
             await DeclaredDisks.ReadAsync(cluster, layout, cancellationToken),
             failback,
             disk,
-            status.Disks is [{ HasOverlay: false } moved] ? moved.Path : null
+            status.Disks is [{ HasOverlay: false } moved] ? moved.Path : null,
+            await ReadOriginalAsync(context, status.Snapshots, cancellationToken)
         );
     }
 
@@ -102,6 +104,27 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
             $"Node {failback.Node} did not shut down in time, so its power was cut and its unflushed writes are lost.",
             $"{failback.Target.Location} has all flushed writes. Check the node's services after it boots."
         );
+    }
+
+    // The failback copies the running disk, so it must not depend on the backup.
+    private static async Task<MachineDescription?> ReadOriginalAsync(
+        DisasterRecoveryContext context,
+        IReadOnlyList<string> ids,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshots = await context.SnapshotsAsync(cancellationToken);
+        try
+        {
+            return snapshots.FirstOrDefault(one => ids.Contains(one.Id) || ids.Contains(one.LastingId)) is { } snapshot
+                ? (await MachineSnapshot.OpenAsync(context.Vault, snapshot, cancellationToken)).Description
+                : null;
+        }
+        catch (HoldfastException error)
+        {
+            context.Warn(error.Message);
+            return null;
+        }
     }
 
     private InstantRecoveryMirror MirrorOf(DisasterRecoveryContext context) =>

@@ -47,9 +47,7 @@ internal sealed class SiteScenario : IDisasterScenario
         var (chosen, isDrill) = (GuestOptions.Read(options), options.ContainsKey(DisasterRecoveryRunner.DrillOption));
         if (isDrill && chosen.Bridges.Count > 0)
             throw ScenarioErrors.InvalidOption("bridges", "does not apply to a drill, which has its own network.");
-        var snapshot = ManifestStore.FindLatest(await context.SnapshotsAsync(cancellationToken), context.ClusterChoice)
-            ?? throw ManifestStore.NotFound(context.ClusterChoice);
-        var manifest = await ManifestStore.ReadAsync(context.Vault, snapshot, cancellationToken);
+        var (snapshot, manifest) = await context.RequireManifestAsOfAsync(cancellationToken);
         var real = await GuestSurvey.ReadAsync(context, manifest, chosen, isDrill, cancellationToken);
         var facts = isDrill ? DrillPlanner.Isolate(real) : real;
 
@@ -72,7 +70,7 @@ internal sealed class SiteScenario : IDisasterScenario
         var omitted = SitePlanner.NewerVolumes(
             facts.Cluster,
             snapshot.Time,
-            await context.SnapshotsAsync(cancellationToken)
+            (await context.SnapshotsAsync(cancellationToken)).Where(context.SelectorFor(facts.Cluster).Accepts)
         );
         plan = plan with { Warnings = [.. plan.Warnings, .. omitted] };
         return isDrill ? DrillPlanner.Plan(plan, facts, context.VaultLocation) : plan;
@@ -81,7 +79,7 @@ internal sealed class SiteScenario : IDisasterScenario
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
         DrillPlanner.ApplianceOf(plan) is { } appliance
             ? [new("drill", "Recover the site on an isolated network, and report", new Drill(plan, appliance).RunAsync)]
-            : [.. new SiteSteps(plan).All(), RoleCheck.StepOf(plan)];
+            : [.. new SiteSteps(plan).All(), new SiteSteps(plan).WithPlannedManifest(RoleCheck.StepOf(plan))];
 
     public async Task<string> CancelAsync(
         DisasterRecoveryContext context,
@@ -126,17 +124,25 @@ internal sealed class SiteScenario : IDisasterScenario
         List<LostVolume> volumes = [];
 
         // A volume that the appliance already serves was not lost with the site, and is newer than its snapshots.
-        foreach (
-            var volume in layout.Volumes.Where(one =>
-                chosen.Contains(one.Id) && !facts.Host.ServedLuns.Contains(one.Device)
-            )
-        )
+        var wanted = layout
+            .Volumes.Where(one => chosen.Contains(one.Id) && !facts.Host.ServedLuns.Contains(one.Device))
+            .ToList();
+        var snapshots = await context.SnapshotsAsync(cancellationToken);
+        var selected = RoleSnapshots.Select(context.SelectorFor(layout), snapshots, wanted, layout.Volumes);
+        foreach (var volume in wanted)
         {
             var role = facts.Configuration.Roles[new RoleName(volume.Role)].Value;
             var declared = DiskDeclaration.Of(
                 role.Resources.Single(resource => resource.Name.Value == volume.Resource)
             );
-            var lost = await StorageScenario.SurveyAsync(context, volume, declared, imageJobs, cancellationToken);
+            var lost = await StorageScenario.SurveyAsync(
+                context,
+                volume,
+                selected[volume.Id],
+                declared,
+                imageJobs,
+                cancellationToken
+            );
             volumes.Add(lost with { IsWantedOnline = role.Desired == DesiredState.Online });
         }
 

@@ -22,7 +22,7 @@ internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = nu
     {
         var hasVolumes = plan.Parameters.ContainsKey(StoragePlanner.StartParameter);
         var storage = (hasVolumes ? new StorageSteps(plan).All() : []).ToLookup(step => step.Id.Split(':')[0]);
-        return
+        ScenarioStep[] steps =
         [
             .. storage["serve"],
             _guests.Boot(Seed, SeedAsync),
@@ -34,7 +34,19 @@ internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = nu
             new("start-cluster", "Start the cluster", StartClusterAsync),
             .. storage["start"],
         ];
+        return steps.Select(WithPlannedManifest);
     }
+
+    /// <summary>Makes a step reach the restored cluster through its own manifest, which need not be the newest.</summary>
+    public ScenarioStep WithPlannedManifest(ScenarioStep step) =>
+        step with
+        {
+            RunAsync = (context, stop) =>
+            {
+                context.UseManifest(plan.ClusterId, ManifestId);
+                return step.RunAsync(context, stop);
+            },
+        };
 
     private async Task<FirstBoot> SeedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {

@@ -169,6 +169,8 @@ internal static class FailbackPlanner
             yield return warning;
         if (volume.Disk is null)
             yield break;
+        foreach (var warning in EncryptionLoss.Warnings(standIn.Volume.Id, standIn.Volume.Disk, volume.Disk, target))
+            yield return warning;
         if (volume is { MovedTo: null, Disk.Uuid: { } uuid } && uuid == standIn.Volume.Disk?.Uuid)
         {
             yield return $"{target} holds an earlier state of {standIn.Volume.Id}, which may include changes "

@@ -192,10 +192,17 @@ internal static class StoragePlanner
     private static IEnumerable<string> WarningsOf(LostVolume lost, StandIn standIn, StorageFacts facts)
     {
         var id = lost.Volume.Id;
+        var place = $"{facts.Appliance.Directory}, and served unencrypted over iSCSI";
+        foreach (var warning in EncryptionLoss.Warnings(id, standIn.Volume.Disk, target: null, place))
+            yield return warning;
         if (!standIn.IsImage)
         {
+            var doubt =
+                lost.Snapshot!.Facts.Consistency == SnapshotConsistency.Unknown
+                    ? ", and a database that was running during it may be inconsistent"
+                    : "";
             yield return $"{id} has a file snapshot, which is restored completely before it is served. Files that the "
-                + "backup excluded are missing, and a database that was running during it may be inconsistent.";
+                + $"backup excluded are missing{doubt}.";
         }
 
         if (!standIn.IsImage && standIn.Bytes != lost.Volume.Disk?.Bytes)

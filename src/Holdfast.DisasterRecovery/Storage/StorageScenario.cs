@@ -46,11 +46,29 @@ internal sealed class StorageScenario : IDisasterScenario
         var named = options.GetValueOrDefault("volumes");
         var chosen = VolumeChoice.Select(named, [.. layout.Volumes.Select(volume => volume.Id)]);
         var jobs = await ReadImageJobsAsync(cluster, cancellationToken);
+        List<LayoutVolume> lost =
+        [
+            .. from volume in layout.Volumes
+            where chosen.Contains(volume.Id)
+            select volume with
+            {
+                Disk = VolumeInspection.FindRecorded(volume, recorded),
+            },
+        ];
+
+        // A volume that is already served is not recovered again, so it must not decide the run of the others.
+        var standIns = StandInFiles.List(appliance);
+        var selected = RoleSnapshots.Select(
+            context.SelectorFor(layout),
+            await context.SnapshotsAsync(cancellationToken),
+            lost.Where(volume => !standIns.Any(one => one.Serves(volume.Device))),
+            layout.Volumes
+        );
         List<LostVolume> volumes = [];
-        foreach (var volume in layout.Volumes.Where(volume => chosen.Contains(volume.Id)))
+        foreach (var volume in lost)
         {
-            var known = volume with { Disk = VolumeInspection.FindRecorded(volume, recorded) };
-            volumes.Add(await SurveyAsync(context, cluster, known, jobs, cancellationToken));
+            var snapshot = selected.GetValueOrDefault(volume.Id) ?? new(null, []);
+            volumes.Add(await SurveyAsync(context, cluster, volume, snapshot, jobs, cancellationToken));
         }
 
         var plan = StoragePlanner.Plan(
@@ -60,7 +78,7 @@ internal sealed class StorageScenario : IDisasterScenario
                 context.PasswordFile,
                 volumes,
                 AreNamed: named is not null,
-                StandInFiles.List(appliance),
+                standIns,
                 [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(one => one.Port)],
                 new DriveInfo(appliance.Directory).AvailableFreeSpace
             )
@@ -115,12 +133,13 @@ internal sealed class StorageScenario : IDisasterScenario
         DisasterRecoveryContext context,
         ClusterRoles cluster,
         LayoutVolume volume,
+        SelectedSnapshot selected,
         List<RoleSpec> imageJobs,
         CancellationToken cancellationToken
     )
     {
         var (role, declared) = await cluster.ReadDiskAsync(volume, cancellationToken);
-        return await SurveyAsync(context, volume, declared, imageJobs, cancellationToken) with
+        return await SurveyAsync(context, volume, selected, declared, imageJobs, cancellationToken) with
         {
             IsWantedOnline = role.Desired == DesiredState.Online,
             IsInMaintenance = role.Maintenance is not null,
@@ -134,13 +153,14 @@ internal sealed class StorageScenario : IDisasterScenario
     public static async Task<LostVolume> SurveyAsync(
         DisasterRecoveryContext context,
         LayoutVolume volume,
+        SelectedSnapshot selected,
         DiskDeclaration declared,
         List<RoleSpec> imageJobs,
         CancellationToken cancellationToken
     )
     {
         var snapshots = await context.SnapshotsAsync(cancellationToken);
-        var snapshot = VolumeSnapshots.FindLatest(snapshots, volume, volume.Disk?.Uuid);
+        var snapshot = selected.Snapshot;
         var content = snapshot is null
             ? null
             : await SnapshotContent.ReadAsync(
@@ -153,7 +173,7 @@ internal sealed class StorageScenario : IDisasterScenario
         HashSet<string?> names = [volume.Device, volume.Disk?.StablePath, .. own.SelectMany(one => one.Paths)];
         return new(volume, declared, snapshot, content)
         {
-            SnapshotWarnings = [.. VolumeSnapshots.SkipWarnings(own, volume.Id)],
+            SnapshotWarnings = selected.Warnings,
             ImageJobs =
             [
                 .. from job in imageJobs

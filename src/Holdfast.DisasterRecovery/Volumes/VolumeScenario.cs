@@ -116,8 +116,8 @@ internal sealed class VolumeScenario : IDisasterScenario
             $"### {volume.Id} ({volume.Path})",
             "",
             $"Roles that stop: {string.Join(", ", [.. volume.Dependents, volume.Role])}.",
-            VolumeSnapshots.FindLatest(snapshots, volume, volume.Disk?.Uuid) is { } latest
-                ? $"Newest snapshot: {latest.ShortId} from {Phrases.Instant(latest.Time)}."
+            snapshots.FirstOrDefault(one => VolumeSnapshots.Holds(one, volume, volume.Disk?.Uuid)) is { } latest
+                ? $"Newest snapshot: {latest.ShortId} from {Phrases.Instant(latest.Time)}, consistency {latest.Facts.Consistency.ToName()}."
                 : "**This vault has no complete snapshot of this volume.** Add it to a policy.",
             "",
             $"    holdfast recover volume {volume.Id} {vault.OnNode}",

@@ -16,30 +16,38 @@ internal static class VolumeSnapshots
         DatabaseFacts.Of(snapshot) is null
         && snapshot.Facts.Volumes.Any(id => id == volume.Id || id.Equals(uuid, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>The newest snapshot of a volume that lacks no data and is not in the trash.</summary>
-    public static Snapshot? FindLatest(IEnumerable<Snapshot> snapshots, LayoutVolume volume, string? uuid) =>
-        snapshots
-            .Where(snapshot => Holds(snapshot, volume, uuid) && !LacksData(snapshot) && snapshot.DeleteAfter() is null)
-            .MaxBy(snapshot => snapshot.Time);
-
-    /// <summary>The warning, if any, that <see cref="FindLatest"/> has passed over newer snapshots.</summary>
-    public static IEnumerable<string> SkipWarnings(
+    /// <summary>Selects the newest eligible snapshot of one volume.</summary>
+    public static SelectedSnapshot Select(
+        SnapshotSelector selector,
         IEnumerable<Snapshot> snapshots,
         LayoutVolume volume,
         string? uuid
-    ) => SkipWarnings(snapshots.Where(snapshot => Holds(snapshot, volume, uuid)), volume.Id);
+    ) => selector.Select(snapshots.Where(snapshot => Holds(snapshot, volume, uuid)), volume.Id);
 
-    /// <param name="snapshots">Those of one volume or machine.</param>
-    public static IEnumerable<string> SkipWarnings(IEnumerable<Snapshot> snapshots, string item)
+    /// <summary>Selects the newest eligible snapshot that holds all of these disks of one role: one run.</summary>
+    public static SelectedSnapshot SelectRun(
+        SnapshotSelector selector,
+        IReadOnlyList<Snapshot> snapshots,
+        IReadOnlyList<(LayoutVolume Volume, string? Uuid)> disks
+    )
     {
-        if (snapshots.Where(one => one.DeleteAfter() is null).MaxBy(one => one.Time) is { } newest && LacksData(newest))
-            yield return $"The newest snapshot of {item}, {newest.ShortId} of {Phrases.Instant(newest.Time)}, is skipped because it is incomplete or was repaired.";
+        var runs = snapshots.Where(snapshot => disks.All(disk => Holds(snapshot, disk.Volume, disk.Uuid)));
+        var selected = selector.Select(runs, string.Join(", ", disks.Select(disk => disk.Volume.Id)));
+        if (selected.Snapshot is not { } run)
+            return selected;
+
+        var partial =
+            from disk in disks
+            let newest = Select(selector, snapshots, disk.Volume, disk.Uuid).Snapshot!
+            where newest.Time > run.Time
+            select $"Snapshot {newest.ShortId} of {disk.Volume.Id}, from {Phrases.Instant(newest.Time)}, is skipped "
+                + $"because it does not hold all disks of role {disk.Volume.Role}.";
+        return selected with { Warnings = [.. selected.Warnings, .. partial] };
     }
 
-    /// <summary>How to pass over a snapshot in a scenario that always takes the newest.</summary>
+    /// <summary>How to pass over a snapshot in a scenario that takes no snapshot ID.</summary>
     public static string SkipHint(Snapshot snapshot) =>
-        $"To use an older snapshot, move this one to the trash: 'holdfast vault forget {snapshot.ShortId} --delay 14d'.";
+        $"To use an older snapshot, add --as-of, or move this one to the trash: 'holdfast vault forget {snapshot.ShortId} --delay 14d'.";
 
-    public static bool LacksData(Snapshot snapshot) =>
-        snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
+    public static bool LacksData(Snapshot snapshot) => SnapshotSelector.LacksData(snapshot);
 }

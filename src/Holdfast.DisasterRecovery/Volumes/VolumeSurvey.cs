@@ -67,8 +67,7 @@ internal sealed class VolumeSurvey(
             && (choice is null ? local.Volumes.Count > 0 : choice == local.Name || choice == local.Id)
         )
             return local.Id;
-        var manifest = await context.FindManifestAsync(choice, cancellationToken);
-        return manifest?.Layout.Id
+        return await context.Manifests.FindClusterAsync(choice, context.Time.GetUtcNow(), cancellationToken)
             ?? (choice is null ? local?.Id : null)
             ?? throw Manifests.ManifestStore.NotFound(choice);
     }
@@ -102,17 +101,19 @@ internal sealed class VolumeSurvey(
         facts = facts with { Targets = await InspectAsync(VolumePlanner.DeviceOf(facts), _problems) };
 
         var snapshots = await context.SnapshotsAsync(cancellationToken);
-        var snapshot = options.Snapshot is { } id and not "latest"
-            ? new SnapshotChoice(id, "").Find([.. snapshots], SnapshotFilter.All)
-            : snapshots.FirstOrDefault(one => options.Snapshot is null && one.LastingId == facts.Unfinished?.Snapshot)
-                ?? VolumeSnapshots.FindLatest(snapshots, volume, facts.Uuid);
+        var selector = context.SelectorFor(layout);
+        var (snapshot, warnings) =
+            options.Snapshot is { } id and not "latest"
+                ? selector.Named(new SnapshotChoice(id, "").Find([.. snapshots], SnapshotFilter.All), volume.Id)
+            : options.Snapshot is null
+            && context.AsOf is null
+            && snapshots.FirstOrDefault(one => one.LastingId == facts.Unfinished?.Snapshot) is { } unfinished
+                ? new SelectedSnapshot(unfinished, [])
+            : VolumeSnapshots.Select(selector, snapshots, volume, facts.Uuid);
         return facts with
         {
             Snapshot = snapshot,
-            SnapshotWarnings =
-                options.Snapshot is null or "latest" && facts.Unfinished is null
-                    ? [.. VolumeSnapshots.SkipWarnings(snapshots, volume, facts.Uuid)]
-                    : [],
+            SnapshotWarnings = warnings,
             Content = snapshot is null
                 ? null
                 : await SnapshotContent.ReadAsync(
@@ -130,7 +131,7 @@ internal sealed class VolumeSurvey(
     {
         try
         {
-            return (await context.FindManifestAsync(layout.Id, cancellationToken))?.Layout;
+            return await context.FindRecordedLayoutAsync(layout, cancellationToken);
         }
         catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
         {

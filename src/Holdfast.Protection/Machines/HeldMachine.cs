@@ -124,6 +124,7 @@ public sealed class HeldMachine : IAsyncDisposable
         facts with
         {
             IsMachine = true,
+            Cluster = Description.Node?.ClusterId ?? facts.Cluster,
             Node = Description.Node?.Name ?? facts.Node,
             LiveVolumes =
             [

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Holdfast.Vault.Snapshots;
-
 namespace Holdfast.Vault.Copying;
 
 /// <summary>Something that a seed lacks.</summary>
@@ -10,28 +7,29 @@ public abstract record SeedGap
     {
     }
 
-    /// <summary>All shared volumes were never present at one backup.</summary>
-    /// <param name="NeverSeen">Those that were present at none.</param>
-    public sealed record NoBackupWithAllVolumes(IReadOnlyList<string> NeverSeen) : SeedGap
+    /// <summary>The vault has nothing to copy.</summary>
+    public sealed record NoSnapshot : SeedGap
     {
-        public override string ToString() => "no backup was made with all shared volumes present" + (NeverSeen.Count == 0 ? "" : $" ({string.Join(", ", NeverSeen)} never present)");
+        public override string ToString() => "the vault has no usable snapshot";
     }
 
     /// <summary>A node without a base.</summary>
-    /// <param name="Node">The node.</param>
-    /// <param name="TooOld">Its last complete backup, when that is older than the first with all shared volumes.</param>
-    public sealed record NoBaseOfNode(string Node, Snapshot? TooOld) : SeedGap
+    public sealed record NoBaseOfNode(string Node) : SeedGap
     {
-        public override string ToString() => Sentence("node " + Node, TooOld);
+        public override string ToString() => $"node {Node} has no full backup";
     }
 
     /// <summary>A shared volume without a base.</summary>
-    public sealed record NoBaseOfVolume(string Volume, Snapshot? TooOld) : SeedGap
+    /// <param name="Cluster">The cluster that lacks one, if only a volume of that name in another cluster has one.</param>
+    public sealed record NoBaseOfVolume(string Volume, string? Cluster = null) : SeedGap
     {
-        public override string ToString() => Sentence("shared volume " + Volume, TooOld);
+        public override string ToString() => $"shared volume {Volume}{(Cluster is null ? "" : $" of cluster {Cluster}")} has no full backup";
     }
 
-    private static string Sentence(string subject, Snapshot? tooOld) => tooOld is null
-        ? $"{subject} has no full backup"
-        : string.Create(CultureInfo.InvariantCulture, $"the last full backup of {subject}, {tooOld.ShortId} of {tooOld.Time:yyyy-MM-dd HH:mm}, is older than the first with all shared volumes");
+    /// <summary>A chain whose snapshots all lack data or are dated in the future.</summary>
+    /// <param name="Reason">Why its newest snapshot is not usable.</param>
+    public sealed record NoUsableSnapshot(string Chain, string Reason) : SeedGap
+    {
+        public override string ToString() => $"{Chain} has no usable snapshot ({Reason})";
+    }
 }

@@ -4,11 +4,13 @@ namespace Holdfast.Vault.Copying;
 
 /// <summary>What a seed holds, or why there can be none yet.</summary>
 /// <param name="Snapshots">What goes on the disk, the oldest first.</param>
-/// <param name="FirstWithAllVolumes">The first backup at which all shared volumes were present; no base may be older.</param>
 /// <param name="Bases">The complete backups that every later change builds on.</param>
 /// <param name="Gaps">What is missing; empty when the seed is complete.</param>
-public sealed record SeedPlan(IReadOnlyList<Snapshot> Snapshots, Snapshot? FirstWithAllVolumes, IReadOnlyList<Snapshot> Bases, IReadOnlyList<SeedGap> Gaps)
+public sealed record SeedPlan(IReadOnlyList<Snapshot> Snapshots, IReadOnlyList<Snapshot> Bases, IReadOnlyList<SeedGap> Gaps)
 {
+    /// <summary>Gets sentences about the snapshots that are left out although they are newer than their chain's base.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Refuses an incomplete seed.</summary>
     /// <exception cref="HoldfastException"><c>seed.incomplete</c>, with everything that is missing.</exception>
     public void RefuseIncomplete()

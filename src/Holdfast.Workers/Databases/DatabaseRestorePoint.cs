@@ -31,7 +31,8 @@ internal static class DatabaseRestorePoint
         // A WAL backup may have finished since the index was read, and its files would look like a gap.
         if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
             await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
-        return (DatabaseCatalog.Until(chain, database.UntilSnapshot), [.. unreadable]);
+        chain = DatabaseCatalog.Until(chain, database.UntilSnapshot);
+        return (DatabaseBaseFilter.Apply(chain, database, new(TimeProvider.System.GetUtcNow()), warn), [.. unreadable]);
     }
 
     /// <exception cref="UsageException">More than one target is set.</exception>

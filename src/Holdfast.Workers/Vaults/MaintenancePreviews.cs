@@ -83,6 +83,8 @@ internal static class MaintenancePreviews
         var plan = await SnapshotCopy.PlanSeedAsync(
             vault.Repository,
             new(work.Nodes ?? [], work.SharedVolumes ?? []),
+            context.Warn,
+            context.Time,
             stop
         );
         return plan.ToLine();

@@ -20,16 +20,17 @@ internal sealed class SnapshotCopy(
     public static async Task<SeedPlan> PlanSeedAsync(
         VaultRepository source,
         SeedOptions seed,
+        Action<string> warn,
+        TimeProvider time,
         CancellationToken cancellationToken
     )
     {
         // An unreadable snapshot fails the plan, because the plan must know what is missing.
         var all = await SnapshotFiles.ListAsync(source, unreadable: null, cancellationToken);
-        return SeedPlanner.Plan(
-            all,
-            seed.Nodes.Count > 0 ? seed.Nodes : SeedPlanner.NodesOf(all),
-            seed.SharedVolumes.Count > 0 ? seed.SharedVolumes : SeedPlanner.SharedVolumesOf(all)
-        );
+        var plan = SeedPlanner.Plan(all, seed.Nodes, seed.SharedVolumes, time.GetUtcNow());
+        foreach (var warning in plan.Warnings)
+            warn(NameText.ForPeople(warning));
+        return plan;
     }
 
     /// <summary>Lists the source. A copy of everything is incomplete if a snapshot is unreadable.</summary>

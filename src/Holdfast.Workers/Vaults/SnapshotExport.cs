@@ -30,12 +30,12 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
 
         var meter = new ImageMeter(request.Target, time);
         request = request with { Progress = meter };
-        var disk = snapshot.Facts.IsMachine
-            ? new MachineDisk(await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken), time)
-            {
-                OnIssue = report.Issue,
-            }
+        var machine = snapshot.Facts.IsMachine
+            ? await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken)
             : null;
+        foreach (var change in machine is null ? [] : MachineChanges.OnSingleDisk(machine.Description))
+            report.Warn(NameText.ForPeople(change));
+        var disk = machine is null ? null : new MachineDisk(machine, time) { OnIssue = report.Issue };
         var result = await report.WhileAsync(
             () =>
                 disk is null

@@ -10,30 +10,38 @@ internal static class RunbookCommand
     public static Verb Create()
     {
         var shared = new RecoverOptions();
+        var asOf = Arguments.Text($"--{AsOfOption.Name}", AsOfOption.Definition.Description, "TIME");
         var verb = new Verb(
             "runbook",
             "Print a cluster's recovery procedure as Markdown, for offline use. It needs only the vault.",
             "holdfast recover runbook --vault /srv/vault"
-        );
+        )
+        {
+            asOf,
+        };
         return shared
             .AddTo(verb)
-            .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, stop), stop));
+            .Does((run, stop) => shared.UseAsync(run, context => PrintAsync(run, context, run.Get(asOf), stop), stop));
     }
 
     private static async Task PrintAsync(
         Invocation run,
         DisasterRecoveryContext context,
+        string? asOf,
         CancellationToken cancellationToken
     )
     {
-        var manifest = await context.RequireManifestAsync(cancellationToken);
+        context.AsOf = AsOfOption.Parse(asOf, context.Time);
+        var (_, manifest) = await context.RequireManifestAsOfAsync(cancellationToken);
+        foreach (var warning in context.Manifests.Warnings)
+            context.Warn(warning);
         var appliance = await FindApplianceAsync(context, cancellationToken);
         var runbook = Runbook.Of(
             manifest,
             await context.SnapshotsAsync(cancellationToken),
             RunbookVault.Of(manifest.Layout, context.VaultLocation, context.VaultName, appliance),
             DisasterScenarios.All,
-            context.Time.GetUtcNow()
+            context.SelectorFor(manifest.Layout)
         );
         run.Report.Result(runbook, DisasterDocumentJson.Default.Runbook, _ => run.Report.Line(runbook.Markdown));
     }

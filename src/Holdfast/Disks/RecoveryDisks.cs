@@ -3,6 +3,9 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Machines;
+using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Disks;
 
@@ -32,6 +35,8 @@ internal sealed class RecoveryDisks : IAsyncDisposable
                 var files = new OverlayFiles(session.State.DataPath, number);
                 if (snapshot.Facts.IsMachine && !run.Json)
                     run.Report.Info($"Preparing a bootable disk from machine backup {snapshot.ShortId}.");
+                if (snapshot.Facts.IsMachine && session.IsNew)
+                    await WarnOfChangesAsync(run, session, snapshot, cancellationToken);
                 disks._disks.Add(
                     await OverlayDisk.OpenAsync(
                         session.Source,
@@ -140,4 +145,16 @@ internal sealed class RecoveryDisks : IAsyncDisposable
             $"The recovery {_session.Name} has no disk {number} that is based on a snapshot.",
             "Disks are numbered from 0, in the order of their snapshots."
         );
+
+    private static async Task WarnOfChangesAsync(
+        Invocation run,
+        RecoverySession session,
+        Snapshot snapshot,
+        CancellationToken cancellationToken
+    )
+    {
+        var machine = await MachineSnapshot.OpenAsync(session.Source.Vault, snapshot, cancellationToken);
+        foreach (var change in MachineChanges.OnSingleDisk(machine.Description))
+            run.Report.Warn(NameText.ForPeople(change));
+    }
 }

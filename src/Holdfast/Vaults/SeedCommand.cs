@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Copying;
 using Holdfast.Workers.Vaults;
 
@@ -18,7 +19,7 @@ internal static class SeedCommand
             {
                 await using var source = await other.OpenAsync(run, access, cancellationToken);
                 await using var reading = await ReadLock.TakeAsync(source.Repository, run.Report.Warn, run.Surroundings.Time, cancellationToken);
-                var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, new(run.Get(nodes), run.Get(volumes)), cancellationToken);
+                var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, new(run.Get(nodes), run.Get(volumes)), run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 if (run.Get(dryRun))
                 {
                     Show(run, plan);
@@ -35,7 +36,7 @@ internal static class SeedCommand
         run.Report.Result(plan.ToLine(), KeepingJson.Default.SeedLine, line =>
         {
             SnapshotTable.Write(run.Report, plan.Snapshots, snapshot => plan.Bases.Contains(snapshot) ? "base" : "", "ROLE");
-            foreach (var gap in line.Missing) run.Report.Line(run.Report.Palette.Removed("missing: ") + gap);
+            foreach (var gap in line.Missing) run.Report.Line(run.Report.Palette.Removed("missing: ") + NameText.ForPeople(gap));
             run.Report.Line(line.Complete ? "The seed is complete." : "The seed is incomplete.");
         });
 }

@@ -46,7 +46,7 @@ public sealed class DamagedPackTests
 
         var volume = await SnapshotContent.ReadAsync(blobs, snapshot, "/data", default);
         var otherVolume = await SnapshotContent.ReadAsync(blobs, snapshot, "/.holdfast-machine", default);
-        var guest = await GuestSurvey.FindBackupAsync(context, "c1", "b", Presence.Silent, default);
+        var guest = await GuestSurvey.ReadBackupAsync(context, snapshot, Presence.Silent, default);
         var disk = await scratch.RunAsync([
             "recover",
             "node",
@@ -61,7 +61,7 @@ public sealed class DamagedPackTests
         var isDamaged = state != "intact";
         Assert.Equal(isDamaged, volume!.MissingBlobs > 0);
         Assert.Equal(0, otherVolume!.MissingBlobs);
-        Assert.Equal(isDamaged, guest!.Problem?.Contains("vault lacks", StringComparison.Ordinal) == true);
+        Assert.Equal(isDamaged, guest.Problem?.Contains("vault lacks", StringComparison.Ordinal) == true);
         Assert.Contains("Recover node b", disk.Out);
         Assert.Equal(isDamaged, disk.Error.Contains("vault lacks", StringComparison.Ordinal));
     }

@@ -41,6 +41,22 @@ public sealed class SitePlannerTests
     }
 
     [Fact]
+    public void A_plan_names_skipped_backups_and_what_a_guest_loses()
+    {
+        var machine = B.Backup!.Machine with
+        {
+            Devices = MachineChangesTests.Encrypted.Devices,
+            Volumes = MachineChangesTests.Encrypted.Volumes,
+        };
+        var lost = B with { Backup = B.Backup with { Machine = machine }, SelectionWarnings = ["Skipped."] };
+
+        var plan = NodesPlanner.Plan(Facts(Running(A), lost, C));
+
+        Assert.Contains("Skipped.", plan.Warnings);
+        Assert.Contains(plan.Warnings, one => one.StartsWith("Node b: Encryption is lost", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_bond_becomes_one_card_on_the_bridge_of_its_subnet()
     {
         var plan = NodesPlanner.Plan(Facts(Running(A), B, C));

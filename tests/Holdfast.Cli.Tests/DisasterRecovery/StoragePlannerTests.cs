@@ -154,6 +154,16 @@ public sealed class StoragePlannerTests
     }
 
     [Fact]
+    public void A_stand_in_for_an_encrypted_disk_says_that_it_is_not_encrypted()
+    {
+        var volume = Database.Volume with { Disk = Database.Volume.Disk! with { IsEncrypted = true } };
+
+        var plan = StoragePlanner.Plan(Facts(Database with { Volume = volume }));
+
+        Assert.StartsWith("Encryption is lost: db/data", Assert.Single(plan.Warnings));
+    }
+
+    [Fact]
     public void A_stopped_role_stays_stopped() =>
         Assert.DoesNotContain("start", StepsOf(StoragePlanner.Plan(Facts(Database with { IsWantedOnline = false }))));
 

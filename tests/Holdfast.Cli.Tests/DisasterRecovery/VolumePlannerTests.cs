@@ -207,8 +207,8 @@ public sealed class VolumePlannerTests
         ];
         var image = later with { Facts = new() { Volumes = ["u1"] } };
 
-        Assert.Same(Nightly, VolumeSnapshots.FindLatest(snapshots, Volume, "u1"));
-        Assert.Same(image, VolumeSnapshots.FindLatest([.. snapshots, image], Volume, "u1"));
+        Assert.Same(Nightly, VolumeSnapshots.Select(new(later.Time), snapshots, Volume, "u1").Snapshot);
+        Assert.Same(image, VolumeSnapshots.Select(new(later.Time), [.. snapshots, image], Volume, "u1").Snapshot);
     }
 
     [Fact]
@@ -220,11 +220,14 @@ public sealed class VolumePlannerTests
         Assert.Empty(WarningsWithOffset(-1));
 
         IEnumerable<string> WarningsWithOffset(int hours) =>
-            VolumeSnapshots.SkipWarnings(
-                [Nightly, incomplete with { Time = Nightly.Time.AddHours(hours) }],
-                Volume,
-                "u1"
-            );
+            VolumeSnapshots
+                .Select(
+                    new(Noon.AddDays(1)),
+                    [Nightly, incomplete with { Time = Nightly.Time.AddHours(hours) }],
+                    Volume,
+                    "u1"
+                )
+                .Warnings;
     }
 
     private static VolumeFacts WithDevice(DiskFacts disk, bool overwrite = false) =>

@@ -63,6 +63,7 @@ public static class DiskInspector
         return new(path, bytes)
         {
             StablePath = number is null ? null : FindStablePath(number),
+            IsEncrypted = sysfs is not null && DiskEncryption.IsEncrypted(sysfs),
             Wwid = Attribute(sysfs, "dm/uuid") ?? Attribute(sysfs, "wwid") ?? Attribute(sysfs, "device/wwid"),
             Content = tags.GetValueOrDefault("TYPE")
                 ?? (tags.TryGetValue("PTTYPE", out var table) ? $"a {table} partition table" : null),

@@ -59,6 +59,7 @@ public sealed partial class BareMetalRestore(MachineSnapshot machine, TimeProvid
     {
         var work = Directory.CreateTempSubdirectory("holdfast-rear-");
         List<string> protectedDevices = [];
+        var initrd = new InitrdOutcome();
         try
         {
             var settings = await PrepareAsync(work.FullName, disks, cancellationToken);
@@ -69,6 +70,9 @@ public sealed partial class BareMetalRestore(MachineSnapshot machine, TimeProvid
             await EraseAsync(targets, cancellationToken);
             await RearProgram.RunAsync(["-C", settings, "recover"], work.FullName, OnLineAsync, cancellationToken);
             await UnmountAsync(cancellationToken);
+            initrd.RequireNoFailure();
+            if (initrd.Warning is { } warning)
+                onIssue(new("/boot", FileIssueKind.Metadata, warning));
         }
         finally
         {
@@ -79,6 +83,7 @@ public sealed partial class BareMetalRestore(MachineSnapshot machine, TimeProvid
 
         async Task<string?> OnLineAsync(string line)
         {
+            initrd.Read(line);
             if (!AnsweredPrompt().IsMatch(line))
                 log(line);
             if (line != ReadyLine)

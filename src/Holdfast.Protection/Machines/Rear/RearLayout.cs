@@ -52,6 +52,8 @@ public sealed record RearLayout(
     public string? ProblemFor(MachineDescription machine) =>
         Disks.Count == 0 ? "ReaR found no disk"
         : Unsupported.Count > 0 ? $"these components cannot be recreated: {string.Join(", ", Unsupported)}"
+        : MachineChanges.EncryptedVolumes(machine) is [var encrypted, ..]
+            ? $"the encryption of {encrypted} cannot be recreated"
         : machine.Volumes.FirstOrDefault(volume => !MountPoints.Contains(volume.MountPoint)) is { } missing
             ? $"ReaR cannot recreate {missing.MountPoint} ({missing.FileSystem})"
         : null;

@@ -61,7 +61,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
     {
         if (job.Seed is { } seed)
         {
-            var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, seed, source.Working);
+            var plan = await SnapshotCopy.PlanSeedAsync(source.Repository, seed, report.Warn, time, source.Working);
             plan.RefuseIncomplete();
             return (plan.Snapshots, null);
         }

@@ -18,7 +18,7 @@ export function PlanView({ plan, node }: { plan: RecoveryPlan; node: string }) {
   const now = useNow();
   const snapshots = plan.snapshots.map(
     (one) =>
-      `${one.item}: ${(one.listedId ?? one.id).slice(0, 8)} from ${moment(one.time)} (${relative(one.time, now)}), ${one.kind}, ${bytes(one.bytes)}`,
+      `${one.item}: ${(one.listedId ?? one.id).slice(0, 8)} from ${moment(one.time)} (${relative(one.time, now)}), ${one.kind}, ${bytes(one.bytes)}, consistency ${one.consistency ?? 'unknown'}`,
   );
   const steps = plan.steps.map(({ description, done }) => (done ? `${description} (done)` : description));
   const isBlocked = plan.blockers.length > 0;

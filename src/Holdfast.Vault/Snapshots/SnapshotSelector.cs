@@ -1,0 +1,124 @@
+using System.Globalization;
+
+namespace Holdfast.Vault.Snapshots;
+
+/// <summary>Decides which snapshots a recovery or a seed may use without being given an ID (ADR 99). Pure.</summary>
+public sealed record SnapshotSelector(DateTimeOffset Now)
+{
+    /// <summary>Gets how far a snapshot may be dated ahead of this machine's clock.</summary>
+    public static TimeSpan ClockSkew { get; } = TimeSpan.FromHours(1);
+
+    /// <summary>Gets the ID of the cluster whose snapshots are wanted; null for any.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>Gets the clusters that it was restored from, by ID, each with the time of the restore.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> Predecessors { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+
+    /// <summary>Gets the latest time at which a snapshot may have begun; null for any.</summary>
+    public DateTimeOffset? AsOf { get; init; }
+
+    /// <summary>Whether a snapshot is incomplete or was repaired.</summary>
+    public static bool LacksData(Snapshot snapshot) =>
+        snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
+
+    /// <summary>The warning about a snapshot's consistency; null if it needs none.</summary>
+    public static string? ConsistencyWarning(Snapshot snapshot, string item) =>
+        snapshot.Facts.Consistency == SnapshotConsistency.Live
+            ? $"Snapshot {snapshot.ShortId} of {item} has the consistency live: its data was read while it could change. "
+                + "Files may be torn or from different times."
+            : null;
+
+    public bool IsInFuture(Snapshot snapshot) => snapshot.Time - Now > ClockSkew;
+
+    public bool Accepts(Snapshot snapshot) => !Objections(snapshot).Any();
+
+    /// <summary>Why a snapshot is not eligible, as clauses such as <c>it is in the trash</c>.</summary>
+    public IEnumerable<string> Objections(Snapshot snapshot)
+    {
+        if (Cluster is not null && snapshot.Facts.Cluster is { } other && other != Cluster)
+        {
+            // A predecessor that still runs after the restore has its own data from then on.
+            if (!Predecessors.TryGetValue(other, out var restored))
+                yield return $"it belongs to another cluster (ID {other})";
+            else if (snapshot.Time > restored)
+                yield return $"it belongs to another cluster (ID {other}), which made it after this one was restored from it";
+        }
+
+        if (snapshot.DeleteAfter() is not null)
+            yield return "it is in the trash";
+        if (snapshot.Facts.IsSafetyCopy)
+            yield return "it is a safety copy that a recovery saved before erasing a disk";
+        if (IsInFuture(snapshot))
+            yield return "it is dated in the future, unless this machine's clock is wrong";
+        else if (IsAfterAsOf(snapshot.Time))
+            yield return $"it is later than --as-of {Format(AsOf!.Value)}";
+        if (LacksData(snapshot))
+            yield return "it is incomplete or was repaired";
+    }
+
+    /// <summary>Selects the newest eligible snapshot.</summary>
+    /// <param name="candidates">The snapshots of one item, in any order.</param>
+    /// <param name="item">Its name in the warnings, such as <c>db/disk</c>.</param>
+    public SelectedSnapshot Select(IEnumerable<Snapshot> candidates, string item)
+    {
+        var ordered = candidates.OrderByDescending(one => one.Time).ThenBy(one => one.Id, StringComparer.Ordinal);
+        List<Snapshot> skipped = [];
+        foreach (var candidate in ordered)
+        {
+            if (Accepts(candidate))
+                return new(candidate, [.. SkipWarnings(skipped, item), .. Doubts(candidate, item)]);
+            skipped.Add(candidate);
+        }
+
+        return new(null, [.. SkipWarnings(skipped, item)]);
+    }
+
+    /// <summary>Takes a snapshot that the user named by ID, and warns if it would not have been selected.</summary>
+    public SelectedSnapshot Named(Snapshot snapshot, string item) =>
+        new(
+            snapshot,
+            [
+                .. Objections(snapshot)
+                    .Select(reason => $"Snapshot {snapshot.ShortId} is used because it was named, although {reason}."),
+                .. Doubts(snapshot, item),
+            ]
+        );
+
+    /// <summary>One warning for each reason why some of the snapshots are not eligible.</summary>
+    public IEnumerable<string> SkipWarnings(IEnumerable<Snapshot> snapshots, string item) =>
+        from snapshot in snapshots.OrderByDescending(one => one.Time)
+        let reason = Objections(snapshot).FirstOrDefault()
+        where reason is not null
+        group snapshot by reason into same
+        let newest = same.First()
+        let others = same.Count() - 1
+        select $"Snapshot {newest.ShortId} of {item}, from {Format(newest.Time)}, is skipped because {same.Key}."
+            + (others == 0 ? "" : $" The same applies to {others} more.");
+
+    private static string Format(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    // Listings show whole seconds, and a time that is copied from one must select that snapshot.
+    private bool IsAfterAsOf(DateTimeOffset time) =>
+        AsOf is { } limit
+        && (
+            limit.UtcTicks % TimeSpan.TicksPerSecond == 0
+                ? time.ToUnixTimeSeconds() > limit.ToUnixTimeSeconds()
+                : time > limit
+        );
+
+    private IEnumerable<string> Doubts(Snapshot snapshot, string item)
+    {
+        if (Cluster is not null && snapshot.Facts.Cluster is null)
+            yield return $"Snapshot {snapshot.ShortId} of {item} names no cluster. It was made on "
+                + $"{snapshot.Facts.Node ?? snapshot.Hostname}; if several clusters use this vault, check that it is the right one.";
+        if (
+            snapshot.Facts.Consistency != SnapshotConsistency.Crash
+            && snapshot.Summary?.BackupEnd is { } end
+            && IsAfterAsOf(end)
+            && !IsAfterAsOf(snapshot.Time)
+        )
+            yield return $"Snapshot {snapshot.ShortId} of {item} was read until {Format(end)}, so it may contain changes made after --as-of.";
+    }
+}
