@@ -23,12 +23,13 @@ internal sealed class AvailableBlobs(VaultRepository vault, IReadOnlyDictionary<
 
     public bool TryGetLength(BlobKind kind, BlobId id, out int length)
     {
-        var found =
-            vault.Index.TryFind(kind, id, out var blob)
-            && (IsStored(blob) || vault.Index.FindAll(kind, id).Any(IsStored));
+        var found = TryFind(kind, id, out var blob);
         length = found ? blob.ContentLength : 0;
         return found;
     }
+
+    public bool TryFind(BlobKind kind, BlobId id, out PackedBlob blob) =>
+        vault.Index.TryFind(kind, id, out blob) && (IsStored(blob) || vault.Index.FindAll(kind, id).Any(IsStored));
 
     public Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken) =>
         vault.LoadAsync(kind, id, cancellationToken);

@@ -24,10 +24,16 @@ internal sealed record DisasterRecoveryJournal(
     /// <summary>Gets the error that ended the last run.</summary>
     public string? Error { get; init; }
 
+    /// <summary>Gets the command that undoes it; null unless it has saved a safety copy.</summary>
+    public string? Undo { get; init; }
+
     /// <summary>Gets when it was completed or cancelled.</summary>
     public DateTimeOffset? Ended { get; init; }
 
     public bool IsComplete => Plan.Steps.All(step => step.Done);
+
+    /// <summary>The sentence that ends with <see cref="Undo"/>; empty without one.</summary>
+    public string UndoHint() => Undo is null ? "" : $"To undo the recovery: {Undo}";
 
     public RecoveryPlan PlanToResume() => Plan with { Resumes = Id };
 

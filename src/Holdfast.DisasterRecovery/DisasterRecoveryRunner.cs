@@ -1,7 +1,6 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Protection.Reporting;
-using Holdfast.Vault.Locks;
 
 namespace Holdfast.DisasterRecovery;
 
@@ -10,6 +9,9 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
 {
     /// <summary>The flag that makes a scenario a drill, which is never resumed.</summary>
     public const string DrillOption = "drill";
+
+    /// <summary>The parameter that counts this machine's earlier runs of the same plan.</summary>
+    private const string RepeatsKey = "repeats";
 
     /// <summary>Returns the plan of the unfinished recovery, or else a new one. It changes nothing.</summary>
     /// <exception cref="HoldfastException">Code <c>recover.unfinished</c> if another recovery is unfinished.</exception>
@@ -31,7 +33,7 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         };
         return plan.Blockers.Count > 0
             ? plan
-            : plan with
+            : (options.ContainsKey(DrillOption) ? plan : CountRepeats(plan)) with
             {
                 Steps = [.. scenario.StepsOf(plan).Select(step => new RecoveryPlanStep(step.Id, step.Description))],
             };
@@ -77,12 +79,29 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
             throw;
         }
         catch (HoldfastException error)
+            when (error.Code == SnapshotReader.DamagedCode
+                && !HasBegun(journals.ReadCurrent()!.Plan)
+                && journal.Plan.Steps[0].Id == SnapshotReadStep.Id
+            )
         {
-            journals.Save(journals.ReadCurrent()! with { Error = error.Message });
+            await CloseAsync(journal with { Error = error.Message }, context.Warn, cancellationToken);
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"{error.Message} Nothing was changed.",
+                error.Hint,
+                error
+            );
+        }
+        catch (HoldfastException error)
+        {
+            journals.Save(journal = journals.ReadCurrent()! with { Error = error.Message });
             var next =
                 error.Code == "recover.superseded"
                     ? "It cannot be resumed. Give it up with 'holdfast recover cancel'."
                     : "Run the same command again to resume, or 'holdfast recover cancel'.";
+            if (journal.Undo is { } undo)
+                next += $" To undo the recovery, cancel it and run: {undo}";
             throw new HoldfastException(
                 error.Kind,
                 error.Code,
@@ -92,20 +111,24 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
             );
         }
 
-        return await CloseAsync(journal, cancellationToken);
+        return await CloseAsync(journal, context.Warn, cancellationToken);
     }
 
+    /// <summary>Whether a step that may change something is done.</summary>
+    public static bool HasBegun(RecoveryPlan plan) =>
+        plan.Steps.Any(step => step.Done && step.Id != SnapshotReadStep.Id);
+
     /// <summary>Gives up the unfinished recovery. The caller holds the journal's lock.</summary>
-    /// <returns>The state that it leaves.</returns>
+    /// <returns>The state that it leaves, with every pin that stays.</returns>
     public async Task<string> CancelAsync(
         IDisasterScenario scenario,
         DisasterRecoveryJournal journal,
         CancellationToken cancellationToken
     )
     {
-        var state = await scenario.CancelAsync(context, journal.Plan, cancellationToken);
-        await CloseAsync(journal, cancellationToken);
-        return state;
+        List<string> state = [await scenario.CancelAsync(context, journal.Plan, cancellationToken)];
+        await CloseAsync(journal, state.Add, cancellationToken);
+        return string.Join(' ', [.. state, journal.UndoHint()]).Trim();
     }
 
     private static string NewId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
@@ -135,6 +158,29 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
             $"Resume it with '{PlanText.CommandOf(journal)}', or give it up with 'holdfast recover cancel'."
         );
 
+    private static RecoveryPlan WithoutRepeats(RecoveryPlan plan) =>
+        plan with
+        {
+            Parameters = plan.Parameters.Where(pair => pair.Key != RepeatsKey).ToDictionary(),
+        };
+
+    /// <summary>Gives a plan that has run here before a new fingerprint, so that one confirmation serves only once.</summary>
+    private RecoveryPlan CountRepeats(RecoveryPlan plan)
+    {
+        var repeats = journals
+            .ListPast(context.Warn)
+            .Count(past => WithoutRepeats(past.Plan).Fingerprint == plan.Fingerprint);
+        return repeats == 0
+            ? plan
+            : plan with
+            {
+                Parameters = new Dictionary<string, string>(plan.Parameters)
+                {
+                    [RepeatsKey] = repeats.ToString(CultureInfo.InvariantCulture),
+                },
+            };
+    }
+
     private bool Resumes(
         DisasterRecoveryJournal journal,
         IDisasterScenario scenario,
@@ -162,7 +208,7 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         confirm(plan);
         plan.RequireUnblocked();
         if (journals.ReadCurrent() is { } killed)
-            await CloseAsync(killed, cancellationToken);
+            await CloseAsync(killed, context.Warn, cancellationToken);
 
         var journal = new DisasterRecoveryJournal(
             NewId(),
@@ -178,7 +224,7 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         }
         finally
         {
-            journal = await CloseAsync(journal, CancellationToken.None);
+            journal = await CloseAsync(journal, context.Warn, CancellationToken.None);
         }
 
         return journal;
@@ -190,49 +236,34 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         CancellationToken cancellationToken
     )
     {
-        await PinAsync(journal, cancellationToken);
+        await new RecoveryPins(context).AddAsync(journal, cancellationToken);
         var plan = journal.Plan;
         var steps = scenario.StepsOf(plan).ToDictionary(step => step.Id);
         foreach (var (index, step) in plan.Steps.Index().Where(entry => !entry.Item.Done))
         {
             context.Say($"[{index + 1}/{plan.Steps.Count}] {step.Description}");
             await Retry.StepAsync(context, steps[step.Id], cancellationToken);
+            if (steps[step.Id].FindUndoAsync is { } find && await find(context, cancellationToken) is { } undo)
+            {
+                journal = journal with { Undo = journal.Undo is null ? undo : $"{journal.Undo} && {undo}" };
+                context.Say($"  {journal.UndoHint()}");
+            }
+
             journals.Save(journal = journal.WithDone(step.Id));
         }
 
         return journal;
     }
 
-    private async Task PinAsync(DisasterRecoveryJournal journal, CancellationToken cancellationToken)
-    {
-        if (journal.Plan.Snapshots.Count == 0)
-            return;
-        var holder = $"'holdfast recover {journal.Plan.Scenario}' on {Environment.MachineName}";
-        var pin = new SnapshotPin(journal.Id, holder, journal.Started, [.. journal.Plan.Snapshots.Select(s => s.Id)]);
-        try
-        {
-            await SnapshotPins.EnsureAsync(context.Vault, pin, cancellationToken);
-        }
-        catch (HoldfastException refused) when (VaultWarnings.ForMissingLock(refused) is { } warning)
-        {
-            context.Warn(warning);
-        }
-    }
-
+    /// <param name="report">Receives a sentence for each pin that stays.</param>
     private async Task<DisasterRecoveryJournal> CloseAsync(
         DisasterRecoveryJournal journal,
+        Action<string> report,
         CancellationToken cancellationToken
     )
     {
-        try
-        {
-            await SnapshotPins.RemoveAsync(context.Vault, journal.Id, cancellationToken);
-        }
-        catch (HoldfastException error)
-        {
-            context.Warn($"{error.Message} The snapshots stay pinned; run 'holdfast vault unpin {journal.Id}'.");
-        }
-
+        foreach (var pin in await new RecoveryPins(context).RemoveAsync(journal, cancellationToken))
+            report(pin);
         journal = journal with { Ended = context.Time.GetUtcNow() };
         journals.Close(journal);
         return journal;

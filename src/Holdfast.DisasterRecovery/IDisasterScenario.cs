@@ -38,4 +38,8 @@ internal sealed record ScenarioStep(
     string Id,
     string Description,
     Func<DisasterRecoveryContext, CancellationToken, Task> RunAsync
-);
+)
+{
+    /// <summary>Gets what returns the command that undoes the recovery, or null, once the step has run.</summary>
+    public Func<DisasterRecoveryContext, CancellationToken, Task<string?>>? FindUndoAsync { get; init; }
+}

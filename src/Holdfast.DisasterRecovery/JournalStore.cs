@@ -82,6 +82,27 @@ internal sealed class JournalStore(string directory, bool holdsDrills = false)
 
     public DisasterRecoveryJournal? ReadPast(string id) => Read(PastFile(id));
 
+    /// <summary>The completed and cancelled recoveries. A damaged journal is left out, so that it blocks no recovery.</summary>
+    public IEnumerable<DisasterRecoveryJournal> ListPast(Action<string> warn)
+    {
+        var files = Access(() => Directory.Exists(directory) ? Directory.GetFiles(directory, "*.json") : []);
+        foreach (var file in files.Where(file => file != CurrentFile))
+        {
+            DisasterRecoveryJournal? journal = null;
+            try
+            {
+                journal = Read(file);
+            }
+            catch (HoldfastException error)
+            {
+                warn($"The journal {file} is ignored: {error.InnerException?.Message}");
+            }
+
+            if (journal is not null)
+                yield return journal;
+        }
+    }
+
     public void Save(DisasterRecoveryJournal journal) =>
         Access(() =>
         {

@@ -14,6 +14,9 @@ internal sealed record TargetDiskCheck(long RequiredBytes)
     /// <summary>Gets whether data without a signature is expected, as on a corrupted or half-written volume.</summary>
     public bool AllowUnrecognizedData { get; init; }
 
+    /// <summary>Gets whether read errors are expected, as on the damaged disk of a volume.</summary>
+    public bool AllowUnreadable { get; init; }
+
     /// <summary>Gets whether the user agreed to overwrite any data. A disk that is small or in use is still refused.</summary>
     public bool Overwrite { get; init; }
 
@@ -26,7 +29,9 @@ internal sealed record TargetDiskCheck(long RequiredBytes)
             yield return $"{disk.Path} is read-only.";
         if (disk.UsedBy is { } user)
             yield return $"{disk.Path} is in use: it is {user}.";
-        if (!Overwrite && HoldsOtherData(disk))
+        if (disk.ReadError is { } error && !AllowUnreadable && !Overwrite)
+            yield return $"{disk.Path} is unreadable: {error}. Replace it, or add --overwrite to write to it anyway.";
+        else if (!Overwrite && HoldsOtherData(disk))
             yield return $"{disk.Path} holds other data: {Describe(disk)}. Check the device, and add --overwrite to erase it.";
     }
 

@@ -42,6 +42,7 @@ internal static class ClusterLayouts
                     .Select(vault => new LayoutVault(VaultPlace.Split(vault.Location).Place, vault.PasswordFile))
                     .Distinct(),
             ],
+            RecordFormat = view.Settings?.Format ?? 0,
         };
     }
 
@@ -57,6 +58,8 @@ internal static class ClusterLayouts
             IsClusterSharedVolume = role.Volume is not null,
             IsDiskOffline = Dependencies.Of(role, disk).Append(disk).Any(one => one.Desired == DesiredState.Offline),
             FileSystem = disk.Text("filesystem"),
+            MountOptions = disk.Text("options"),
+            Recoveries = role.Recoveries,
             Owners = [.. owners.OrderBy(node => node != owner).Select(node => node.Value)],
             Dependents = [.. view.DependentsOf(role.Name).Select(dependent => dependent.Name.Value)],
         };

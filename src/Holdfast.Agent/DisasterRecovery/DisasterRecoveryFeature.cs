@@ -30,6 +30,8 @@ internal sealed class DisasterRecoveryFeature(
         routes.Map(DisasterRecoveryApi.InspectDisk, InspectDiskAsync);
         routes.Map(DisasterRecoveryApi.FindSnapshot, FindSnapshotAsync);
         routes.Map(DisasterRecoveryApi.HoldRole, HoldAsync);
+        routes.Map(DisasterRecoveryApi.HoldRoleDisks, HoldDisksAsync);
+        routes.Map(DisasterRecoveryApi.PrepareWriteBack, PrepareAsync);
         routes.Map(DisasterRecoveryApi.StartWriteBack, StartAsync);
         routes.Map(DisasterRecoveryApi.ReleaseRole, ReleaseAsync);
         routes.MapPeer(
@@ -50,7 +52,7 @@ internal sealed class DisasterRecoveryFeature(
             : InspectHereAsync(http, request);
     }
 
-    private static WriteBackOrder Validate(WriteBackOrder order) =>
+    private static WriteBackOrder Validate(WriteBackOrder? order) =>
         order
             is {
                 Disk.Length: > 0,
@@ -91,6 +93,27 @@ internal sealed class DisasterRecoveryFeature(
         );
     }
 
+    private async Task<string> HoldDisksAsync(HttpContext http, RoleRecovery recovery)
+    {
+        var orders = (recovery.Disks ?? []).Select(disk => Validate(disk?.Order)).ToList();
+        if (orders.Count == 0 || orders.DistinctBy(order => order.Disk).Count() < orders.Count)
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                "disks: must list at least one disk, and each only once.",
+                "Use 'holdfast recover volume'."
+            );
+        await operations.WriteBacks.ReserveAsync(http.Role(), recovery, http.RequestAborted);
+        var disks = orders.Select(order => $"{order.Disk} from snapshot {order.Snapshot[..8]}");
+        return Record(http, "write-back.held", $"is held for a recovery of {string.Join(", ", disks)}");
+    }
+
+    private async Task<string> PrepareAsync(HttpContext http, WriteBackOrder order)
+    {
+        await operations.WriteBacks.PrepareAsync(http.Role(), Validate(order), http.RequestAborted);
+        return $"The next owner of role {http.Role()} prepares {order.Device}.";
+    }
+
     private async Task<string> StartAsync(HttpContext http, WriteBackOrder order)
     {
         await operations.WriteBacks.StartAsync(http.Role(), Validate(order), http.RequestAborted);
@@ -107,14 +130,11 @@ internal sealed class DisasterRecoveryFeature(
         );
         if (held is null)
             return $"Role {http.Role()} is not held by a volume recovery.";
-        var disk =
-            held.IsPartial() ? "is half-written"
-            : held.Attempt == 0 ? "is unchanged"
-            : $"holds snapshot {held.Order.Snapshot[..8]}";
+        var disks = WriteBackRules.Changes(held);
         return Record(
             http,
             "write-back.released",
-            $"is released and {(held.RestartRole && !held.IsPartial() ? "starts" : "stays stopped")}. Its disk {disk}"
+            $"is released and {(held.StartsOnRelease() ? "starts" : "stays stopped")}. {char.ToUpperInvariant(disks[0])}{disks[1..]}"
         );
     }
 

@@ -47,7 +47,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
                 throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Role {role.Name} is being deleted.", "Wait until it is gone ('holdfast role list'), then apply again.");
             if (present is { } other && other.Value.Mode != role.Mode && view.Placements.Values.Any(placement => placement.Value.Role.Role == role.Name && !placement.Value.IsFree))
                 throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait");
-            if (present?.Value is { WriteBack.Order.Disk: var disk } held && DeviceOf(held, disk) != DeviceOf(role, disk)) throw WriteBackRules.Held(held);
+            if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
             roles.Add((present?.Value, declared.Over(present?.Value, role), present?.Revision ?? 0));
         }
 

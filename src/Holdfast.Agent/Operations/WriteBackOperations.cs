@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -11,19 +12,34 @@ internal sealed class WriteBackOperations(ClusterOperations cluster, TimeProvide
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
+    public string? ClusterId => View.Settings?.Id;
+
     private ClusterView View => cluster.Situation().View;
 
     private int Generation => View.Settings?.Generation ?? 0;
 
     public WriteBack? Find(RoleName role) => View.Roles.GetValueOrDefault(role).Value?.WriteBack;
 
-    public Task ReserveAsync(RoleName role, WriteBackOrder order, CancellationToken cancellationToken)
-    {
-        foreach (var dependent in View.RunningDependentsOf(role))
-            Planner.RequireNoMaintenance(View, dependent.Role.Role, time.GetUtcNow());
-        return UpdateAsync(
+    public Task ReserveAsync(RoleName role, WriteBackOrder order, CancellationToken cancellationToken) =>
+        HoldAsync(
             role,
             spec => WriteBackRules.Reserve(RequireDisk(spec, order), order, IsFree(role)),
+            cancellationToken
+        );
+
+    public Task ReserveAsync(RoleName role, RoleRecovery recovery, CancellationToken cancellationToken) =>
+        HoldAsync(
+            role,
+            spec => WriteBackRules.Reserve(RequireDisks(spec, recovery), recovery, IsFree(role)),
+            cancellationToken
+        );
+
+    public async Task PrepareAsync(RoleName role, WriteBackOrder order, CancellationToken cancellationToken)
+    {
+        await cluster.RetryFailedAsync(role, cancellationToken);
+        await UpdateAsync(
+            role,
+            spec => WriteBackRules.Prepare(spec, order, IsFree(role), Generation),
             cancellationToken
         );
     }
@@ -61,6 +77,39 @@ internal sealed class WriteBackOperations(ClusterOperations cluster, TimeProvide
     public Task EndAttemptAsync(RoleName role, int attempt, string? error, CancellationToken cancellationToken) =>
         UpdateUntilStoredAsync(role, spec => WriteBackRules.EndAttempt(spec, attempt, error), cancellationToken);
 
+    public Task EndPreparationAsync(
+        RoleName role,
+        int attempt,
+        SafetyCopy? copy,
+        CancellationToken cancellationToken
+    ) =>
+        UpdateUntilStoredAsync(
+            role,
+            spec => WriteBackRules.EndPreparation(spec, attempt, copy, Generation),
+            cancellationToken
+        );
+
+    /// <summary>Refuses a role with a resource that one disk's write-back would start without the disk that it needs.</summary>
+    internal static RoleSpec RequireDisks(RoleSpec role, RoleRecovery recovery)
+    {
+        foreach (var disk in recovery.Disks)
+            RequireDisk(role, disk.Order);
+        var between = role
+            .Resources.Where(IsWritten)
+            .SelectMany(disk => Dependencies.Of(role, disk))
+            .FirstOrDefault(resource => !IsWritten(resource) && Dependencies.Of(role, resource).Any(IsWritten));
+        return between is null
+            ? role
+            : throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.blocked",
+                $"Resource {role.Name}/{between.Name} needs one disk and is needed by another, so they cannot be written together.",
+                $"Recover them one by one, in the order in which they start: holdfast recover volume {role.Name}/RESOURCE"
+            );
+
+        bool IsWritten(ResourceSpec resource) => recovery.Disks.Any(disk => disk.Order.Disk == resource.Name.Value);
+    }
+
     private static RoleSpec RequireDisk(RoleSpec role, WriteBackOrder order) =>
         role is { Mode: RoleMode.Single, Deleting: false }
         && role.Resources.Any(resource =>
@@ -79,6 +128,13 @@ internal sealed class WriteBackOperations(ClusterOperations cluster, TimeProvide
         View.Placements.GetValueOrDefault(role).Value is null or { IsFree: true }
         && !View.RunningDependentsOf(role).Any()
         && !View.RunningMountsOf(role).Any();
+
+    private Task HoldAsync(RoleName role, Func<RoleSpec, RoleSpec> change, CancellationToken cancellationToken)
+    {
+        foreach (var dependent in View.RunningDependentsOf(role))
+            Planner.RequireNoMaintenance(View, dependent.Role.Role, time.GetUtcNow());
+        return UpdateAsync(role, change, cancellationToken);
+    }
 
     private Task UpdateAsync(RoleName role, Func<RoleSpec, RoleSpec> change, CancellationToken cancellationToken) =>
         cluster.UpdateRoleAsync(role, change, cancellationToken, byHand: true);

@@ -135,6 +135,10 @@ public sealed record RoleSpec
     [Upgrades.SinceFormat(2)]
     public WriteBack? WriteBack { get; init; }
 
+    /// <summary>Gets how many volume recoveries have changed its disks. A plan is valid for one value. No part of its declaration.</summary>
+    [Upgrades.SinceFormat(RoleRecovery.SinceFormat)]
+    public int Recoveries { get; init; }
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(4)]
@@ -154,7 +158,7 @@ public sealed record RoleSpec
         && Purpose == other.Purpose
 #endif
         && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync
-        && WriteBack == other.WriteBack && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
+        && WriteBack == other.WriteBack && Recoveries == other.Recoveries && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
         && Replication == other.Replication && StandbyOf == other.StandbyOf && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>

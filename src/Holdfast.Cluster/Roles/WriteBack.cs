@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Upgrades;
 
 namespace Holdfast.Cluster.Roles;
 
@@ -17,21 +18,26 @@ public enum WriteBackState
     [JsonStringEnumMemberName("failed")]
     Failed,
 
-    /// <summary>The snapshot is on the disk and verified.</summary>
+    /// <summary>The snapshot is on every disk and verified.</summary>
     [JsonStringEnumMemberName("written")]
     Written,
+
+    /// <summary>The role is stopped between two stages or disks. Only a hold that lists its disks has this state.</summary>
+    [JsonStringEnumMemberName("waiting")]
+    Waiting,
 }
 
 /// <summary>
-/// Holds a role while a snapshot is written back to one of its disks. As long as the role's record has one, no owner
-/// mounts that disk for the role (ADR 89).
+/// Holds a role while a snapshot is written back to its disks. As long as the role's record has one, no owner mounts a
+/// changed disk for the role (ADR 89).
 /// </summary>
+/// <param name="Order">The current disk's.</param>
 /// <param name="RestartRole">Whether the role was set to online before.</param>
 public sealed record WriteBack(WriteBackOrder Order, bool RestartRole)
 {
     public WriteBackState State { get; init; }
 
-    /// <summary>Gets how often an owner has begun to write. Only the latest attempt may record its result.</summary>
+    /// <summary>Gets a number that grows whenever an owner begins to write. Only the latest attempt may record its result.</summary>
     public int Attempt { get; init; }
 
     /// <summary>Gets the store's generation when the write-back was started.</summary>
@@ -39,8 +45,65 @@ public sealed record WriteBack(WriteBackOrder Order, bool RestartRole)
 
     public string? Error { get; init; }
 
-    /// <summary>Whether the disk may hold a part of a snapshot.</summary>
-    public bool IsPartial() => Attempt > 0 && State != WriteBackState.Written;
+    /// <summary>Gets the progress of each disk; null in a hold of record format 2, which has one disk.</summary>
+    [SinceFormat(RoleRecovery.SinceFormat)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<WriteBackDisk>? Disks { get; init; }
+
+    /// <summary>Gets whether the role stays stopped once a disk has changed, as when its disks have mixed times.</summary>
+    [SinceFormat(RoleRecovery.SinceFormat)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeaveStopped { get; init; }
+
+    public IReadOnlyList<WriteBackDisk> AllDisks() =>
+        Disks
+        ??
+        [
+            new(Order)
+            {
+                IsChanged = Attempt > 0,
+                Stage =
+                    State == WriteBackState.Written ? WriteBackStage.Written
+                    : Attempt > 0 ? WriteBackStage.Prepared
+                    : WriteBackStage.Pending,
+            },
+        ];
+
+    public WriteBackDisk? Find(string disk) => AllDisks().FirstOrDefault(one => one.Order.Disk == disk);
+
+    public WriteBackDisk CurrentDisk() => Find(Order.Disk)!;
+
+    public bool Includes(WriteBackOrder order) => Find(order.Disk)?.Order.HasSameEffect(order) == true;
+
+    /// <summary>Whether the current disk must be prepared before it is written.</summary>
+    public bool IsPreparing() => Disks is not null && CurrentDisk().Stage == WriteBackStage.Pending;
+
+    public bool HasChanges() => AllDisks().Any(disk => disk.IsChanged);
+
+    /// <summary>Whether a disk may hold a part of a snapshot, or only some of the disks are written.</summary>
+    public bool IsPartial() => HasChanges() && AllDisks().Any(disk => disk.Stage != WriteBackStage.Written);
+
+    /// <summary>Whether the role starts if it is released now.</summary>
+    public bool StartsOnRelease() => RestartRole && !IsPartial() && !(LeaveStopped && HasChanges());
+
+    /// <summary>What to name in <c>holdfast recover volume</c> to finish it.</summary>
+    public string VolumeName(string role) => AllDisks().Count > 1 ? role : $"{role}/{Order.Disk}";
+
+    public bool Equals(WriteBack? other) =>
+        other is not null
+        && (Order, RestartRole, State, Attempt, Generation, Error, LeaveStopped)
+            == (
+                other.Order,
+                other.RestartRole,
+                other.State,
+                other.Attempt,
+                other.Generation,
+                other.Error,
+                other.LeaveStopped
+            )
+        && (Disks ?? []).SequenceEqual(other.Disks ?? []);
+
+    public override int GetHashCode() => HashCode.Combine(Order, State, Attempt);
 }
 
 /// <summary>Which snapshot is written to which disk.</summary>

@@ -3,22 +3,22 @@ using static Holdfast.Cluster.Roles.WriteBackState;
 namespace Holdfast.Cluster.Roles;
 
 /// <summary>The transitions of a role's <see cref="WriteBack"/>. Each is one compare-and-swap of the role's record.</summary>
-public static class WriteBackRules
+public static partial class WriteBackRules
 {
-    /// <summary>Holds and stops a role. It takes over an earlier write-back that is not running.</summary>
+    private const string StoreRecovered = "The cluster store was recovered meanwhile.";
+
+    /// <summary>Holds and stops a role for one disk, in record format 2. It takes over an earlier write-back that is not running.</summary>
     /// <param name="isFree">Whether no node owns the role.</param>
     public static RoleSpec Reserve(RoleSpec role, WriteBackOrder order, bool isFree)
     {
         if (role.WriteBack is not { } present)
             return Stopped(role, new(order, RestartRole: role.Desired == DesiredState.Online));
+        if (present.Disks is not null)
+            throw Held(role);
         if (present.Order.HasSameEffect(order) && present.State is Writing or Written)
             return role;
         if (present.State == Writing && (role.Desired == DesiredState.Online || !isFree))
-            throw Conflict(
-                role,
-                "is being recovered from another snapshot",
-                $"Stop that first: holdfast role stop {role.Name} --wait"
-            );
+            throw Busy(role);
         if (present.IsPartial() && present.Order.Disk != order.Disk)
             throw Conflict(role, $"has the half-written disk {present.Order.Disk}", "Recover that disk first.");
 
@@ -31,6 +31,8 @@ public static class WriteBackRules
     public static RoleSpec Start(RoleSpec role, WriteBackOrder order, bool isFree, int generation)
     {
         var present = Require(role, order);
+        if (present.Disks is not null)
+            return StartDisk(role, order, isFree, generation);
         if (present.State == Written)
             return role;
         if (present.State != Writing && !isFree)
@@ -41,20 +43,30 @@ public static class WriteBackRules
 
     /// <summary>Counts an attempt before its first write. The role is unchanged unless the owner may write.</summary>
     public static RoleSpec BeginAttempt(RoleSpec role, WriteBackOrder order, int generation) =>
-        role.WriteBack is not { State: Writing } present || present.Order != order ? role
+        role.WriteBack is not { State: Writing } present || present.Order != order || present.IsPreparing() ? role
         // A store that was recovered from an old copy may have forgotten that this write-back ended long ago.
-        : present.Generation != generation
-            ? EndAttempt(role, present.Attempt, "The cluster store was recovered meanwhile.")
-        : role with { WriteBack = present with { Attempt = present.Attempt + 1 } };
+        : present.Generation != generation ? EndAttempt(role, present.Attempt, StoreRecovered)
+        : role with
+        {
+            WriteBack = With(present, present.CurrentDisk() with { IsChanged = true }) with
+            {
+                Attempt = present.Attempt + 1,
+            },
+        };
 
     /// <summary>Records the result of the latest attempt, and stops the role.</summary>
     /// <param name="error">Null if the snapshot was written and verified.</param>
-    public static RoleSpec EndAttempt(RoleSpec role, int attempt, string? error) =>
-        role.WriteBack is { State: Writing } present && present.Attempt == attempt
-            ? Stopped(role, present with { State = error is null ? Written : Failed, Error = error })
-            : role;
+    public static RoleSpec EndAttempt(RoleSpec role, int attempt, string? error)
+    {
+        if (role.WriteBack is not { State: Writing } present || present.Attempt != attempt)
+            return role;
+        if (error is not null || present.Disks is null)
+            return Stopped(role, present with { State = error is null ? Written : Failed, Error = error });
+        var written = With(present, present.CurrentDisk() with { Stage = WriteBackStage.Written });
+        return Stopped(role, written with { State = RestingState(written) });
+    }
 
-    /// <summary>Ends the hold, and starts the role if it ran before and its disk is whole.</summary>
+    /// <summary>Ends the hold, and starts the role if it ran before and its disks are whole and of one time.</summary>
     /// <param name="force">Whether to release a half-written disk. The role then stays stopped.</param>
     public static RoleSpec Release(RoleSpec role, bool isFree, bool force)
     {
@@ -64,15 +76,17 @@ public static class WriteBackRules
             throw NotStopped(role);
         if (present.IsPartial() && !force)
             throw Held(role);
-        var restart = present.RestartRole && !present.IsPartial() && !role.Deleting;
-        return role with { WriteBack = null, Desired = restart ? DesiredState.Online : DesiredState.Offline };
+        return role with
+        {
+            WriteBack = null,
+            Desired = present.StartsOnRelease() && !role.Deleting ? DesiredState.Online : DesiredState.Offline,
+            Recoveries = role.Recoveries + (present.Disks is not null && present.HasChanges() ? 1 : 0),
+        };
     }
 
     /// <exception cref="HoldfastException">Code <c>recover.superseded</c>.</exception>
     public static WriteBack Require(RoleSpec role, WriteBackOrder order) =>
-        role.WriteBack is { } present && present.Order.HasSameEffect(order)
-            ? present
-            : throw Superseded(role.Name.Value);
+        role.WriteBack is { } present && present.Includes(order) ? present : throw Superseded(role.Name.Value);
 
     public static HoldfastException Superseded(string role) =>
         new(
@@ -86,8 +100,28 @@ public static class WriteBackRules
     public static HoldfastException Held(RoleSpec role) =>
         Conflict(
             role,
-            $"is held by an unfinished volume recovery{(role.WriteBack!.IsPartial() ? ", and its disk is half-written" : "")}",
-            $"Finish it with 'holdfast recover volume {role.Name}/{role.WriteBack.Order.Disk}', or see 'holdfast recover release --help'."
+            $"is held by an unfinished volume recovery{(role.WriteBack!.IsPartial() ? $", and {Changes(role.WriteBack)}" : "")}",
+            $"Finish it with 'holdfast recover volume {role.WriteBack.VolumeName(role.Name.Value)}', or see 'holdfast recover release --help'."
+        );
+
+    /// <summary>What a hold has done to the role's disks, as a clause.</summary>
+    public static string Changes(WriteBack held)
+    {
+        var snapshots = held.AllDisks().Select(disk => disk.Order.Snapshot[..8]).Distinct();
+        var isOne = held.AllDisks().Count == 1;
+        return (isOne ? "its disk " : "its disks ")
+            + (
+                held.IsPartial() ? $"{(isOne ? "is" : "are")} half-written"
+                : held.HasChanges() ? $"{(isOne ? "holds" : "hold")} snapshot {string.Join(", ", snapshots)}"
+                : $"{(isOne ? "is" : "are")} unchanged"
+            );
+    }
+
+    private static HoldfastException Busy(RoleSpec role) =>
+        Conflict(
+            role,
+            "is being recovered from another snapshot",
+            $"Stop that first: holdfast role stop {role.Name} --wait"
         );
 
     private static RoleSpec Stopped(RoleSpec role, WriteBack writeBack) =>

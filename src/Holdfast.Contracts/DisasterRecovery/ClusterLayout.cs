@@ -12,6 +12,9 @@ public sealed record ClusterLayout(
     IReadOnlyList<LayoutVolume> Volumes
 )
 {
+    /// <summary>Gets the cluster's record format; 0 from an earlier release.</summary>
+    public int RecordFormat { get; init; }
+
     /// <summary>Gets the vaults of its jobs, as the nodes reach them.</summary>
     public IReadOnlyList<LayoutVault> Vaults
     {
@@ -47,6 +50,12 @@ public sealed record LayoutVolume(string Role, string Resource, string Device, s
 
     /// <summary>Gets the declared file system type, if any.</summary>
     public string? FileSystem { get; init; }
+
+    /// <summary>Gets the declared mount options, if any.</summary>
+    public string? MountOptions { get; init; }
+
+    /// <summary>Gets how many volume recoveries have changed its role's disks since record format 3.</summary>
+    public int Recoveries { get; init; }
 
     /// <summary>Gets the nodes that may attach it, starting with the current owner.</summary>
     public IReadOnlyList<string> Owners

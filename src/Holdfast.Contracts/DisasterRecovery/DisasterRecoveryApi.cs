@@ -40,6 +40,18 @@ public static class DisasterRecoveryApi
     public static Contract<WriteBackOrder, Done> HoldRole =>
         new(Node, "PUT /roles/{role}/write-back", Admin, [], "Stops a role and holds it for a volume recovery.");
 
+    public static Contract<RoleRecovery, Done> HoldRoleDisks =>
+        new(
+            Node,
+            "PUT /roles/{role}/write-back/disks",
+            Admin,
+            [],
+            "Stops a role and holds it for a recovery of its disks."
+        );
+
+    public static Contract<WriteBackOrder, Done> PrepareWriteBack =>
+        new(Node, "POST /roles/{role}/write-back/prepare", Admin, [], "Has a held role's owner check and save a disk.");
+
     public static Contract<WriteBackOrder, Done> StartWriteBack =>
         new(Node, "POST /roles/{role}/write-back/start", Admin, [], "Has a held role's owner overwrite its disk.");
 

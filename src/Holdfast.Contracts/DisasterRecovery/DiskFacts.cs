@@ -27,6 +27,12 @@ public sealed record DiskFacts(string Path, long Bytes)
 
     public bool IsReadOnly { get; init; }
 
+    /// <summary>Gets its logical sector size; null for an image file.</summary>
+    public int? SectorBytes { get; init; }
+
+    /// <summary>Gets the first error in a sample of reads from all over it; null if there was none.</summary>
+    public string? ReadError { get; init; }
+
     /// <summary>Gets what uses it on this machine, to follow "is", such as <c>mounted on /srv</c>.</summary>
     public string? UsedBy { get; init; }
 }

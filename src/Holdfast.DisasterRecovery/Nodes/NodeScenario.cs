@@ -48,6 +48,7 @@ internal sealed class NodeScenario : IDisasterScenario
                     "With --disks: erase disks that hold data, unless they are shared disks.",
                     null
                 ),
+                SafetyCopyStep.SkipOption,
             ]
         );
 
@@ -100,14 +101,7 @@ internal sealed class NodeScenario : IDisasterScenario
                 options.GetValueOrDefault("format", "raw"),
                 cancellationToken
             )
-            : await PlanDisksAsync(
-                context,
-                plan,
-                machine,
-                options["disks"],
-                options.ContainsKey("overwrite"),
-                cancellationToken
-            );
+            : await PlanDisksAsync(context, plan, machine, options["disks"], options, cancellationToken);
     }
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
@@ -120,10 +114,12 @@ internal sealed class NodeScenario : IDisasterScenario
             ]
             :
             [
+                SnapshotReadStep.For([.. plan.Snapshots.Select(one => (one.ListedId ?? one.Id, "/"))]),
                 // Once this is recorded, whatever the targets hold is this recovery's own.
                 new("check-disks", "Check the target disks again", (context, token) =>
                     CheckDisksAsync(context, plan, token)
                 ),
+                .. SaveSteps(plan),
                 new(
                     "restore-disks",
                     "Create the disk layout, restore the files and install the boot loader",
@@ -236,10 +232,12 @@ internal sealed class NodeScenario : IDisasterScenario
         RecoveryPlan plan,
         MachineSnapshot machine,
         string text,
-        bool overwrite,
+        IReadOnlyDictionary<string, string> options,
         CancellationToken token
     )
     {
+        var overwrite = options.ContainsKey("overwrite");
+        List<(string Item, DiskFacts Disk)> erased = [];
         var check = await ReadCheckAsync(context, machine, token);
         if (check.MachineProblems().ToList() is [_, ..] problems)
             return plan with { Blockers = [.. plan.Blockers, .. problems] };
@@ -256,6 +254,7 @@ internal sealed class NodeScenario : IDisasterScenario
                     Target = File.ResolveLinkTarget(facts.Path, returnFinalTarget: true)?.FullName ?? facts.Path,
                 }
             );
+            erased.Add((disk.Original, facts));
             blockers.AddRange(check.CheckOf(disk, overwrite).Problems(facts));
             overwrites.Add(
                 $"All of {disks[^1].Target} ({SizeText.Format(facts.Bytes)}, {TargetDiskCheck.Describe(facts)}), which replaces {disk.Original}."
@@ -270,7 +269,7 @@ internal sealed class NodeScenario : IDisasterScenario
                 $"The network cards differ from the original's ({Cards(machine.Description)}). The restored network settings may need new interface names.",
             ]
             : [];
-        return plan with
+        plan = plan with
         {
             Blockers = [.. blockers, .. check.PlacementProblems(disks)],
             Overwrites = overwrites,
@@ -283,7 +282,16 @@ internal sealed class NodeScenario : IDisasterScenario
                 ["overwrite"] = overwrite ? "true" : "false",
             },
         };
+        return await SafetyCopyStep.AddAsync(context, plan, options, erased, token);
     }
+
+    private static IEnumerable<ScenarioStep> SaveSteps(RecoveryPlan plan) =>
+        plan.Parameters["disks"]
+            .Split(',')
+            .Select(pair => pair.Split('=', 2))
+            .SelectMany(pair =>
+                SafetyCopyStep.For(plan, pair[0], (_, _) => Task.FromResult(pair[1]), isUndoable: true)
+            );
 
     private static async Task<BareMetalCheck> ReadCheckAsync(
         DisasterRecoveryContext context,

@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Overlays;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
@@ -55,6 +56,7 @@ internal sealed class FailbackScenario : IDisasterScenario
                     "FILE"
                 ),
                 new("overwrite", "Overwrite", "Erase the data on the disks, such as the volumes' old content.", null),
+                SafetyCopyStep.SkipOption,
             ]
         )
         {
@@ -75,7 +77,7 @@ internal sealed class FailbackScenario : IDisasterScenario
     )
     {
         if (options.TryGetValue("node", out var node))
-            return await NodeFailbackSteps.PlanAsync(context, node, options, cancellationToken);
+            return await PlanNodeAsync(context, node, options, cancellationToken);
         var appliance = await Appliance.RequireAsync(context.LocalAgent, cancellationToken);
         var recorded = (await context.RequireManifestAsync(cancellationToken)).Layout;
         var cluster = await ClusterRoles.ConnectAsync(context, recorded.Id, cancellationToken);
@@ -98,13 +100,18 @@ internal sealed class FailbackScenario : IDisasterScenario
             volumes.Add(await InspectOnNodesAsync(cluster, volume, owners, cancellationToken));
         }
 
-        return FailbackPlanner.Plan(layout, volumes);
+        var erased = volumes.Where(one => one is { Disk: not null, MovedTo: null });
+        return await SafetyCopyStep.AddAsync(
+            context,
+            FailbackPlanner.Plan(layout, volumes),
+            options,
+            [.. erased.Select(one => (one.Failback.StandIn.Volume.Id, one.Disk!))],
+            cancellationToken
+        );
     }
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
-        NodeFailbackPlanner.Read(plan) is { } node
-            ? new NodeFailbackSteps(node).All()
-            : [.. new FailbackSteps(plan).All()];
+        NodeFailbackPlanner.Read(plan) is { } node ? NodeStepsOf(plan, node) : [.. new FailbackSteps(plan).All()];
 
     public Task<string> CancelAsync(
         DisasterRecoveryContext context,
@@ -135,6 +142,34 @@ internal sealed class FailbackScenario : IDisasterScenario
             $"4. On the appliance: `holdfast recover failback {vault.OnAppliance} --node NODE --to iscsi://ADDRESS/{RunbookIqn}/0 {RunbookLogin}`",
             "5. Stop the target, and boot the machine from its disk.",
         ];
+
+    private static async Task<RecoveryPlan> PlanNodeAsync(
+        DisasterRecoveryContext context,
+        string node,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
+    {
+        var plan = await NodeFailbackSteps.PlanAsync(context, node, options, cancellationToken);
+        if (
+            plan.Blockers.Count > 0
+            || NodeFailbackPlanner.Read(plan) is not { Target: var target }
+            || OverlayFiles.HasMoved(target.StateDirectory, disk: 0)
+        )
+            return plan;
+        var disk = await new RepairedDisk(target, context.Time).PeekAsync(cancellationToken);
+        return await SafetyCopyStep.AddAsync(context, plan, options, [(node, disk)], cancellationToken);
+    }
+
+    private static List<ScenarioStep> NodeStepsOf(RecoveryPlan plan, NodeFailback node)
+    {
+        var steps = new NodeFailbackSteps(node).All().ToList();
+        var save = SafetyCopyStep.For(plan, node.Node, async (context, stop) =>
+            (await new RepairedDisk(node.Target, context.Time).AttachAsync(stop)).Path
+        );
+        steps.InsertRange(steps.FindIndex(step => step.Id == "copy"), save);
+        return steps;
+    }
 
     private static VolumeFailback Read(
         StandIn standIn,

@@ -22,6 +22,10 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         {
             var id = one.StandIn.Volume.Id;
             yield return new($"check:{id}", $"Check {one.Target} again", (c, stop) => CheckAsync(c, one, stop));
+            foreach (
+                var save in SafetyCopyStep.For(plan, id, (context, stop) => _targets.AttachAsync(context, one, stop))
+            )
+                yield return save;
             yield return new($"copy:{id}", $"Copy {id} to it while the role runs", (context, stop) =>
                 CopyAsync(context, one, stop)
             );

@@ -15,7 +15,7 @@ internal static class FileSystems
         ?? throw Failed($"mkfs.{type} is not installed.");
 
     // ext's -D uses direct I/O, as the others always do, so that a killed process leaves no writes in the page cache.
-    public static string[] ArgumentsOf(WriteBackOrder order) =>
+    public static string[] ArgumentsOf(WriteBackOrder order, IEnumerable<string> tuning) =>
         [
             "-q",
             .. order.FileSystem is "xfs" or "btrfs" ? (string[])["-f"] : ["-F", "-D"],
@@ -23,15 +23,36 @@ internal static class FileSystems
             : order.FileSystem == "xfs" ? ["-m", $"uuid={uuid}"]
             : (string[])["-U", uuid],
             .. order.Label is { } label ? (string[])["-L", label] : [],
+            .. tuning,
             order.Device,
         ];
 
-    public static async Task CreateAsync(WriteBackOrder order, CancellationToken cancellationToken)
+    public static Task CreateAsync(WriteBackOrder order, CancellationToken cancellationToken) =>
+        CreateAsync(order, [], cancellationToken);
+
+    /// <summary>Has mkfs check its arguments and the disk's size without writing. mkfs.btrfs has no such mode.</summary>
+    public static async Task RehearseAsync(
+        WriteBackOrder order,
+        IEnumerable<string> tuning,
+        CancellationToken cancellationToken
+    )
+    {
+        RequireProgram(order.FileSystem!);
+        if (order.FileSystem != "btrfs")
+            await CreateAsync(order, [.. tuning, order.FileSystem == "xfs" ? "-N" : "-n"], cancellationToken);
+    }
+
+    /// <param name="tuning">More options for mkfs, from a <see cref="FileSystemFit"/>.</param>
+    public static async Task CreateAsync(
+        WriteBackOrder order,
+        IEnumerable<string> tuning,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var result = await ProcessRunner.RunAsync(
-                new(RequireProgram(order.FileSystem!), ArgumentsOf(order)),
+                new(RequireProgram(order.FileSystem!), ArgumentsOf(order, tuning)),
                 cancellationToken
             );
             if (result.ExitCode != 0)

@@ -36,9 +36,26 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
     /// <summary>Gets how the nodes reach the snapshot; null if none does.</summary>
     public JobVault? NodeVault { get; init; }
 
-    /// <summary>Gets the unfinished write-back of this disk.</summary>
-    public WriteBackOrder? Unfinished =>
-        Role.WriteBack?.Order is { } order && order.Disk == Volume.Resource ? order : null;
+    /// <summary>Gets this disk in the role's unfinished write-back.</summary>
+    public WriteBackDisk? Held => Role.WriteBack?.Find(Volume.Resource);
+
+    public WriteBackOrder? Unfinished => Held?.Order;
+
+    /// <summary>Gets whether the snapshot is a safety copy of this disk.</summary>
+    public bool IsUndo => Snapshot is not null && SafetyCopies.IsOf(Snapshot, Volume.Id);
+
+    /// <summary>Gets whether an undo brings back a disk that the role cannot mount.</summary>
+    public bool RestoresUnusableDisk => IsUndo && (Snapshot!.HasTag(SafetyCopies.NoFileSystemTag) || HasOtherUuid);
+
+    /// <summary>Gets whether the snapshot is an image of another file system than the declaration names.</summary>
+    public bool HasOtherUuid =>
+        Content?.ImageUuid is { } uuid
+        && DeclaredUuid is { } declared
+        && !uuid.Equals(declared, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Gets the mount points of the role's disks, by volume ID.</summary>
+    public IReadOnlyDictionary<string, string> RoleDisks =>
+        Cluster.Volumes.Where(other => other.Role == Volume.Role).ToDictionary(other => other.Id, other => other.Path);
 
     /// <summary>Gets the UUID that the declaration names.</summary>
     public string? DeclaredUuid => SharedDisk.UuidIn(Volume.Device);
@@ -61,5 +78,7 @@ internal sealed record VolumeOptions(
     string? Snapshot = null,
     string? Device = null,
     string? FileSystem = null,
-    bool Overwrite = false
+    bool Overwrite = false,
+    bool NoSafetyCopy = false,
+    bool AllowMixedTimes = false
 );

@@ -8,7 +8,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Volumes;
 
-/// <summary>Plans the recovery of one volume. Pure.</summary>
+/// <summary>Plans the write-back of one disk. Pure.</summary>
 internal static class VolumePlanner
 {
     public const string RoleKey = "role";
@@ -122,14 +122,10 @@ internal static class VolumePlanner
             yield return $"Role {role.Name} is in maintenance. End the maintenance first.";
         if (facts.Volume.IsDiskOffline)
             yield return $"Disk {facts.Volume.Id}, or a resource that it depends on, is set to offline. Stop the role, then set the resource to online.";
-        if (facts.Role.WriteBack is not { } held)
-            yield break;
-        if (facts.Unfinished is null && held.IsPartial())
-            yield return $"Disk {facts.Role.Name}/{held.Order.Disk} is half-written. Recover it first.";
-        else if (
-            held.State == WriteBackState.Writing
+        if (
+            facts.Role.WriteBack is { State: WriteBackState.Writing } held
             && facts.Role.Desired == DesiredState.Online
-            && held.Order.Snapshot != facts.Snapshot?.LastingId
+            && facts.Unfinished?.Snapshot != facts.Snapshot?.LastingId
         )
             yield return $"Snapshot {held.Order.Snapshot[..8]} is being written to this role. To replace it, run 'holdfast role stop {facts.Role.Name} --wait' first.";
     }
@@ -155,20 +151,26 @@ internal static class VolumePlanner
             yield return $"{name} refers to data that the vault lacks. Run 'holdfast vault check', or choose another snapshot.";
         else if (facts.Content is { IsImage: false, Bytes: 0 } && !VolumeSnapshots.Holds(snapshot, volume, facts.Uuid))
             yield return $"{name} has no data in {volume.Path}, so the volume was probably not mounted. Choose another snapshot.";
-        else if (
-            facts.Content.ImageUuid is { } uuid
-            && facts.DeclaredUuid is { } declared
-            && !uuid.Equals(declared, StringComparison.OrdinalIgnoreCase)
-        )
-            yield return $"{name} is an image of file system {uuid}, but the role declares {volume.Device}. Choose another snapshot.";
+        else if (facts.HasOtherUuid && !facts.IsUndo)
+            yield return $"{name} is an image of file system {facts.Content.ImageUuid}, but the role declares {volume.Device}. Choose another snapshot.";
         else if (!facts.Content.IsImage && FileSystemBlocker(facts) is { } blocker)
             yield return blocker;
+        else if (FitOf(facts) is { Problems: [_, ..] problems })
+            yield return $"The files of {volume.Id} do not fit into {FileSystemOf(facts)} on {DeviceOf(facts)}: {string.Join("; ", problems)}. Choose another snapshot, disk or file system.";
 
         if (facts.NodeVault is not { } vault)
             yield return "No possible owner of the volume can read the snapshot. The nodes need access to the vault and its password file; name that file with --password-file.";
         else if (PathParts.IsIn(vault.Location, volume.Path) || PathParts.IsIn(vault.PasswordFile, volume.Path))
             yield return $"The vault or its password file is on {volume.Path}, which would be overwritten. Copy it elsewhere first.";
     }
+
+    private static FileSystemFit? FitOf(VolumeFacts facts) =>
+        facts is { Content.Files: { } files, Targets: [var (_, disk), ..] } && FileSystemBlocker(facts) is null
+            ? FileSystemFit.Of(
+                files,
+                new(FileSystemOf(facts)!, disk.Bytes, disk.SectorBytes, facts.Volume.MountOptions)
+            )
+            : null;
 
     private static string? FileSystemBlocker(VolumeFacts facts) =>
         FileSystemOf(facts) is not { } type ? "The volume's file system type is unknown. Name it with --filesystem."
@@ -202,10 +204,9 @@ internal static class VolumePlanner
         )
             yield return $"{device} is the disk of {other.Id}.";
 
-        var check = new TargetDiskCheck(
-            FileSystemOf(facts) == "btrfs" && facts.Content?.IsImage != true ? 0 : facts.Content?.Bytes ?? 0
-        )
+        var check = new TargetDiskCheck(facts.Content is { IsImage: true } image ? image.Bytes : 0)
         {
+            AllowUnreadable = isDeclared || device == facts.Unfinished?.Device,
             ReplaceableUuids = [.. new[] { facts.Uuid, facts.Unfinished?.ReplacedUuid }.OfType<string>()],
             AllowUnrecognizedData =
                 isDeclared
@@ -233,6 +234,8 @@ internal static class VolumePlanner
     {
         foreach (var problem in facts.NodeProblems)
             yield return problem;
+        foreach (var (node, disk) in facts.Targets.Where(target => target.Disk.ReadError is not null))
+            yield return $"{disk.Path} has an {disk.ReadError} on node {node}. The recovery fails if the disk cannot be written either.";
         if (facts.Role.WriteBack is { } held)
             yield return $"This takes over an unfinished recovery from snapshot {held.Order.Snapshot[..8]}.";
         if (!(facts.Role.WriteBack?.RestartRole ?? facts.Role.Desired == DesiredState.Online))
@@ -240,14 +243,18 @@ internal static class VolumePlanner
         if (facts is not { Snapshot: { } snapshot, Content: { } content })
             yield break;
 
-        if (!VolumeSnapshots.Holds(snapshot, facts.Volume, facts.Uuid))
+        if (!VolumeSnapshots.Holds(snapshot, facts.Volume, facts.Uuid) && !facts.IsUndo)
             yield return $"Snapshot {snapshot.ShortId} does not record that it was made of {facts.Volume.Id}. Check that it is the right one.";
         if (VolumeSnapshots.LacksData(snapshot))
             yield return $"Snapshot {snapshot.ShortId} is incomplete or was repaired. The files that it lacks are lost.";
         if (content.IsImage)
             yield break;
 
-        yield return "The file system is created with default settings. Files that were read live may be inconsistent with each other, so a database needs a snapshot that was made while it was stopped.";
+        yield return "The file system is created with default settings, except for a block size and number of inodes that fit the files.";
+        if (snapshot.Facts.Consistency == SnapshotConsistency.Unknown)
+            yield return "Files that were read live may be inconsistent with each other, so a database needs a snapshot that was made while it was stopped.";
+        if (FitOf(facts) is { IsCertain: false, Problems: [] } fit)
+            yield return $"The files of {facts.Volume.Id} may not fit on the disk: {fit.Doubt}.";
         var coverage = SnapshotCoverage.Of(snapshot);
         string[] excluded =
         [
@@ -260,7 +267,8 @@ internal static class VolumePlanner
             yield return $"Files that the backup excluded are erased too{(excluded.Length == 0 ? "" : $": {string.Join(", ", excluded.Distinct().Take(10))}")}.";
         foreach (
             var nested in facts.Cluster.Volumes.Where(other =>
-                other.Path != facts.Volume.Path
+                other.Role != facts.Volume.Role
+                && other.Path != facts.Volume.Path
                 && PathParts.IsIn(other.Path, facts.Volume.Path)
                 && snapshot.Facts.Volumes.Contains(other.Id)
             )

@@ -14,16 +14,21 @@ internal sealed class VolumeScenario : IDisasterScenario
         new(
             Name,
             "A shared volume is corrupted",
-            "Write a snapshot back to a role's disk or a cluster shared volume. The roles that use it stop first and start afterwards.",
+            "Write a snapshot back to a role's disks or a cluster shared volume. The roles that use it stop first and start afterwards.",
             [
-                new("volume", "Volume", "The volume: ROLE/RESOURCE, or the name of a role with one disk.", "VOLUME")
+                new(
+                    "volume",
+                    "Volume",
+                    "A role, for all of its disks from one run, or one disk as ROLE/RESOURCE.",
+                    "VOLUME"
+                )
                 {
                     Required = true,
                 },
                 new(
                     "snapshot",
                     "Snapshot ID",
-                    "The snapshot to write back. The default is the volume's newest complete one.",
+                    "The snapshot to write back, or one for each disk, separated by commas. The default is the newest complete one.",
                     "ID"
                 ),
                 new(
@@ -47,6 +52,13 @@ internal sealed class VolumeScenario : IDisasterScenario
                     "Erase the disk even if it holds data other than the volume's.",
                     null
                 ),
+                new(
+                    "allow-mixed-times",
+                    "Allow disks of mixed times",
+                    "Start the role even if its disks are of different times afterwards, which can corrupt a database.",
+                    null
+                ),
+                SafetyCopyStep.SkipOption,
             ]
         );
 
@@ -66,7 +78,9 @@ internal sealed class VolumeScenario : IDisasterScenario
             options.GetValueOrDefault("snapshot"),
             options.GetValueOrDefault("device"),
             options.GetValueOrDefault("filesystem"),
-            options.ContainsKey("overwrite")
+            options.ContainsKey("overwrite"),
+            options.ContainsKey(SafetyCopyStep.SkipOption.Name),
+            options.ContainsKey("allow-mixed-times")
         );
         if (chosen.Device is { } device && !device.StartsWith('/'))
             throw new HoldfastException(
@@ -75,7 +89,7 @@ internal sealed class VolumeScenario : IDisasterScenario
                 $"device: is '{device}'; it must be an absolute path.",
                 "Prefer a link in /dev/disk/by-id."
             );
-        return VolumePlanner.Plan(await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken));
+        return RolePlanner.Plan(await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken));
     }
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => new VolumeSteps(plan).All;
@@ -97,17 +111,26 @@ internal sealed class VolumeScenario : IDisasterScenario
         return
         [
             "The cluster must have quorum, and the disk must be reachable. All changes since the snapshot are lost.",
+            "The recovery first saves the disks, and prints the command that undoes it. A role's disks are recovered together.",
             "",
             "1. On a node, run the volume's command below with `--dry-run`, and check the snapshot's time. If the damage is older, choose",
             "   an earlier snapshot with `--snapshot ID`.",
             "2. Run it without `--dry-run`, and confirm. If it is interrupted, run it again.",
             "3. Check the roles with `holdfast cluster status`.",
-            .. manifest.Layout.Volumes.SelectMany(volume => RunbookEntry(volume, snapshots, vault)),
+            .. manifest.Layout.Volumes.SelectMany(volume =>
+                RunbookEntry(
+                    volume,
+                    manifest.Layout.Volumes.Count(other => other.Role == volume.Role) > 1 ? volume.Role : volume.Id,
+                    snapshots,
+                    vault
+                )
+            ),
         ];
     }
 
     private static IEnumerable<string> RunbookEntry(
         LayoutVolume volume,
+        string name,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) =>
@@ -120,6 +143,6 @@ internal sealed class VolumeScenario : IDisasterScenario
                 ? $"Newest snapshot: {latest.ShortId} from {Phrases.Instant(latest.Time)}, consistency {latest.Facts.Consistency.ToName()}."
                 : "**This vault has no complete snapshot of this volume.** Add it to a policy.",
             "",
-            $"    holdfast recover volume {volume.Id} {vault.OnNode}",
+            $"    holdfast recover volume {name} {vault.OnNode}",
         ];
 }

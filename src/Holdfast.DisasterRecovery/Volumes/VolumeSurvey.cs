@@ -9,7 +9,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Volumes;
 
-/// <summary>Gathers the facts for a volume's recovery from the vault and the cluster. It changes nothing.</summary>
+/// <summary>Gathers the facts for the recovery of a role's disks from the vault and the cluster. It changes nothing.</summary>
 internal sealed class VolumeSurvey(
     DisasterRecoveryContext context,
     IClusterClient cluster,
@@ -17,9 +17,10 @@ internal sealed class VolumeSurvey(
 )
 {
     private readonly List<string> _problems = [];
+    private readonly Dictionary<string, JobVault?> _nodeVaults = [];
     private List<string> _owners = [];
 
-    public static async Task<VolumeFacts> RunAsync(
+    public static async Task<RoleFacts> RunAsync(
         DisasterRecoveryContext context,
         string name,
         VolumeOptions options,
@@ -30,30 +31,19 @@ internal sealed class VolumeSurvey(
         return await new VolumeSurvey(context, cluster, cancellationToken).GatherAsync(name, options);
     }
 
-    /// <summary>Finds a volume by <c>ROLE/RESOURCE</c>, or by its role if that has one disk.</summary>
-    /// <exception cref="HoldfastException">Codes <c>volume.not-found</c>, <c>recover.option</c>.</exception>
-    public static LayoutVolume Find(ClusterLayout layout, string name) =>
-        Matches(layout, name) switch
-        {
-            [var only] => only,
-            [] => throw new HoldfastException(
+    /// <summary>Finds one volume by <c>ROLE/RESOURCE</c>, or all disks of a role.</summary>
+    /// <exception cref="HoldfastException">Code <c>volume.not-found</c>.</exception>
+    private static List<LayoutVolume> Find(ClusterLayout layout, string name) =>
+        layout.Volumes.Where(volume => volume.Id == name || volume.Role == name).ToList() is { Count: > 0 } found
+            ? found
+            : throw new HoldfastException(
                 ErrorKind.NotFound,
                 "volume.not-found",
                 $"Cluster {layout.Name} has no shared disk or volume '{name}'.",
                 NearestName.Of(name, layout.Volumes.Select(volume => volume.Id)) is { } nearest
                     ? $"Did you mean '{nearest}'?"
                     : "List them with 'holdfast volumes'. For another cluster, add --cluster."
-            ),
-            var several => throw new HoldfastException(
-                ErrorKind.Invalid,
-                "recover.option",
-                $"Role {name} has several disks.",
-                $"Choose one: {string.Join(", ", several.Select(volume => volume.Id))}."
-            ),
-        };
-
-    private static List<LayoutVolume> Matches(ClusterLayout layout, string name) =>
-        [.. layout.Volumes.Where(volume => volume.Id == name || volume.Role == name)];
+            );
 
     // A machine whose own cluster has shared disks means that cluster, so a typing error never reaches another.
     private static async Task<string> FindClusterAsync(
@@ -72,19 +62,43 @@ internal sealed class VolumeSurvey(
             ?? throw Manifests.ManifestStore.NotFound(choice);
     }
 
-    private async Task<VolumeFacts> GatherAsync(string name, VolumeOptions options)
+    private async Task<RoleFacts> GatherAsync(string name, VolumeOptions options)
     {
         var layout = await cluster.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
         var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
-        var volume = Find(layout, name);
-        _owners = [.. volume.Owners.Where(owner => status.Nodes.Any(node => node.Name == owner && node.State == "up"))];
+        var volumes = Find(layout, name);
+        if (volumes.Count > 1 && options.Device is not null)
+            throw ScenarioErrors.InvalidOption(
+                "device",
+                $"names one disk, but role {name} has several. Choose one: {string.Join(", ", volumes.Select(volume => volume.Id))}."
+            );
+
+        var role = (await cluster.CallAsync(RoleApi.Get.At(volumes[0].Role), cancellationToken)).Summary;
+        _owners =
+        [
+            .. volumes[0].Owners.Where(owner => status.Nodes.Any(node => node.Name == owner && node.State == "up")),
+        ];
         var recorded = await FindRecordedAsync(layout);
-        var facts = new VolumeFacts(
-            layout,
-            volume,
-            (await cluster.CallAsync(RoleApi.Get.At(volume.Role), cancellationToken)).Summary,
-            options
-        )
+        List<VolumeFacts> disks = [];
+        foreach (var volume in volumes)
+            disks.Add(await WithDiskAsync(new(layout, volume, role, options), status, recorded));
+
+        var snapshots = await context.SnapshotsAsync(cancellationToken);
+        var facts = DiskSnapshots.Assign(new(disks, context.VaultLocation), context.SelectorFor(layout), snapshots);
+        disks = [];
+        foreach (var disk in facts.Disks)
+            disks.Add(await WithContentAsync(disk, recorded));
+        return facts with
+        {
+            Disks = disks,
+            Space = options.NoSafetyCopy ? new() : await VaultSpace.ProbeAsync(context, cancellationToken),
+        };
+    }
+
+    private async Task<VolumeFacts> WithDiskAsync(VolumeFacts facts, ClusterStatus status, ClusterLayout? recorded)
+    {
+        var volume = facts.Volume;
+        facts = facts with
         {
             IsClusterStopped = status.Stopped,
             Dependents =
@@ -97,33 +111,28 @@ internal sealed class VolumeSurvey(
                 ?.Volumes.FirstOrDefault(one => one.Id == volume.Id && one.Device == volume.Device)
                 ?.Disk,
             Declared = (await InspectAsync(volume.Device, problems: [])).FirstOrDefault().Disk,
+            NodeProblems = _problems,
         };
-        facts = facts with { Targets = await InspectAsync(VolumePlanner.DeviceOf(facts), _problems) };
+        return facts with { Targets = await InspectAsync(VolumePlanner.DeviceOf(facts), _problems) };
+    }
 
-        var snapshots = await context.SnapshotsAsync(cancellationToken);
-        var selector = context.SelectorFor(layout);
-        var (snapshot, warnings) =
-            options.Snapshot is { } id and not "latest"
-                ? selector.Named(new SnapshotChoice(id, "").Find([.. snapshots], SnapshotFilter.All), volume.Id)
-            : options.Snapshot is null
-            && context.AsOf is null
-            && snapshots.FirstOrDefault(one => one.LastingId == facts.Unfinished?.Snapshot) is { } unfinished
-                ? new SelectedSnapshot(unfinished, [])
-            : VolumeSnapshots.Select(selector, snapshots, volume, facts.Uuid);
+    private async Task<VolumeFacts> WithContentAsync(VolumeFacts facts, ClusterLayout? recorded)
+    {
+        if (facts.Snapshot is not { } snapshot)
+            return facts;
+        var blobs = await context.BlobsAsync(cancellationToken);
+        if (!_nodeVaults.TryGetValue(snapshot.Id, out var vault))
+            _nodeVaults[snapshot.Id] = vault = await FindNodeVaultAsync(facts.Cluster, recorded, snapshot);
         return facts with
         {
-            Snapshot = snapshot,
-            SnapshotWarnings = warnings,
-            Content = snapshot is null
-                ? null
-                : await SnapshotContent.ReadAsync(
-                    await context.BlobsAsync(cancellationToken),
-                    snapshot,
-                    volume.Path,
-                    cancellationToken
-                ),
-            NodeVault = snapshot is null ? null : await FindNodeVaultAsync(layout, recorded, snapshot),
-            NodeProblems = _problems,
+            Content = await SnapshotContent.ReadAsync(
+                blobs,
+                snapshot,
+                facts.Volume.Path,
+                facts.RoleDisks,
+                cancellationToken
+            ),
+            NodeVault = vault,
         };
     }
 

@@ -106,7 +106,7 @@ public static class RestorePlan
         if (Read(now) is not { } present) return value; // To be put back is what it needs.
         if (present.WriteBack is not null) return now.Value; // Its disk may be half-written.
         var spec = RegistryJson.Decode(value, RegistryJson.Default.RoleSpec);
-        var kept = spec with { Resources = [.. spec.Resources.Select(resource => resource with { RestartRequests = present.Resources.FirstOrDefault(other => other.Name == resource.Name)?.RestartRequests ?? resource.RestartRequests })] };
+        var kept = spec with { Recoveries = present.Recoveries, Resources = [.. spec.Resources.Select(resource => resource with { RestartRequests = present.Resources.FirstOrDefault(other => other.Name == resource.Name)?.RestartRequests ?? resource.RestartRequests })] };
         return kept == spec ? value : RegistryJson.Encode(kept, RegistryJson.Default.RoleSpec);
     }
 

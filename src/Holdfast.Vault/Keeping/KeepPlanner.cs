@@ -20,6 +20,13 @@ public static class KeepPlanner
         var list = snapshots.OrderByDescending(snapshot => snapshot.Time).ToList(); // Stable, as restic's.
         if (rules.IsEmpty) return [.. list.Select(snapshot => new KeepDecision(snapshot, ["policy is empty"]))];
 
+        if (list.Exists(snapshot => snapshot.Facts.IsSafetyCopy))
+        {
+            // A recovery's safety copy counts for no rule, and is forgotten only by its ID.
+            var copies = list.Where(snapshot => snapshot.Facts.IsSafetyCopy).Select(snapshot => new KeepDecision(snapshot, ["safety copy"]));
+            return [.. Decide(list.Where(snapshot => !snapshot.Facts.IsSafetyCopy), rules, now).Concat(copies).OrderByDescending(decision => decision.Snapshot.Time)];
+        }
+
         List<KeepDecision> decisions = [.. list.TakeWhile(snapshot => snapshot.Time > now).Select(snapshot => new KeepDecision(snapshot, ["dated in the future"]))];
         var past = list[decisions.Count..];
         var matches = Match(past, rules);

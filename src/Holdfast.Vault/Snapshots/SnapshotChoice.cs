@@ -27,7 +27,7 @@ public sealed record SnapshotChoice(string Name, string Path)
         if (IsLatest)
         {
             // A repaired snapshot has the time of its original and lacks data, so a vault that has both offers the original.
-            return snapshots.Where(filter.Matches).OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.HasTag(ReservedTags.Repaired)).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
+            return snapshots.Where(snapshot => filter.Matches(snapshot) && !snapshot.Facts.IsSafetyCopy).OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.HasTag(ReservedTags.Repaired)).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
                 ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no matching snapshot.", "List the snapshots: holdfast snapshots");
         }
 

@@ -21,7 +21,7 @@ namespace Holdfast.Workers.DisasterRecovery;
 internal sealed class VolumeWriter(
     VaultRepository vault,
     Snapshot snapshot,
-    WriteBackOrder order,
+    WriteBackRequest request,
     Action<HelperProgress> report,
     TimeProvider time
 )
@@ -31,9 +31,11 @@ internal sealed class VolumeWriter(
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(40);
 
+    private readonly WriteBackOrder _order = request.Order;
+
     public static HelperHandler[] Handlers() => [.. Enum.GetValues<WriteBackPhase>().Select(HandlerOf)];
 
-    public static async Task RunAsync(
+    public static async Task<WriteBackResult> RunAsync(
         WriteBackPhase phase,
         WriteBackRequest request,
         Func<Task<OpenedVault>> open,
@@ -45,32 +47,37 @@ internal sealed class VolumeWriter(
         var order = request.Order;
         if (phase == WriteBackPhase.Format)
         {
-            await RequireTargetAsync(order, 0, stop);
-            await FileSystems.CreateAsync(order, stop);
+            if ((await RequireTargetAsync(order, 0, stop)).ReadError is not null)
+                EraseEdges(order);
+            await FileSystems.CreateAsync(order, request.FormatArguments ?? [], stop);
             DiskInspector.DropCache(order.Device);
-            return;
+            return new();
         }
 
         await using var opened = await open();
+        if (phase == WriteBackPhase.Save)
+        {
+            var meter = new ImageMeter(order.Device, time);
+            var saving = SafetyCopyWriter.SaveAsync(opened, request, meter, time, stop);
+            await ReportAsync(saving, () => report(new(WriteBackHelpers.Saving, meter.Read().BytesDone)), time);
+            return new(SafetyCopy: (await saving).Id);
+        }
+
         var vault = await opened.LockedAsync(stop);
         var snapshot = (await opened.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == order.Snapshot)
             ?? throw Refused(
                 $"The vault {order.Vault} has no snapshot {order.Snapshot[..8]}.",
                 "vault.snapshot-missing"
             );
-        var writer = new VolumeWriter(vault, snapshot, order, report, time);
-        await (
-            phase switch
-            {
-                WriteBackPhase.Check => writer.CheckAsync(stop),
-                WriteBackPhase.Image => writer.WriteImageAsync(stop),
-                _ => writer.WriteFilesAsync(request.Directory, stop),
-            }
-        );
+        var writer = new VolumeWriter(vault, snapshot, request, report, time);
+        if (phase == WriteBackPhase.Check)
+            return new(await writer.CheckAsync(stop));
+        await (phase == WriteBackPhase.Image ? writer.WriteImageAsync(stop) : writer.WriteFilesAsync(stop));
+        return new();
     }
 
     /// <summary>Refuses a disk that is not the planned one, as when its name means another disk on this node.</summary>
-    internal static async Task RequireTargetAsync(
+    internal static async Task<DiskFacts> RequireTargetAsync(
         WriteBackOrder order,
         long requiredBytes,
         CancellationToken cancellationToken
@@ -80,6 +87,7 @@ internal sealed class VolumeWriter(
         {
             ReplaceableUuids = [.. new[] { order.Uuid, order.ReplacedUuid }.OfType<string>()],
             AllowUnrecognizedData = true,
+            AllowUnreadable = true,
             // Without a known UUID, the file system of an earlier attempt cannot be recognized.
             Overwrite = order.Uuid is null || (order.Overwrite && order.ReplacedUuid is null),
         };
@@ -89,6 +97,16 @@ internal sealed class VolumeWriter(
                 $"{order.Device} is not the planned disk: its size or WWID differs.",
                 "recover.target-refused"
             );
+        return disk;
+    }
+
+    // mkfs reads these sectors before it writes them, and a bad sector becomes readable only by a write.
+    private static void EraseEdges(WriteBackOrder order)
+    {
+        using var target = VolumeTarget.Open(order.Device, order.DeviceBytes, writeThrough: true);
+        var zeros = new byte[Math.Min(1 << 20, order.DeviceBytes)];
+        target.Write(0, zeros);
+        target.Write(order.DeviceBytes - zeros.Length, zeros);
     }
 
     private static HelperHandler HandlerOf(WriteBackPhase phase) =>
@@ -99,7 +117,7 @@ internal sealed class VolumeWriter(
                 {
                     var vaults = new HelperVaults(context) { LockWait = LockWait };
                     var target = new VaultTarget(request.Order.Vault, request.Order.PasswordFile);
-                    await RunAsync(
+                    return await RunAsync(
                         phase,
                         request,
                         () => vaults.OpenAsync(target, stop),
@@ -107,67 +125,104 @@ internal sealed class VolumeWriter(
                         context.Time,
                         stop
                     );
-                    return new();
                 }
             );
 
     private static HoldfastException Refused(string message, string code) => new(ErrorKind.Conflict, code, message);
 
-    private async Task CheckAsync(CancellationToken cancellationToken)
+    private static async Task ReportAsync(Task work, Action tell, TimeProvider time)
+    {
+        while (await Task.WhenAny(work, Task.Delay(ProgressInterval, time)) != work)
+            tell();
+        await work;
+    }
+
+    /// <returns>The options for mkfs; null for an image.</returns>
+    private async Task<IReadOnlyList<string>?> CheckAsync(CancellationToken cancellationToken)
     {
         var blobs = await AvailableBlobs.ListAsync(vault, cancellationToken);
-        var content = await SnapshotContent.ReadAsync(blobs, snapshot, order.Path, cancellationToken);
-        if (content is not { MissingBlobs: 0 } || content.IsImage != order.FileSystem is null)
+        var content = await SnapshotContent.ReadAsync(
+            blobs,
+            snapshot,
+            _order.Path,
+            request.RoleDisks,
+            cancellationToken
+        );
+        if (content is not { MissingBlobs: 0 } || content.IsImage != _order.FileSystem is null)
             throw Refused(
-                $"Snapshot {snapshot.ShortId} lacks data of {order.Path} in {order.Vault}.",
-                "recover.snapshot-damaged"
+                $"Snapshot {snapshot.ShortId} lacks data of {_order.Path} in {_order.Vault}.",
+                SnapshotReader.DamagedCode
             );
-        if (order.FileSystem is { } type)
-            FileSystems.RequireProgram(type);
-        await RequireTargetAsync(order, content.IsImage ? content.Bytes : 0, cancellationToken);
+        var disk = await RequireTargetAsync(_order, content.IsImage ? content.Bytes : 0, cancellationToken);
+        var arguments = content.Files is { } files ? await RequireFitAsync(files, disk, cancellationToken) : null;
+        if (!request.IsVerified)
+        {
+            var reader = new SnapshotReader(vault);
+            var reading = reader.ReadAsync(snapshot, _order.Path, cancellationToken);
+            await ReportAsync(reading, () => report(new(WriteBackHelpers.Reading, reader.BytesRead)), time);
+        }
+
+        return arguments;
+    }
+
+    private async Task<IReadOnlyList<string>> RequireFitAsync(
+        FileDemand files,
+        DiskFacts disk,
+        CancellationToken cancellationToken
+    )
+    {
+        var fit = FileSystemFit.Of(files, new(_order.FileSystem!, disk.Bytes, disk.SectorBytes, request.MountOptions));
+        if (fit.Problems.Count > 0)
+            throw Refused(
+                $"The files of {_order.Path} do not fit into {_order.FileSystem} on {_order.Device}: {string.Join("; ", fit.Problems)}.",
+                "recover.target-refused"
+            );
+        await FileSystems.RehearseAsync(_order, fit.Arguments, cancellationToken);
+        return fit.Arguments;
     }
 
     private async Task WriteImageAsync(CancellationToken cancellationToken)
     {
         var image = (await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken))!;
-        await RequireTargetAsync(order, image.Layout.Length, cancellationToken);
+        await RequireTargetAsync(_order, image.Layout.Length, cancellationToken);
 
         // Write-through, so that nothing is left in the page cache when the leash kills this process.
-        using var target = VolumeTarget.Open(order.Device, order.DeviceBytes, writeThrough: true);
-        var (restore, meter) = (new ImageRestore(image, vault, ImageWorkers), new ImageMeter(order.Device, time));
-        await ReportAsync(restore.RunAsync(target, meter, cancellationToken), meter.Read);
+        var target = VolumeTarget.Open(_order.Device, _order.DeviceBytes, writeThrough: true);
+        using var tolerant = new UnreadableAsDifferent(target);
+        var (restore, meter) = (new ImageRestore(image, vault, ImageWorkers), new ImageMeter(_order.Device, time));
+        await ReportAsync(restore.RunAsync(tolerant, meter, cancellationToken), () => TellWritten(meter.Read()), time);
         report(new(WriteBackHelpers.Verifying));
-        DiskInspector.DropCache(order.Device);
+        DiskInspector.DropCache(_order.Device);
         await restore.VerifyAsync(target, cancellationToken);
     }
 
     // Restores the directory as an entry of its parent, so that the volume's root gets its owner and mode too.
-    private async Task WriteFilesAsync(string parent, CancellationToken cancellationToken)
+    private async Task WriteFilesAsync(CancellationToken cancellationToken)
     {
         FileIssue? first = null;
-        var restore = new TreeRestore(vault, time);
-        var request = new RestoreRequest
+        var (restore, root) = (new TreeRestore(vault, time), $"/{Path.GetFileName(_order.Path)}");
+        var otherDisks = SnapshotContent
+            .NestedIn(snapshot, _order.Path, request.RoleDisks)
+            .Select(nested => $"!{OtherVolumes.PatternOfContent(root + nested[_order.Path.Length..])}");
+        var files = new RestoreRequest
         {
-            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, PathParts.Parent(order.Path), cancellationToken),
-            Target = parent,
-            Selection = new() { Includes = new([OtherVolumes.PatternOf($"/{Path.GetFileName(order.Path)}")]) },
+            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, PathParts.Parent(_order.Path), cancellationToken),
+            Target = request.Directory,
+            Selection = new() { Includes = new([OtherVolumes.PatternOf(root), .. otherDisks]) },
             Verify = true,
             OnIssue = issue => first ??= issue,
         };
-        var result = await ReportAsync(restore.RunAsync(request, cancellationToken), restore.Meter.Read);
+        var restoring = restore.RunAsync(files, cancellationToken);
+        await ReportAsync(restoring, () => TellWritten(restore.Meter.Read()), time);
+        var result = await restoring;
         if (result.Failures > 0 || !result.MatchedAny)
             throw Refused(
                 NameText.ForPeople(
-                    $"The restore had {Plural.Of(result.Failures, "error")}. First: {first?.Path ?? order.Path}: {first?.Message ?? "not found"}"
+                    $"The restore had {Plural.Of(result.Failures, "error")}. First: {first?.Path ?? _order.Path}: {first?.Message ?? "not found"}"
                 ),
                 "restore.incomplete"
             );
     }
 
-    private async Task<T> ReportAsync<T>(Task<T> work, Func<BackupProgress> progress)
-    {
-        while (await Task.WhenAny(work, Task.Delay(ProgressInterval, time)) != work)
-            report(new(WriteBackHelpers.Writing, progress().BytesDone));
-        return await work;
-    }
+    private void TellWritten(BackupProgress progress) => report(new(WriteBackHelpers.Writing, progress.BytesDone));
 }

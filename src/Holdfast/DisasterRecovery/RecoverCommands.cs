@@ -63,6 +63,8 @@ internal static class RecoverCommands
         run.Report.Line($"Started: {Phrases.Instant(journal.Started)}");
         if (journal.Error is { } error)
             run.Report.Line($"Last error: {error}");
+        if (journal.Undo is { } undo)
+            run.Report.Line($"To undo it, cancel it and run: {undo}");
         run.Report.Line(isRunning ? "It is running." : $"It is not running. Resume it: {PlanText.CommandOf(journal)}");
     }
 
@@ -92,17 +94,15 @@ internal static class RecoverCommands
 
                     async Task CancelAsync(DisasterRecoveryContext context)
                     {
-                        if (context.VaultLocation != journal.Vault)
-                            context.Warn(
-                                $"The pin in {journal.Vault} stays. Remove it there: holdfast vault unpin {journal.Id}"
-                            );
                         var scenario = DisasterScenarios.Require(journal.Plan.Scenario);
                         var state = await new DisasterRecoveryRunner(context, journals).CancelAsync(
                             scenario,
                             journal,
                             stop
                         );
-                        run.Report.Done(new Done($"The recovery was cancelled. {state}"));
+                        run.Report.Result(new Done($"The recovery was cancelled. {state}"), done =>
+                            run.Report.Line(done.Message)
+                        );
                     }
                 }
             );

@@ -39,6 +39,9 @@ internal static class ReleaseCommand
                         stop
                     )
                 );
+                run.Report.Warn(
+                    "An unfinished recovery keeps its snapshots pinned until 'holdfast recover cancel' runs on its machine. See 'holdfast vault pins'."
+                );
             }
         );
     }

@@ -74,7 +74,7 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
             run.Report.Line(
                 options.ContainsKey(DisasterRecoveryRunner.DrillOption)
                     ? "The drill passed."
-                    : "The recovery is complete."
+                    : $"The recovery is complete.\n{journal.UndoHint()}".TrimEnd()
             )
         );
     }

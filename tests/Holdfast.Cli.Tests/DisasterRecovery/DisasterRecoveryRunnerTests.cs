@@ -220,6 +220,95 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Two_jobs_of_one_plan_recover_once_and_a_new_plan_recovers_again()
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var job = JobOf(await Runner.PlanAsync(_scenario, Options, default), now);
+
+        await RunJobAsync(job, "first");
+        await RefusedAsync("recover.plan-changed", RunJobAsync(job, "second"));
+        Assert.Equal(["one:a", "two:a"], _scenario.Ran);
+
+        var again = JobOf(await Runner.PlanAsync(_scenario, Options, default), now);
+        await RunJobAsync(again, "third");
+        await RefusedAsync("recover.plan-changed", RunJobAsync(again, "fourth"));
+        Assert.Equal(4, _scenario.Ran.Count);
+
+        Task RunJobAsync(RecoverJob confirmed, string name) =>
+            Runner.RunAsync(
+                _scenario,
+                Options,
+                plan => DisasterRecoveryWorker.RequireConfirmed(confirmed, name, plan, now),
+                name,
+                default
+            );
+    }
+
+    [Fact]
+    public async Task A_job_that_has_only_read_its_snapshot_still_expires()
+    {
+        var plan = await Runner.PlanAsync(_scenario, Options, default);
+        var read = plan with { Steps = [new(SnapshotReadStep.Id, "Read", Done: true), .. plan.Steps] };
+
+        var error = Assert.Throws<HoldfastException>(() =>
+            DisasterRecoveryWorker.RequireConfirmed(
+                JobOf(plan, DateTimeOffset.UnixEpoch),
+                "id",
+                read,
+                DateTimeOffset.MaxValue
+            )
+        );
+
+        Assert.Equal("recover.expired", error.Code);
+    }
+
+    [Fact]
+    public async Task Giving_up_reports_a_pin_in_another_vault()
+    {
+        await FailAtSecondStepAsync();
+        await SnapshotPins.RemoveAsync(_vault, "id", default);
+        var journal = Journals.RequireCurrent() with { Vault = "/other", VaultName = null };
+
+        Assert.Contains(
+            "holdfast vault unpin id --vault /other",
+            await Runner.CancelAsync(_scenario, journal, default)
+        );
+    }
+
+    [Fact]
+    public async Task Giving_up_reports_the_pin_of_a_recovery_on_another_machine()
+    {
+        await SnapshotPins.EnsureAsync(
+            _vault,
+            new("lost", "'holdfast recover volume' on b", default, [TwoSteps.First]),
+            default
+        );
+        await FailAtSecondStepAsync();
+
+        Assert.Contains(
+            "holdfast vault unpin lost",
+            await Runner.CancelAsync(_scenario, Journals.RequireCurrent(), default)
+        );
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_cannot_be_read_ends_the_recovery_before_its_first_change()
+    {
+        await StoreManifestAsync("office", "c1");
+        await _vault.FlushAsync(default);
+        _scenario.Snapshot = Assert.Single(await SnapshotFiles.ListAsync(_vault, null, default)).Id;
+        _scenario.ReadsFirst = true;
+        foreach (var pack in Directory.GetFiles(Path.Join(_scratch.Vault, "data"), "*", SearchOption.AllDirectories))
+            File.Delete(pack);
+
+        await RefusedAsync("recover.snapshot-damaged", RunAsync(Options));
+
+        Assert.Empty(_scenario.Ran);
+        Assert.Null(Journals.ReadCurrent());
+        Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
+    }
+
+    [Fact]
     public async Task A_job_gives_a_recovery_up_only_in_time()
     {
         await FailAtSecondStepAsync();
@@ -328,6 +417,8 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
 
         public bool Fails { get; set; }
 
+        public bool ReadsFirst { get; set; }
+
         public Action? OnStep { get; set; }
 
         public List<string> Ran { get; } = [];
@@ -359,7 +450,12 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
                 }
             );
 
-        public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => [Step("one", plan), Step("two", plan)];
+        public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
+            [
+                .. ReadsFirst ? (ScenarioStep[])[SnapshotReadStep.For([(Snapshot, "/")])] : [],
+                Step("one", plan),
+                Step("two", plan),
+            ];
 
         public Task<string> CancelAsync(
             DisasterRecoveryContext context,

@@ -9,13 +9,14 @@ using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.DisasterRecovery;
 
-/// <summary>Three members with the management service and a shared disk, and a host d outside the cluster.</summary>
+/// <summary>Three members with the management service and two shared disks, and a host d outside the cluster.</summary>
 public sealed class ManagedNodesWithDiskAndSpare() : ClusterFixture(["a", "b", "c"], spares: ["d"], profile: "wan")
 {
-    protected override Task PrepareAsync()
+    protected override async Task PrepareAsync()
     {
         Management = $"{ThreeManagedNodes.Address}/24";
-        return Lab.AddSharedDiskAsync("orders", 64 << 20);
+        await Lab.AddSharedDiskAsync("orders", 64 << 20);
+        await Lab.AddSharedDiskAsync("wal", 16 << 20);
     }
 }
 
@@ -35,6 +36,9 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         $"{{ type: process, user: root, command: [sh, -c, 'echo started >>{Starts}; exec sleep 9999'] }}";
 
     private readonly string _directory = $"/opt/beats/vault-{Guid.NewGuid():n}";
+
+    /// <summary>The pack with the large file of the first backup.</summary>
+    private string _pack = "";
 
     private LabCluster Cluster => lab.Cluster;
 
@@ -63,10 +67,9 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await a.ShellAsync($"echo damage >{Data}/large; echo later >{Data}/extra");
         await Cluster.RefusedAsync(c, 2, "usage.confirmation-required", Recover);
 
-        var pack = await LargestPackAsync();
-        await a.ShellAsync($"mv {pack} /opt/beats/pack");
+        await a.ShellAsync($"mv {_pack} /opt/beats/pack");
         Assert.Contains("vault lacks", await Cluster.RefusedAsync(c, 4, "recover.blocked", [.. Recover, "--yes"]));
-        Assert.Equal("later\n", await a.ShellAsync($"mv /opt/beats/pack {pack}; cat {Data}/extra"));
+        Assert.Equal("later\n", await a.ShellAsync($"mv /opt/beats/pack {_pack}; cat {Data}/extra"));
 
         var stall = await StallRestoresAsync();
         var command = c.Start(["holdfast", .. Recover, "--yes"]);
@@ -98,6 +101,59 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         Assert.Equal(uuid, await owner.ShellAsync($"blkid -p -o value -s UUID -s LABEL {Device}"));
         await lab.UntilAsync(async () => await CountStartsAsync() == 2, "the service has started once more");
         Assert.Contains("No snapshot is pinned", await c.ShellAsync($"holdfast vault pins {Vault}"));
+    }
+
+    [ClusterFact]
+    [Slow]
+    public async Task Nested_disks_are_recovered_from_one_run_and_the_printed_command_undoes_it()
+    {
+        var (a, b) = (lab["a"], lab["b"]);
+        await a.ShellAsync("mkfs.ext4 -q -F /dev/shared/wal");
+        await Cluster.ApplyAsync(
+            a,
+            $$"""
+            roles:
+              {{Role}}:
+                preferred-owners: [a]
+                resources:
+                  wal: { type: disk, device: /dev/shared/wal, fence: lease, target: {{Data}}/wal, depends-on: [disk] }
+                  disk: { type: disk, device: {{Device}}, fence: lease, target: {{Data}} }
+                  service:
+                    type: process
+                    user: root
+                    depends-on: [wal]
+                    command: [sh, -c, 'echo $(cat {{Data}}/day {{Data}}/wal/day) >>{{Starts}}; exec sleep 9999']
+            ---
+            kind: Job
+            name: nightly
+            run: backup
+            user: root
+            placement: { with: {{Role}} }
+            paths: [{{Data}}, {{Data}}/wal]
+            vault: {{_directory}}
+            password-file: /opt/beats/key
+            """
+        );
+        await lab.OnlineAsync(Role, a);
+        await a.ShellAsync($"echo mon | tee {Data}/day {Data}/wal/day; holdfast job run nightly --wait");
+        await a.ShellAsync($"echo tue | tee {Data}/day {Data}/wal/day; : >{Starts}");
+
+        await b.ShellAsync($"{UndoOf(await Cluster.CommandAsync(b, [.. Recover, "--yes"]))} --yes");
+        await lab.UntilAsync(async () => await CountStartsAsync() == 2, "the service has started twice");
+        var one = await b.ShellAsync($"holdfast recover volume {Role}/wal {Vault} --yes 2>&1");
+        Assert.Contains($"Role {Role} stays stopped", one);
+        Assert.Equal("offline", (await Cluster.RoleAsync(b, Role)).Text("desired"));
+
+        // The write-back of the inner disk must not need the outer one's file system.
+        await a.ShellAsync(
+            $"dd if=/dev/zero of={Device} bs=1M count=4 oflag=direct conv=fsync; holdfast role start {Role}"
+        );
+        await Cluster.CommandAsync(b, [.. Recover, "--filesystem", "ext4", "--yes"]);
+
+        await lab.UntilAsync(async () => await CountStartsAsync() == 3, "the service has started again");
+        Assert.Equal("mon mon\ntue tue\nmon mon\n", await a.ShellAsync($"cat {Starts}"));
+
+        static string UndoOf(string output) => output.TrimEnd().Split("To undo the recovery: ")[^1];
     }
 
     [ClusterFact]
@@ -286,7 +342,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         {
             await window.GoAsync("/disaster-recovery", "Disaster recovery");
             await Assertions
-                .Expect(window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = "Step 2 of 3" }))
+                .Expect(window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = "Step 4 of 5" }))
                 .ToContainTextAsync(state);
         }
     }
@@ -296,22 +352,25 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             .GetByRole(AriaRole.Textbox)
             .FillAsync((await Cluster.SeeAsync(lab["a"], "cluster")).Text("name"));
 
-    private async Task<string> LargestPackAsync() =>
-        (await lab.Spare.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
-
     /// <summary>Blocks each restore after it has formatted the disk, until the returned process is killed.</summary>
     private async Task<HostProcess> StallRestoresAsync()
     {
-        // fanotify_init and fanotify_mark: opening the pack needs a permission that is never given.
+        // fanotify_init and fanotify_mark: opening the pack needs a permission, which ends with the safety copy.
         const string Script = """
-            my ($pack, $ready) = @ARGV;
+            my ($pack, $ready, $vault) = @ARGV;
+            my $snapshots = () = glob "$vault/snapshots/*";
             my $group = syscall(300, 4, 0);
             syscall(301, $group, 1, 0x10000, -100, $pack) == 0 or die "fanotify: $!";
             mkdir $ready;
+            open my $events, '+<&=', $group or die "open: $!";
+            while (sysread($events, my $event, 24)) {
+                last if (() = glob "$vault/snapshots/*") > $snapshots;
+                syswrite($events, pack('lL', unpack('x16 l', $event), 1));
+            }
             sleep;
             """;
         var ready = $"{_directory}.stalled-{Guid.NewGuid():n}";
-        var stall = lab.Spare.Start(["perl", "-e", Script, await LargestPackAsync(), ready]);
+        var stall = lab.Spare.Start(["perl", "-e", Script, _pack, ready, _directory]);
         await lab.UntilAsync(
             async () => await lab.Spare.ShellAsync($"if test -d {ready}; then echo yes; fi") != "",
             "the pack cannot be opened"
@@ -352,6 +411,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await lab.OnlineAsync(Role, a);
         var checksums = await FillAsync(a);
         await Cluster.CommandAsync(a, "job", "run", "nightly", "--wait");
+        _pack = (await lab.Spare.ShellAsync($"ls -S {_directory}/data/*/* | head -1")).Trim();
         return checksums;
     }
 

@@ -10,6 +10,7 @@ namespace Holdfast.Agent.Resources.Disks;
 public static class DiskInspector
 {
     private const int EdgeBytes = 1 << 20;
+    private const int Samples = 32;
     private const string ById = "/dev/disk/by-id";
     private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(20);
     private static readonly string[] StablePrefixes = ["dm-uuid-", "wwn-", "nvme-eui.", "nvme-uuid.", "md-uuid-"];
@@ -60,6 +61,7 @@ public static class DiskInspector
         var bytes = Attribute(sysfs, "size") is { } sectors
             ? long.Parse(sectors, CultureInfo.InvariantCulture) * 512
             : RandomAccess.GetLength(file);
+        var readError = FindReadError(file, bytes);
         return new(path, bytes)
         {
             StablePath = number is null ? null : FindStablePath(number),
@@ -69,7 +71,9 @@ public static class DiskInspector
                 ?? (tags.TryGetValue("PTTYPE", out var table) ? $"a {table} partition table" : null),
             Uuid = tags.GetValueOrDefault("UUID") ?? tags.GetValueOrDefault("PTUUID"),
             Label = tags.GetValueOrDefault("LABEL"),
-            IsBlank = IsZero(file, 0) && IsZero(file, Math.Max(0, bytes - EdgeBytes)),
+            ReadError = readError,
+            SectorBytes = number is null ? null : BlockDevices.LogicalBlockSize(path),
+            IsBlank = readError is null && IsZero(file, 0) && IsZero(file, Math.Max(0, bytes - EdgeBytes)),
             IsReadOnly = Attribute(sysfs, "ro") == "1",
             UsedBy = FindUser(path, number),
         };
@@ -143,6 +147,27 @@ public static class DiskInspector
         {
             return null; // Each kind of device has different attributes.
         }
+    }
+
+    private static string? FindReadError(SafeFileHandle file, long bytes)
+    {
+        var buffer = new byte[EdgeBytes];
+        for (var sample = 0; sample <= Samples; sample++)
+        {
+            var offset = sample == Samples ? Math.Max(0, bytes - EdgeBytes) : bytes / Samples * sample;
+            try
+            {
+                var length = sample is 0 or Samples ? EdgeBytes : 4096;
+                for (var (done, read) = (0, 1); done < length && read > 0; done += read)
+                    read = RandomAccess.Read(file, buffer.AsSpan(done, length - done), offset + done);
+            }
+            catch (IOException error) when (error.HResult == Errno.InputOutput)
+            {
+                return $"input/output error near byte {offset}";
+            }
+        }
+
+        return null;
     }
 
     private static bool IsZero(SafeFileHandle file, long offset)

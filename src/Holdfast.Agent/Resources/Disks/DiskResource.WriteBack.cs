@@ -1,6 +1,8 @@
+using System.ComponentModel;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -16,6 +18,15 @@ internal sealed partial class DiskResource
 
     private bool IsHeld => context.Role.WriteBack?.Order.Disk == context.Resource.Name.Value;
 
+    /// <summary>
+    /// Gets whether the write-back of another disk depends on this one, which the same recovery writes. It then counts as
+    /// online without a mount, because it may be damaged or half-written.
+    /// </summary>
+    private bool IsBypassed =>
+        !IsHeld
+        && context.Role.WriteBack is { State: not WriteBackState.Reserved } held
+        && held.Find(context.Resource.Name.Value) is not null;
+
     /// <summary>Ends only with an exception: the result is recorded together with a request to stop the role.</summary>
     private async Task WriteBackAsync(CancellationToken cancellationToken)
     {
@@ -23,7 +34,10 @@ internal sealed partial class DiskResource
         await _worker.StopAsync();
         while (true)
         {
-            if (records.Find(context.Role.Name) is { State: WriteBackState.Writing } held)
+            if (
+                records.Find(context.Role.Name) is { State: WriteBackState.Writing } held
+                && held.Order.Disk == context.Resource.Name.Value
+            )
                 await AttemptAsync(records, held, cancellationToken);
             await Task.Delay(WriteBackPoll, context.Time, cancellationToken);
         }
@@ -31,9 +45,9 @@ internal sealed partial class DiskResource
 
     private async Task AttemptAsync(IWriteBackRecords records, WriteBack held, CancellationToken cancellationToken)
     {
-        var (order, path, attempt) = (held.Order, held.Order.Device, held.Attempt);
+        var (order, path, attempt, request) = (held.Order, held.Order.Device, held.Attempt, _worker.RequestFor(held));
         context.ReportWaiting($"checking snapshot {order.Snapshot[..8]} and {path}");
-        var problem = await _worker.RunAsync(WriteBackPhase.Check, order, cancellationToken);
+        var (check, problem) = await _worker.RunAsync(WriteBackPhase.Check, request, cancellationToken);
         if (
             problem is not null
             && (problem.Code.StartsWith("vault.", StringComparison.Ordinal) || problem.Code == "disk.not-found")
@@ -41,23 +55,20 @@ internal sealed partial class DiskResource
             throw ResourceFailure.Of("write-back-failed", problem.Message); // Another owner may succeed.
 
         if (problem is null)
+            await TakeDiskAsync(order, cancellationToken);
+        if (problem is null && held.IsPreparing())
         {
-            var header = ReadHeader(path);
-            RefuseStale(header, path);
-            await RefuseMountedAsync(
-                header with
-                {
-                    Uuid = header.Uuid.Length > 0 ? header.Uuid : order.Uuid ?? "",
-                },
-                path,
-                cancellationToken
-            );
-            await _lock.TakeAsync(path, cancellationToken);
+            problem = await PrepareAsync(records, held, request, cancellationToken);
+            if (problem is null)
+                return;
+        }
+        else if (problem is null)
+        {
             if (await records.BeginAttemptAsync(context.Role.Name, order, cancellationToken) is not { } begun)
                 return;
             attempt = begun;
             context.Tell("write-back.started", $"Writing snapshot {order.Snapshot[..8]} to {path} on {context.Node}.");
-            problem = await WriteAsync(order, cancellationToken);
+            problem = await WriteAsync(request with { FormatArguments = check!.FormatArguments }, cancellationToken);
         }
 
         var error = problem is null ? null : $"{problem.Message} [{problem.Code}]";
@@ -68,17 +79,58 @@ internal sealed partial class DiskResource
         await records.EndAttemptAsync(context.Role.Name, attempt, error, cancellationToken);
     }
 
-    private async Task<HelperError?> WriteAsync(WriteBackOrder order, CancellationToken cancellationToken)
+    private async Task TakeDiskAsync(WriteBackOrder order, CancellationToken cancellationToken)
     {
+        DiskHeader header;
+        try
+        {
+            header = ReadHeader(order.Device);
+        }
+        catch (HoldfastException error)
+            when (error.InnerException is Win32Exception { NativeErrorCode: Errno.InputOutput })
+        {
+            header = DiskHeader.Parse(new byte[4096]); // An unreadable sector is as good as an erased one.
+        }
+
+        RefuseStale(header, order.Device);
+        var uuid = header.Uuid.Length > 0 ? header.Uuid : order.Uuid ?? "";
+        await RefuseMountedAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
+        await _lock.TakeAsync(order.Device, cancellationToken);
+    }
+
+    private async Task<HelperError?> PrepareAsync(
+        IWriteBackRecords records,
+        WriteBack held,
+        WriteBackRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        SafetyCopy? copy = null;
+        if (held.CurrentDisk().NeedsSafetyCopy())
+        {
+            context.ReportWaiting($"saving {held.Order.Device}");
+            var (saved, problem) = await _worker.RunAsync(WriteBackPhase.Save, request, cancellationToken);
+            if (problem is not null)
+                return problem with
+                {
+                    Message =
+                        $"The safety copy of {held.Order.Device} failed. {problem.Message} "
+                        + "To go on without one, cancel the recovery and repeat it with --no-safety-copy.",
+                };
+            copy = new(saved!.SafetyCopy!, held.Order.Vault);
+            context.Tell("write-back.saved", $"{held.Order.Device} was saved as safety copy {copy.Snapshot[..8]}.");
+        }
+
+        await records.EndPreparationAsync(context.Role.Name, held.Attempt, copy, cancellationToken);
+        return null;
+    }
+
+    private async Task<HelperError?> WriteAsync(WriteBackRequest request, CancellationToken cancellationToken)
+    {
+        var order = request.Order;
         context.ReportWaiting($"writing snapshot {order.Snapshot[..8]} to {order.Device}");
-        if (
-            await _worker.RunAsync(
-                order.FileSystem is null ? WriteBackPhase.Image : WriteBackPhase.Format,
-                order,
-                cancellationToken
-            ) is
-            { } problem
-        )
+        var phase = order.FileSystem is null ? WriteBackPhase.Image : WriteBackPhase.Format;
+        if ((await _worker.RunAsync(phase, request, cancellationToken)).Error is { } problem)
             return problem;
         try
         {
@@ -91,11 +143,11 @@ internal sealed partial class DiskResource
             var target = Path.Join(_worker.Directory, Path.GetFileName(order.Path));
             var options = string.Join(',', Options(fileSystem).Split(',').Where(option => option != "ro"));
             await MountAsync(header, order.Device, fileSystem, new(target, options, WriteBackTag), cancellationToken);
-            problem = await _worker.RunAsync(WriteBackPhase.Files, order, cancellationToken);
+            var restored = await _worker.RunAsync(WriteBackPhase.Files, request, cancellationToken);
             await context
                 .Leash.UnmountAsync(context.Unit, cancellationToken)
                 .AsEffectOf("stop-failed", $"{target} could not be unmounted");
-            return problem;
+            return restored.Error;
         }
         finally
         {

@@ -30,6 +30,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
+        if (IsBypassed) return;
         var lun = await LogInAsync(cancellationToken);
         if (IsHeld) await WriteBackAsync(cancellationToken);
 
@@ -76,7 +77,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     }
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
-        MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
+        IsBypassed ? null
+        : MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;

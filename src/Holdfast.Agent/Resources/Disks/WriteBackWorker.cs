@@ -1,6 +1,7 @@
 using Holdfast.Agent.Helpers;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
@@ -18,15 +19,36 @@ internal sealed class WriteBackWorker(ResourceContext context)
 
     private string Unit => $"{context.Unit}.write-back";
 
+    /// <summary>The request for the current disk of a hold.</summary>
+    public WriteBackRequest RequestFor(WriteBack held) =>
+        new(held.Order, Directory)
+        {
+            Cluster = context.WriteBacks?.ClusterId,
+            Role = context.Role.Name.Value,
+            MountOptions = context.Resource.Text("options"),
+            RoleDisks = context
+                .Role.Resources.Where(resource => resource.Type == DiskResourceType.TypeName)
+                .ToDictionary(
+                    disk => $"{context.Role.Name}/{disk.Name}",
+                    disk => disk.RequiredText("target").TrimEnd('/')
+                ),
+            // Without a claim of the recovery, the data is read when the disk is prepared, or else before it is written.
+            IsVerified = held.CurrentDisk().IsVerified || (held.Disks is not null && !held.IsPreparing()),
+            EarlierSafetyCopy = held.AllDisks()
+                .FirstOrDefault(disk => disk.SafetyCopy is not null)
+                ?.SafetyCopy!.Snapshot,
+        };
+
     /// <summary>Runs one phase.</summary>
-    /// <returns>The helper's error; null if it succeeded.</returns>
+    /// <returns>The helper's result, or else its error.</returns>
     /// <exception cref="HoldfastException">Code <c>resource.write-back-failed</c>: it ended without an error message.</exception>
-    public async Task<HelperError?> RunAsync(
+    public async Task<(WriteBackResult? Result, HelperError? Error)> RunAsync(
         WriteBackPhase phase,
-        WriteBackOrder order,
+        WriteBackRequest request,
         CancellationToken cancellationToken
     )
     {
+        var order = request.Order;
         System.IO.Directory.CreateDirectory(Directory);
         File.SetUnixFileMode(Directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var helper = new HelperClient(context.RunDirectory)
@@ -38,8 +60,7 @@ internal sealed class WriteBackWorker(ResourceContext context)
         };
         try
         {
-            var outcome = await helper.CallAsync(WriteBackHelpers.For(phase), new(order, Directory), arguments =>
-                context
+            var outcome = await helper.CallAsync(WriteBackHelpers.For(phase), request, arguments => context
                     .Leash.RunAsync(
                         new()
                         {
@@ -50,14 +71,13 @@ internal sealed class WriteBackWorker(ResourceContext context)
                         },
                         cancellationToken
                     )
-                    .AsEffectOf("write-back-failed", "The write-back could not be started")
-            );
+                    .AsEffectOf("write-back-failed", "The write-back could not be started"));
             return outcome is { Result: null, Error: null, Process: var process }
                 ? throw ResourceFailure.Of(
                     "write-back-failed",
                     $"The write-back exited with code {process.ExitCode}: {ResourceFailure.LastLine(process.Output)}."
                 )
-                : outcome.Error;
+                : (outcome.Result, outcome.Error);
         }
         finally
         {

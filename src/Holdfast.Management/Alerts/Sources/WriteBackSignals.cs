@@ -25,6 +25,6 @@ internal static class WriteBackSignals
                         ? "The snapshot is written, but the recovery was interrupted before it started the role."
                     : "Nothing has been written yet."
                 ),
-            Hint = $"Resume it: holdfast recover volume {role.Name}/{held.Order.Disk}",
+            Hint = $"Resume it: holdfast recover volume {held.VolumeName(role.Name)}",
         };
 }

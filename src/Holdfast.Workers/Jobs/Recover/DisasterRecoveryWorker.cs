@@ -19,7 +19,7 @@ internal sealed class DisasterRecoveryWorker(TimeProvider time) : Worker<Recover
     internal static void RequireConfirmed(RecoverJob job, string name, RecoveryPlan plan, DateTimeOffset now)
     {
         (plan.Resumes == name ? plan with { Resumes = null } : plan).RequireFingerprint(job.Fingerprint);
-        if (now > job.StartBy && (job.Cancel || !plan.Steps.Any(step => step.Done)))
+        if (now > job.StartBy && (job.Cancel || !DisasterRecoveryRunner.HasBegun(plan)))
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "recover.expired",
@@ -46,7 +46,9 @@ internal sealed class DisasterRecoveryWorker(TimeProvider time) : Worker<Recover
                 : throw new HoldfastException(
                     ErrorKind.Conflict,
                     "recover.cancelled",
-                    "This recovery was cancelled.",
+                    past.Error is null
+                        ? "This recovery was cancelled."
+                        : $"This recovery was given up. Its last error: {past.Error}",
                     "Start a new one."
                 );
 
@@ -79,7 +81,7 @@ internal sealed class DisasterRecoveryWorker(TimeProvider time) : Worker<Recover
         var scenario = DisasterScenarios.Require(job.Scenario);
         var journal = await runner.RunAsync(scenario, job.Options, Confirm, assignment.Job, stop);
         return report.Completed(
-            $"{journal.Plan.Title}: completed.",
+            $"{journal.Plan.Title}: completed.{(journal.Undo is { } undo ? $" Undo it with `{undo}`." : "")}",
             ("bytes", journal.Plan.Snapshots.Sum(s => s.Bytes))
         );
 

@@ -66,6 +66,10 @@ public sealed class StoredSiteTests(SiteSandbox site) : IClassFixture<SiteSandbo
             recover a volume documents --yes 2>&1 | tee /run/scratch/resumed
             grep -o '^\[./3\]' /run/scratch/resumed | diff <(printf '[2/3]\n[3/3]\n') -
             describe_tree_on a /srv/documents/tree | same expected/documents
+            on a rm -r /srv/documents/tree/nested
+            recover a volume documents --yes 2>&1 | tee /run/scratch/repeated
+            grep -F 'needs record format 3' /run/scratch/repeated
+            describe_tree_on a /srv/documents/tree | same expected/documents
             """
         );
 

@@ -24,6 +24,9 @@ internal sealed class FakeRoles(FakeDisks disks)
 
     public int WriteBacks { get; private set; }
 
+    /// <summary>Gets what owners did to the disks, such as <c>save data</c> and <c>write data</c>.</summary>
+    public List<string> DiskActions { get; } = [];
+
     public RoleSpec Find(string name) =>
         _specs.GetValueOrDefault(name)
         ?? throw new HoldfastException(ErrorKind.NotFound, "role.not-found", $"There is no role {name}.");
@@ -81,6 +84,12 @@ internal sealed class FakeRoles(FakeDisks disks)
         api.Command(DisasterRecoveryApi.HoldRole, (name, order) =>
             Update(name, role => WriteBackRules.Reserve(role, order, !IsRunning(name)))
         );
+        api.Command(DisasterRecoveryApi.HoldRoleDisks, (name, recovery) =>
+            Update(name, role => WriteBackRules.Reserve(role, recovery, !IsRunning(name)))
+        );
+        api.Command(DisasterRecoveryApi.PrepareWriteBack, (name, order) =>
+            Update(name, role => WriteBackRules.Prepare(role, order, !IsRunning(name), Generation))
+        );
         api.Command(DisasterRecoveryApi.StartWriteBack, (name, order) =>
             Update(name, role => WriteBackRules.Start(role, order, !IsRunning(name), Generation))
         );
@@ -93,14 +102,18 @@ internal sealed class FakeRoles(FakeDisks disks)
         {
             var (name, device) = (role.Name.Value, DeviceOf(role));
             if (IsRunning(name) && role.WriteBack is { State: WriteBackState.Writing } held)
-                _specs[name] = WriteSnapshot(role, held.Order);
+                _specs[name] = held.IsPreparing() ? SaveDisk(role, held) : WriteSnapshot(role, held.Order);
             else if (IsRunning(name) && device is not null && role.WriteBack is null)
                 disks.Write(device);
 
             if (role.Desired == DesiredState.Offline || (IsClusterStopped && device is not null))
                 _owned.Remove(name);
             else if (_owned.Add(name) && device is not null && role.WriteBack is null)
-                disks.AssertCurrent(device);
+            {
+                DiskActions.Add("mount");
+                if (role.Resources.Length == 1)
+                    disks.AssertCurrent(device);
+            }
         }
     }
 
@@ -108,10 +121,18 @@ internal sealed class FakeRoles(FakeDisks disks)
 
     private void Update(string name, Func<RoleSpec, RoleSpec> change) => _specs[name] = change(Find(name));
 
+    private RoleSpec SaveDisk(RoleSpec role, WriteBack held)
+    {
+        DiskActions.Add($"save {held.Order.Disk}");
+        var copy = new SafetyCopy(new((char)('0' + DiskActions.Count), 64), held.Order.Vault);
+        return WriteBackRules.EndPreparation(role, held.Attempt, copy, Generation);
+    }
+
     private RoleSpec WriteSnapshot(RoleSpec role, WriteBackOrder order)
     {
         var begun = WriteBackRules.BeginAttempt(role, order, Generation);
         WriteBacks++;
+        DiskActions.Add($"write {order.Disk}");
         disks.Erase(order.Device);
         if (WriteBackError is null)
             disks.Restore(order.Device);

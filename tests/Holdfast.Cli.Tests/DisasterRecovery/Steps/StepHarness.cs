@@ -23,6 +23,11 @@ internal sealed class StepHarness : IDisposable
 
     public StepPlans Plans { get; }
 
+    public Action<string> OnWarning { get; set; } = Assert.Fail;
+
+    /// <summary>Gets the journal of the last completed recovery.</summary>
+    public DisasterRecoveryJournal? Completed { get; private set; }
+
     private JournalStore Journals => new(_directory["journal"]);
 
     /// <summary>Crashes and resumes a new recovery for each crash point, and then runs one without a crash.</summary>
@@ -84,7 +89,7 @@ internal sealed class StepHarness : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    private async Task<string?> RunUntilAsync(RecoveryPlan plan, Func<string, bool> shouldCrash)
+    public async Task<string?> RunUntilAsync(RecoveryPlan plan, Func<string, bool> shouldCrash)
     {
         _crashes.Reset(shouldCrash);
         using var context = CreateContext();
@@ -94,6 +99,7 @@ internal sealed class StepHarness : IDisposable
         {
             var journal = await runner.RunAsync(scenario, new Dictionary<string, string>(), _ => { }, null, default);
             Assert.True(journal.IsComplete);
+            Completed = journal;
         }
         catch (SimulatedCrashException)
         {
@@ -112,6 +118,6 @@ internal sealed class StepHarness : IDisposable
             LocalAgent = Cluster.Client,
             Time = new SkippingTimeProvider(Cluster.Tick),
             Say = _ => { },
-            Warn = Assert.Fail,
+            Warn = OnWarning,
         };
 }

@@ -1,0 +1,34 @@
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.DisasterRecovery.Volumes;
+
+/// <summary>The command that writes the safety copies of a hold back.</summary>
+internal static class UndoCommand
+{
+    /// <returns>Null if no disk was saved.</returns>
+    public static string? Of(DisasterRecoveryContext context, string role, WriteBack held, bool allowMixedTimes)
+    {
+        var saved = held.AllDisks().Where(disk => disk.SafetyCopy is not null).ToList();
+        if (saved is not [{ SafetyCopy.Vault: var vault, Order.PasswordFile: var nodesPassword }, ..])
+            return null;
+
+        var ids = saved
+            .Select(disk => disk.SafetyCopy!)
+            .Where(copy => copy.Vault == vault)
+            .Select(copy => copy.Snapshot[..8]);
+        string[] vaultOptions =
+            vault == context.VaultLocation ? context.VaultArguments()
+            : nodesPassword is ['/', ..] ? ["--vault", vault, "--password-file", nodesPassword]
+            : ["--vault", vault];
+        string[] words =
+        [
+            role,
+            "--snapshot",
+            string.Join(',', ids),
+            .. allowMixedTimes ? (string[])["--allow-mixed-times"] : [],
+            .. context.ClusterChoice is { } cluster ? (string[])["--cluster", cluster] : [],
+            .. vaultOptions,
+        ];
+        return $"holdfast recover volume {string.Join(' ', words.Select(PlanText.Quote))}";
+    }
+}
