@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Deployment;
 using Holdfast.Contracts.DisasterRecovery;
@@ -31,6 +32,7 @@ public static class ContractJson
             yield return SyncJson.Default;
             yield return DatabaseJson.Default;
             yield return DisasterRecoveryJson.Default;
+            yield return CoverageJson.Default;
         }
     }
 

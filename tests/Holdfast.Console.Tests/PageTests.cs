@@ -8,11 +8,11 @@ public sealed class PageTests(Browser browser)
     private static readonly (string Path, string Title)[] Pages =
     [
         ("/", "Overview"), ("/cluster", "Topology"), ("/roles", "Roles"), ("/roles/management", "management"), ("/new-role", "New role"), ("/nodes", "Nodes"), ("/jobs", "Jobs"), ("/jobs/broken", "broken"), ("/schedules", "Schedules"),
-        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/recoveries", "Recoveries"), ("/disaster-recovery", "Disaster recovery"), ("/syncs", "Sync"), ("/shared-volumes", "Shared volumes"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
+        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/recoveries", "Recoveries"), ("/disaster-recovery", "Disaster recovery"), ("/syncs", "Sync"), ("/shared-volumes", "Shared volumes"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/coverage", "Coverage"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
     ];
 
     // What is on a page of a service that has been at work: it is full, and not only there.
-    private static readonly Dictionary<string, string> Seen = new() { ["/snapshots"] = "Restore", ["/alerts"] = "broken", ["/things"] = "library", ["/jobs/broken"] = "Failed", ["/vaults"] = "archive", ["/policies"] = "library" };
+    private static readonly Dictionary<string, string> Seen = new() { ["/snapshots"] = "Restore", ["/alerts"] = "broken", ["/coverage"] = "holdfast coverage protect", ["/things"] = "library", ["/jobs/broken"] = "Failed", ["/vaults"] = "archive", ["/policies"] = "library" };
 
     [ConsoleFact]
     public async Task Every_page_can_be_used_by_everybody()

@@ -144,4 +144,8 @@ public enum AlertTrigger
     /// <summary>A volume recovery holds a role, and is not writing.</summary>
     [JsonStringEnumMemberName("recovery-unfinished")]
     RecoveryUnfinished,
+
+    /// <summary>An item has an open coverage gap. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("coverage-gap")]
+    CoverageGap,
 }

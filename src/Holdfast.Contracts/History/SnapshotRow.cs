@@ -5,6 +5,8 @@ namespace Holdfast.Contracts.History;
 /// <summary>A snapshot in a vault, as the catalogue knows it.</summary>
 public sealed record SnapshotRow
 {
+    public const string UnknownConsistency = "unknown";
+
     /// <summary>Gets its id in the vault.</summary>
     public required string Id { get; init; }
 
@@ -22,6 +24,12 @@ public sealed record SnapshotRow
 
     /// <summary>Gets whether it is full or incremental.</summary>
     public string? Type { get; init; }
+
+    /// <summary>Gets application, crash or live; unknown if it records none, or until its vault has been listed.</summary>
+    public string Consistency { get; init => field = value ?? UnknownConsistency; } = UnknownConsistency;
+
+    /// <summary>Gets whether a recovery saved it before erasing a disk. It is no restore point.</summary>
+    public bool SafetyCopy { get; init; }
 
     /// <summary>Gets how many bytes it added to the vault; null when nobody counted.</summary>
     public long? DeltaBytes { get; init; }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Vaults;
@@ -46,7 +47,7 @@ public sealed record SnapshotFile(string Name, string Kind, long? Size, DateTime
 /// <param name="Snapshot">In which snapshot.</param>
 /// <param name="Kind">file, directory, symlink …</param>
 /// <param name="Size">Bytes.</param>
-public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified);
+public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified, string Consistency = SnapshotRow.UnknownConsistency);
 
 /// <summary>GET /api/v1/snapshots/{id}/differences: a path that differs.</summary>
 /// <param name="Kind">added, removed, modified or type.</param>
@@ -83,7 +84,7 @@ public sealed record DatabaseInVault(string Name, string Engine, string Id, Date
 
 /// <summary>A base backup of a database.</summary>
 /// <param name="Bytes">What it holds.</param>
-public sealed record DatabaseBase(string Snapshot, DateTimeOffset Taken, long Bytes);
+public sealed record DatabaseBase(string Snapshot, DateTimeOffset Taken, long Bytes, string Consistency = SnapshotRow.UnknownConsistency);
 
 /// <summary>POST /api/v1/snapshots/{id}/tags</summary>
 /// <param name="Add">Tags to add. Those that begin with <c>hf:</c> are the product's own, with requests of their own.</param>

@@ -75,4 +75,4 @@ public sealed record VaultWorkAnswer(string? Operation, string? Job, string Reas
 /// <summary>A snapshot as rules judge it.</summary>
 /// <param name="Stays">Whether it stays.</param>
 /// <param name="Because">The rules that it stays for.</param>
-public sealed record JudgedSnapshot(string Id, DateTimeOffset Taken, string Host, IReadOnlyList<string> Paths, bool Stays, IReadOnlyList<string> Because);
+public sealed record JudgedSnapshot(string Id, DateTimeOffset Taken, string Host, IReadOnlyList<string> Paths, bool Stays, IReadOnlyList<string> Because, string Consistency = History.SnapshotRow.UnknownConsistency, bool SafetyCopy = false);

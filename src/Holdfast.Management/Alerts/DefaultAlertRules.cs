@@ -15,6 +15,7 @@ public static class DefaultAlertRules
         Rule("job-failed", AlertTrigger.JobFailed, AlertSeverity.Warning),
         Rule("job-missed", AlertTrigger.JobMissed, AlertSeverity.Warning),
         Rule("rpo-broken", AlertTrigger.RpoBroken, AlertSeverity.Critical),
+        Rule("coverage-gap", AlertTrigger.CoverageGap, AlertSeverity.Warning) with { For = TimeSpan.FromSeconds(30) },
         Rule("vault-unreachable", AlertTrigger.VaultUnreachable, AlertSeverity.Critical),
         Rule("rto-broken", AlertTrigger.RtoBroken, AlertSeverity.Warning),
         Rule("verification-old", AlertTrigger.VerificationOld, AlertSeverity.Warning),

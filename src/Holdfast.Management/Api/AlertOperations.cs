@@ -29,6 +29,7 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
         AlertApi.ListRules.HandledBy((_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
         AlertApi.PutRule.HandledBy(async (http, by, rule) =>
         {
+            if (rule.Trigger == AlertTrigger.CoverageGap) await format.RequireAsync("A rule for coverage gaps", http.RequestAborted, Coverage.CoverageSignals.SinceFormat);
             if (rule.Trigger >= AlertTrigger.RecoveryProblem) await format.RequireAsync("A rule for recoveries, syncs, databases, vaults or the history", http.RequestAborted);
             await desk.PutRuleAsync(NodeApi.Part(http, "name"), rule, by, http.RequestAborted);
             return new Done($"Rule {rule.Name} saved. {alerts.Report().Annotate(rule).Problem}".TrimEnd());

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Databases;
 using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
@@ -14,7 +15,7 @@ using Holdfast.Management.Syncs;
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, HistoryKeeper history, ManagementOptions options)
+internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, HistoryKeeper history, ManagementOptions options)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -32,6 +33,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_alerts_dropped", "Alerts and notifications discarded so far: over a limit, or undeliverable.", [("", alerts.State.Dropped)]);
         Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
         Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
+        CoverageMetrics.Write(text, coverage.Latest);
         SyncMetrics.Write(text, syncs.Syncs);
         DatabaseMetrics.Write(text, databases.Databases);
         return text.ToString();

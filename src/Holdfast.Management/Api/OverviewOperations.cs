@@ -8,6 +8,7 @@ using Holdfast.Contracts.Status;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -17,7 +18,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Management.Api;
 
 /// <summary>The first look, and the stream that keeps it true.</summary>
-internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, ApprovalDesk approvals, HistoryKeeper history, TimeProvider time)
+internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, CoverageWatch coverage, ApprovalDesk approvals, HistoryKeeper history, TimeProvider time)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -38,6 +39,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var things = compliance.Things;
         var counts = Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => things.Count(thing => thing.State == state));
         if (things.Count(thing => thing.UnreachableVaults is not null) is > 0 and var unreachable) counts["vaultUnreachable"] = unreachable; // These are also counted by their state.
+        var covered = coverage.Latest?.Summary;
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),
             await standing.LookAsync(cancellationToken),
@@ -45,11 +47,17 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
             counts,
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical), ["acknowledged"] = alerts.State.Alerts.Values.Count(alert => alert.Status == AlertStatus.Acknowledged) },
             JobAttention.Count(jobs, time.GetUtcNow()),
-            [.. Open.OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
-            new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count });
+            [.. Open.Where(alert => covered is null || alert.Source != CoverageSignals.Source).OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. CoverageNeeds(covered), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
+            new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count },
+            covered);
     }
 
-    internal static string PageOf(string subject) => subject.Split(':') is [("job" or "role" or "node" or "vault") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
+    internal static string PageOf(string subject) => subject.StartsWith(CoverageSignals.Prefix, StringComparison.Ordinal) ? "/coverage" : subject.Split(':') is [("job" or "role" or "node" or "vault") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
+
+    // One entry stands for all their alerts, and stays when those are acknowledged.
+    private static Need[] CoverageNeeds(Contracts.Coverage.CoverageSummary? covered) => covered is { OpenGaps: > 0 }
+        ? [new Need("warning", $"Backup coverage has {Plural.Of(covered.OpenGaps, "open gap")}.", "Close or accept each one.", "/coverage")]
+        : [];
 
     private Need[] DeliveryProblems() => alerts.Report().Warning is { } warning
         ? [new Need("warning", warning, "Add or fix a channel under Alerts, then test it.", "/alerts?tab=channels")]

@@ -75,6 +75,7 @@ internal static class MergeSteps
                 used_bytes = coalesce(snapshots.used_bytes, excluded.used_bytes),
                 operation = coalesce(snapshots.operation, excluded.operation),
                 thing = coalesce(snapshots.thing, excluded.thing),
+                facts = coalesce(snapshots.facts, excluded.facts),
                 shared_volumes = CASE snapshots.shared_volumes
                     WHEN '[]' THEN excluded.shared_volumes ELSE snapshots.shared_volumes END
             """
@@ -117,7 +118,7 @@ internal static class MergeSteps
 
     private static string SnapshotColumns =>
         "vault, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, "
-        + "tags, operation, thing";
+        + "tags, operation, thing, facts";
 
     private static (string, string) Upsert(string table, string columns, string onConflict) =>
         (

@@ -6,6 +6,7 @@ using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Databases;
 using Holdfast.Management.History;
 using Holdfast.Management.Jobs;
@@ -83,6 +84,9 @@ internal sealed class ServiceParts : IAsyncDisposable
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
         var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
+        var acceptances = new AcceptanceStore(documents);
+        var topology = new TopologyReader(agent, _follower, policies, machines, time);
+        var coverage = new CoverageWatch(agent, topology, new VaultLister(vaults, probes, _repository, time), policies, vaults, acceptances, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -93,7 +97,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         operations.AddRange((IEnumerable<Operation>)
         [
             .. new PeopleOperations(people).All(),
-            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, _approvals, history, time).All(),
+            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, coverage, _approvals, history, time).All(),
             .. new AgentForwarder(agent).All(),
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
             .. new HistoryOperations(_repository, vaults.LocationOf, probes.IsUnreachableAt, time).All(),
@@ -104,6 +108,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, new(agent, vaults, _follower, time), time).Operations(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
             .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes), compliance).All(),
+            .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
@@ -111,11 +116,11 @@ internal sealed class ServiceParts : IAsyncDisposable
         ]);
         Operations = [.. operations.Select(gate.Guard)];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository));
-        Metrics = new MetricsText(_follower, _alerts, compliance, _repository, _collector, syncWatch, databaseWatch, history, options);
+        Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, history, options);
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync,
+            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync,
         ];
     }
 

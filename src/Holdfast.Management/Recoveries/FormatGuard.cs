@@ -4,26 +4,34 @@ using Holdfast.Management.Link;
 
 namespace Holdfast.Management.Recoveries;
 
-/// <summary>Refuses what a node of the first release would misread or ignore.</summary>
+/// <summary>Refuses what a node of an earlier release would misread or ignore.</summary>
 internal sealed class FormatGuard(AgentLink agent)
 {
-    private volatile bool _isReached; // The format never decreases, and asking waits for nodes that are down.
+    private volatile int _known; // The format never decreases, and asking waits for nodes that are down.
 
     /// <exception cref="HoldfastException"><c>format.not-yet</c>.</exception>
-    public async Task RequireAsync(string subject, CancellationToken cancellationToken)
+    public async Task RequireAsync(
+        string subject,
+        CancellationToken cancellationToken,
+        int needed = RecoveryResources.SinceFormat
+    )
     {
-        if (_isReached)
+        if (_known >= needed)
             return;
-        Require(subject, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format);
-        _isReached = true;
+        var format = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+        _known = format;
+        Require(subject, format, needed);
     }
 
     /// <summary>False also if the format cannot be read now.</summary>
-    public async Task<bool> IsReachedAsync(CancellationToken cancellationToken)
+    public async Task<bool> IsReachedAsync(
+        CancellationToken cancellationToken,
+        int needed = RecoveryResources.SinceFormat
+    )
     {
         try
         {
-            await RequireAsync("This", cancellationToken);
+            await RequireAsync("This", cancellationToken, needed);
             return true;
         }
         catch (HoldfastException)
@@ -32,14 +40,14 @@ internal sealed class FormatGuard(AgentLink agent)
         }
     }
 
-    internal static void Require(string subject, int format)
+    internal static void Require(string subject, int format, int needed = RecoveryResources.SinceFormat)
     {
-        if (format >= RecoveryResources.SinceFormat)
+        if (format >= needed)
             return;
         throw new HoldfastException(
             ErrorKind.Conflict,
             "format.not-yet",
-            $"{subject} needs record format {RecoveryResources.SinceFormat}, but the cluster uses format {format}.",
+            $"{subject} needs record format {needed}, but the cluster uses format {format}.",
             "Upgrade every node first: holdfast cluster upgrade. Until then, use the command line on an upgraded node."
         );
     }

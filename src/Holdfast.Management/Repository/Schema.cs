@@ -49,6 +49,14 @@ internal static class Schema
             await connection.ExecuteAsync(dialect.Translate(Tables.ScreenshotsTable.Definition), transaction: transaction);
         if (!await dialect.HasTableAsync(transaction, "imports"))
             await connection.ExecuteAsync(dialect.Translate(Tables.ImportsTable.Definition), transaction: transaction);
+        if (!await HasColumnAsync(transaction, "snapshots", "facts"))
+            await connection.ExecuteAsync(dialect.Translate(Tables.SnapshotsTable.FactsColumn), transaction: transaction);
         if (known == 0) await fence();
+    }
+
+    private static async Task<bool> HasColumnAsync(DbTransaction transaction, string table, string column)
+    {
+        await using var empty = await transaction.Connection!.ExecuteReaderAsync($"SELECT * FROM {table} WHERE 1 = 0", transaction: transaction);
+        return Enumerable.Range(0, empty.FieldCount).Any(index => empty.GetName(index) == column);
     }
 }

@@ -44,7 +44,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     public async Task<IReadOnlyList<FoundFile>> FindAsync(string vault, string pattern, CancellationToken cancellationToken) =>
     [
         .. (await vaults.LookAsync(ListingHelpers.FindFiles, vaults.Require(vault), null, new LookRequest(LookKind.Find, Path: pattern), cancellationToken))
-            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt)),
+            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt, file.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency)),
     ];
 
     /// <summary>What differs between two snapshots of a vault.</summary>
@@ -107,7 +107,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
            group backup by (backup.Database, backup.Engine, backup.Id) into all
            orderby all.Key.Database, all.Max(backup => backup.Time) descending
            select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,
-               [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes))],
+               [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes, backup.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency))],
                [.. all.SelectMany(backup => backup.Warnings ?? [])]),
     ];
 

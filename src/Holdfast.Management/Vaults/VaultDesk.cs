@@ -170,13 +170,15 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         ?? follower.Status?.Nodes.FirstOrDefault(node => node.State == "up" && node.Kind == NodeKind.Member)?.Name
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
-    private async Task<IReadOnlyList<CatalogueEntry>> ListEntriesAsync(VaultRecord vault, CancellationToken cancellationToken)
+    /// <summary>Has a node list a vault, which need not be registered.</summary>
+    public async Task<IReadOnlyList<CatalogueEntry>> ListEntriesAsync(VaultRecord vault, CancellationToken cancellationToken)
     {
         var snapshots = await LookAsync(ListingHelpers.ListSnapshots, vault, null, new LookRequest(LookKind.Snapshots), cancellationToken);
         return [.. snapshots.Select(snapshot => new CatalogueEntry
         {
             Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,
             Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : snapshot.Incomplete ? "partial" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
+            Facts = CatalogFacts.Of(snapshot),
         })];
     }
 

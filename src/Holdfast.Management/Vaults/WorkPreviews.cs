@@ -15,7 +15,8 @@ internal static class WorkPreviews
             .. from chain in plan.Groups
                from judged in (IEnumerable<(SnapshotLine Snapshot, IReadOnlyList<string>? Reasons)>)[.. chain.Keep.Select(kept => (kept.Snapshot, (IReadOnlyList<string>?)kept.Reasons)), .. chain.Remove.Select(gone => (gone, (IReadOnlyList<string>?)null))]
                orderby judged.Snapshot.Time descending
-               select new JudgedSnapshot(judged.Snapshot.Id, judged.Snapshot.Time, judged.Snapshot.Hostname, judged.Snapshot.Paths, judged.Reasons is not null, judged.Reasons ?? []),
+               select new JudgedSnapshot(judged.Snapshot.Id, judged.Snapshot.Time, judged.Snapshot.Hostname, judged.Snapshot.Paths, judged.Reasons is not null, judged.Reasons ?? [],
+                   judged.Snapshot.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency, judged.Snapshot.SafetyCopy == true),
         ];
         var gone = all.Count(snapshot => !snapshot.Stays);
         return new(null, null, gone == 0 ? $"No snapshot would be forgotten. {Nothing}" : $"{gone} of {Plural.Of(all.Count, "snapshot")} would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });

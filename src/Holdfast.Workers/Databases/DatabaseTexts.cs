@@ -2,6 +2,7 @@ using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Databases;
 
@@ -12,7 +13,7 @@ internal static class DatabaseTexts
     {
         var summary = entry.Snapshot.Summary;
         return new(entry.Snapshot.Id, entry.Facts.Name, entry.Facts.Engine, entry.Facts.Id, DatabaseFacts.TypeText(entry.Facts.Type), entry.Snapshot.Time, Position(entry),
-            summary?.TotalBytesProcessed ?? 0, summary?.TotalBytesProcessed ?? 0, summary?.DataAddedPacked ?? 0);
+            summary?.TotalBytesProcessed ?? 0, summary?.TotalBytesProcessed ?? 0, summary?.DataAddedPacked ?? 0, Consistency: entry.Snapshot.Facts.Consistency.ToName());
     }
 
     /// <summary>Describes snapshots for a listing. A base backup that follows a gap in the WAL has a warning.</summary>

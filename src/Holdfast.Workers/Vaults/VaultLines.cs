@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Keeping;
@@ -43,7 +44,18 @@ internal static class VaultLines
             snapshot.Facts.MissedSources,
             snapshot.Facts.IsMachine ? true : null,
             snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null
-        );
+        )
+        {
+            Consistency = snapshot.Facts.Consistency.ToName(),
+            Cluster = snapshot.Facts.Cluster,
+            SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
+            Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,
+            DatabaseBackup = DatabaseFacts.Of(snapshot) is { } database ? DatabaseFacts.TypeText(database.Type) : null,
+            PathConsistency = PathConsistencies.Of(snapshot),
+            Excludes = snapshot.Excludes.Union(snapshot.Facts.Coverage?.Excludes ?? []).ToList() is { Count: > 0 } all
+                ? all
+                : null,
+        };
 
     public static NodeLine ToLine(this FoundNode found, string? snapshot = null) =>
         new(

@@ -14,6 +14,9 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>Handles the <see cref="ListingHelpers"/> for vaults.</summary>
 internal static class VaultListings
 {
+    // More would exceed the size of a result, so they omit the details that the catalog does not use.
+    private const int MaxFullLines = 25_000;
+
     public static HelperHandler[] Handlers() =>
         [
             ListingHelpers.ProbeVault.HandledBy(ProbeVaultAsync),
@@ -59,7 +62,10 @@ internal static class VaultListings
         var all = await SnapshotFiles.ListAsync(vault.Repository, omit, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Trash = true };
         var chosen = SnapshotSelection.Choose(all, request.Snapshot is { } name ? [name] : [], filter);
-        return [.. chosen.OrderBy(snapshot => snapshot.Time).Select(VaultLines.ToLine)];
+        SnapshotLine[] lines = [.. chosen.OrderBy(snapshot => snapshot.Time).Select(VaultLines.ToLine)];
+        return lines.Length <= MaxFullLines
+            ? lines
+            : [.. lines.Select(line => line with { Summary = null, Parent = null })];
     }
 
     private static async Task<DatabaseBackupInfo[]> ListDatabasesAsync(
@@ -109,7 +115,7 @@ internal static class VaultListings
         foreach (var snapshot in (await vault.SnapshotsAsync(stop)).Where(SnapshotSelection.Any(context.Time).Matches))
         {
             await foreach (var found in browser.FindAsync(snapshot, [request.Pattern], ignoreCase: false, stop))
-                lines.Add(found.ToLine(snapshot.Id));
+                lines.Add(found.ToLine(snapshot.Id) with { Consistency = snapshot.Facts.Consistency.ToName() });
         }
 
         return lines.ToArray();

@@ -8,6 +8,7 @@ using Holdfast.Cli.Appliances;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.Completion;
 using Holdfast.Cli.Consoles;
+using Holdfast.Cli.Coverage;
 using Holdfast.Cli.Daemons;
 using Holdfast.Cli.Databases;
 using Holdfast.Cli.Declarations;
@@ -61,6 +62,7 @@ internal static class HoldfastCommandLine
             SchedulerCommands.Create(),
             CalendarCommands.Create(),
             PolicyCommands.Create(),
+            CoverageCommands.Create(),
             WorkerCommand.Create(),
             HelperCommand.Create(),
             ConfigCommands.Create(),

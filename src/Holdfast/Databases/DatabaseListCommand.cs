@@ -24,8 +24,8 @@ internal static class DatabaseListCommand
                 run.Report.WarnAll([.. shown.SelectMany(backup => backup.Warnings ?? [])]);
                 run.Report.Result(shown, DatabasesJson.Default.DatabaseBackupInfoArray, backups =>
                 {
-                    var table = new TextTable("SNAPSHOT", "TIME", "DATABASE", "TYPE", "SIZE", "POSITION");
-                    foreach (var each in backups) table.Row(each.Snapshot[..8], Phrases.Instant(each.Time), each.Database, each.Type, SizeText.Format(each.Bytes), each.Position);
+                    var table = new TextTable("SNAPSHOT", "TIME", "DATABASE", "TYPE", "CONSISTENCY", "SIZE", "POSITION");
+                    foreach (var each in backups) table.Row(each.Snapshot[..8], Phrases.Instant(each.Time), each.Database, each.Type, Phrases.OrNothing(each.Consistency), SizeText.Format(each.Bytes), each.Position);
                     table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
                 });
             });

@@ -33,7 +33,7 @@ internal static class RunJobCommand
             });
     }
 
-    private static async Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken cancellationToken)
+    public static async Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken cancellationToken)
     {
         var (time, begun, last) = (run.Surroundings.Time, run.Surroundings.Time.GetTimestamp(), "no status received");
         await ProgressView.RunAsync(run.Report, $"Waiting for run {id}…", async say =>

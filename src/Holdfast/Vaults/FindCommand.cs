@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Workers.Vaults;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -30,7 +31,7 @@ internal static class FindCommand
                     var first = true;
                     await foreach (var found in browser.FindAsync(snapshot, run.Get(patterns), run.Get(ignoreCase), cancellationToken))
                     {
-                        if (first) run.Report.Line(run.Report.Palette.Bold($"snapshot {snapshot.ShortId} of {Phrases.Instant(snapshot.Time)}, {snapshot.Hostname}"));
+                        if (first) run.Report.Line(run.Report.Palette.Bold($"snapshot {snapshot.ShortId} of {Phrases.Instant(snapshot.Time)}, {snapshot.Hostname}, consistency {snapshot.Facts.Consistency.ToName()}"));
                         (first, matched) = (false, true);
                         NodeText.Show(run, found, run.Get(details), snapshot.Id);
                     }

@@ -17,11 +17,11 @@ internal static class SnapshotTable
 
     public static void Write(Report report, IEnumerable<Snapshot> snapshots, Func<Snapshot, string>? last = null, string lastHeading = "", bool compact = false)
     {
-        string[] headings = ["ID", "TIME", "HOST", "TYPE", "SIZE", "TAGS", last is null ? "PATHS" : lastHeading];
+        string[] headings = ["ID", "TIME", "HOST", "TYPE", "CONSISTENCY", "SIZE", "TAGS", last is null ? "PATHS" : lastHeading];
         var table = new TextTable(compact ? headings[..^1] : headings);
         foreach (var snapshot in snapshots)
         {
-            string[] cells = [snapshot.ShortId, Phrases.Instant(snapshot.Time), Phrases.OrNothing(snapshot.Hostname), TypeOf(snapshot),
+            string[] cells = [snapshot.ShortId, Phrases.Instant(snapshot.Time), Phrases.OrNothing(snapshot.Hostname), TypeOf(snapshot), snapshot.Facts.Consistency.ToName(),
                 SizeText.Format(snapshot.Summary?.TotalBytesProcessed ?? snapshot.Facts.UsedBytes), TagsOf(snapshot), last?.Invoke(snapshot) ?? report.Name(string.Join(' ', snapshot.Paths))];
             table.Row(compact ? cells[..^1] : cells);
         }
@@ -35,6 +35,7 @@ internal static class SnapshotTable
     {
         var words = snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)).ToList();
         if (snapshot.Facts.IsMachine) words.Add(snapshot.Facts.LiveVolumes.Count > 0 ? "(machine, read live)" : "(machine)");
+        if (snapshot.Facts.IsSafetyCopy) words.Add("(safety copy)");
         if (snapshot.Facts.IsIncomplete) words.Add("(incomplete)");
         if (snapshot.IsHeld()) words.Add("(held)");
         if (snapshot.HasTag(ReservedTags.Repaired)) words.Add("(repaired)");

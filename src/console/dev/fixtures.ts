@@ -40,6 +40,7 @@ export const history: Decision[] = [
 ];
 
 export const overview: Overview = {
+  coverage: { items: 6, protected: 5, openGaps: 1, acceptedGaps: 0 },
   cluster: { name: 'office', state: 'ok', redundancy: { ok: false, sentence: 'reports runs nowhere; every other role has a second place.' } },
   service: { node: 'a', epoch: '4.2', since: ago(7200), movedFrom: 'b', outageSeconds: 1.1 },
   database: { state: 'ok', reason: '', kind: 'postgresql', redundant: true, complete: true },
@@ -102,8 +103,8 @@ export const things: Thing[] = [
 ];
 
 export const snapshots: SnapshotRow[] = [
-  { id: '3fa95c21', vault: 'main', status: 'ok', vaultUnreachable: false, name: '/home on b', type: 'incremental', deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
-  { id: '11bc0a77', vault: 'main', status: 'ok', vaultUnreachable: false, name: 'volume data', type: 'full', deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
+  { id: '3fa95c21', vault: 'main', status: 'ok', vaultUnreachable: false, name: '/home on b', type: 'incremental', consistency: 'live', safetyCopy: false, deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
+  { id: '11bc0a77', vault: 'main', status: 'ok', vaultUnreachable: false, name: 'volume data', type: 'full', consistency: 'crash', safetyCopy: false, deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
 ];
 
 export const machine: MachineDetail = {

@@ -23,6 +23,7 @@ const routes: [string, PageOf][] = [
   ['/nodes/:node', page(() => import('./pages/Node'), 'Node')],
   ['/machines', page(() => import('./pages/Machines'), 'Machines')],
   ['/machines/:machine', page(() => import('./pages/Machine'), 'Machine')],
+  ['/coverage', page(() => import('./pages/Coverage'), 'Coverage')],
   ['/things', page(() => import('./pages/Things'), 'Things')],
   ['/policies', page(() => import('./pages/Policies'), 'Policies')],
   ['/new-policy', page(() => import('./pages/PolicyEdit'), 'PolicyEdit')],

@@ -32,6 +32,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
   {
     title: 'Protection',
     pages: [
+      { to: '/coverage', text: 'Coverage', icon: icons.CoverageIcon, needs: 'GET /coverage' },
       { to: '/things', text: 'Protected items', icon: icons.ThingsIcon, needs: 'GET /things' },
       { to: '/policies', text: 'Policies', icon: icons.PoliciesIcon, needs: 'GET /policies' },
       { to: '/jobs', text: 'Jobs', icon: icons.JobsIcon, needs: 'GET /jobs' },

@@ -263,6 +263,7 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
             Paths = [],
             Tags = [],
             Status = "complete",
+            Facts = new() { Consistency = "crash" },
         };
         await current.Snapshots.ReplaceCatalogueAsync(Vault, [kept], Start.AddDays(1), default);
 
@@ -270,6 +271,7 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
         await ImportAsync("a");
 
         Assert.Equal(["kept"], await ColumnAsync<string>("SELECT id FROM snapshots"));
+        Assert.Equal([kept.Facts.ToJson()], await ColumnAsync<string>("SELECT facts FROM snapshots"));
     }
 
     [Fact]

@@ -456,6 +456,32 @@ public abstract class RepositoryContract : IAsyncLifetime
     public async Task A_page_that_cannot_be_is_refused(int limit, string? after, string code) =>
         Assert.Equal(code, (await Assert.ThrowsAsync<HoldfastException>(() => _database.Events.ListAsync(new EventsQuery { Limit = limit, After = after }, default))).Code);
 
+    [Fact]
+    public async Task A_released_catalog_gains_facts_and_stays_usable_for_that_release()
+    {
+        const string Released = """
+            INSERT INTO snapshots (vault, id, status, name, shared_volumes, taken, host, paths, tags) VALUES ('/v', @id, 'complete', @id, '[]', 1, 'h', '[]', '[]')
+            ON CONFLICT (vault, id) DO UPDATE SET status = excluded.status
+            """;
+        await WriteAsync(transaction => transaction.Connection!.ExecuteAsync("ALTER TABLE snapshots DROP COLUMN facts", transaction: transaction));
+        await WriteAsync(transaction => transaction.Connection!.ExecuteAsync(Released, new { id = "old" }, transaction));
+
+        var upgraded = await OpenAsync(2);
+        Assert.Equal("unknown", (await upgraded.Snapshots.FindAsync("/v", "old", default))!.Consistency);
+        Assert.Empty(await upgraded.Snapshots.ListSeriesAsync(default));
+
+        var listed = new CatalogueEntry { Id = "old", Name = "old", Taken = DateTimeOffset.FromUnixTimeMilliseconds(1), Host = "h", Facts = new() { Consistency = "crash", SafetyCopy = true, Volumes = ["db/data"] } };
+        await upgraded.Snapshots.ReplaceCatalogueAsync("/v", [listed], Start, default);
+        await WriteAsync(transaction => transaction.Connection!.ExecuteAsync(Released, new[] { new { id = "old" }, new { id = "new" } }, transaction), upgraded);
+        await WriteAsync(transaction => SnapshotsTable.PutAsync(transaction, "/v", listed with { Facts = null }, "job:1", null), upgraded);
+
+        var row = (await upgraded.Snapshots.FindAsync("/v", "old", default))!;
+        Assert.Equal(("crash", true), (row.Consistency, row.SafetyCopy));
+        var series = Assert.Single(await upgraded.Snapshots.ListSeriesAsync(default));
+        Assert.Equal(("db/data", "old"), (Assert.Single(series.Content.Facts.Volumes), Assert.Single(series.Snapshots).Id));
+        Assert.Equal(5, await upgraded.ReadAsync(connection => connection.ExecuteScalarAsync<long>("SELECT max(version) FROM schema_version"), default));
+    }
+
     // As the build that knew no other left it.
     private async Task MakeFirstSchemaAsync(string rows)
     {

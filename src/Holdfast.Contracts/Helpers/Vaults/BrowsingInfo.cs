@@ -1,7 +1,7 @@
 namespace Holdfast.Contracts.Helpers.Vaults;
 
 /// <summary>A node, as <c>--json</c> shows it: one a line.</summary>
-public sealed record NodeLine(string Path, string Type, long Size, uint Mode, uint Uid, uint Gid, DateTimeOffset ModifiedAt, string? LinkTarget, string? Snapshot);
+public sealed record NodeLine(string Path, string Type, long Size, uint Mode, uint Uid, uint Gid, DateTimeOffset ModifiedAt, string? LinkTarget, string? Snapshot, string? Consistency = null);
 
 /// <summary>A path that differs, as <c>--json</c> shows it: one a line.</summary>
 public sealed record DifferenceLine(string Kind, string Path);

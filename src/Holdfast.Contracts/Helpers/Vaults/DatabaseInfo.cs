@@ -1,7 +1,7 @@
 namespace Holdfast.Contracts.Helpers.Vaults;
 
 /// <summary>A backup of a database or of its log, as <c>--json</c> shows it.</summary>
-public sealed record DatabaseBackupInfo(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, string Position, long Bytes, long ReadBytes, long AddedBytes, IReadOnlyList<string>? Warnings = null);
+public sealed record DatabaseBackupInfo(string Snapshot, string Database, string Engine, string Id, string Type, DateTimeOffset Time, string Position, long Bytes, long ReadBytes, long AddedBytes, IReadOnlyList<string>? Warnings = null, string? Consistency = null);
 
 /// <summary>A restored database, as <c>--json</c> shows it.</summary>
 /// <param name="BaseTime">When the base backup was taken.</param>

@@ -8,7 +8,29 @@ namespace Holdfast.Contracts.Helpers.Vaults;
 public sealed record SnapshotLine(
     string Id, string ShortId, DateTimeOffset Time, string Hostname, string Username, IReadOnlyList<string> Paths, IReadOnlyList<string> Tags, string Tree, string? Parent, string? Original,
     string? ProgramVersion, JsonElement? Summary, string? Type, long? DeltaBytes, long? UsedBytes, string? Node, IReadOnlyList<string> Volumes, IReadOnlyList<string> SharedVolumes, bool Held, DateTimeOffset? DeleteAfter,
-    bool Incomplete, IReadOnlyList<string> MissedSources, bool? Machine = null, IReadOnlyList<string>? LiveVolumes = null);
+    bool Incomplete, IReadOnlyList<string> MissedSources, bool? Machine = null, IReadOnlyList<string>? LiveVolumes = null)
+{
+    /// <summary>Gets <c>application</c>, <c>crash</c>, <c>live</c> or <c>unknown</c>. Null from an earlier release, which also omits the following.</summary>
+    public string? Consistency { get; init; }
+
+    /// <summary>Gets the ID of the cluster that made it.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>Gets true if a recovery saved it before erasing a disk; otherwise null.</summary>
+    public bool? SafetyCopy { get; init; }
+
+    /// <summary>Gets true if a repair wrote it; otherwise null.</summary>
+    public bool? Repaired { get; init; }
+
+    /// <summary>Gets the type of a database backup: <c>full</c>, <c>differential</c>, <c>incremental</c> or <c>log</c>.</summary>
+    public string? DatabaseBackup { get; init; }
+
+    /// <summary>Gets the consistency of files that record their own, such as the disks of a VM, by path; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
+
+    /// <summary>Gets its exclude patterns; null if it has none.</summary>
+    public IReadOnlyList<string>? Excludes { get; init; }
+}
 
 /// <summary>A group of snapshots.</summary>
 public sealed record SnapshotGroupLine(string Group, IReadOnlyList<SnapshotLine> Snapshots);

@@ -43,4 +43,7 @@ public sealed record CatalogueEntry
 
     /// <summary>Gets how many bytes it added; null when the listing does not say, and what is known stays.</summary>
     public long? DeltaBytes { get; init; }
+
+    /// <summary>Gets what only a listing by this version reports; null leaves what is known.</summary>
+    public CatalogFacts? Facts { get; init; }
 }

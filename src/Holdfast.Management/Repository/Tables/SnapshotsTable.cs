@@ -11,11 +11,14 @@ namespace Holdfast.Management.Repository.Tables;
 /// <summary>The catalogue of snapshots: filled from results of backups, and made anew from what a vault lists.</summary>
 public sealed class SnapshotsTable
 {
+    /// <summary>Not a numbered migration, so that earlier releases still open the database. They leave the column alone.</summary>
+    internal const string FactsColumn = "ALTER TABLE snapshots ADD COLUMN facts {text};";
+
     private const int NameDigits = 8;
 
     private static readonly KeyedList List = new(
         "snapshots", "taken", """
-        key, vault, id, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing,
+        key, vault, id, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing, facts,
         (SELECT state FROM proofs WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS proof_state,
         (SELECT at FROM proofs WHERE proofs.vault = seen.vault AND proofs.id = coalesce(seen.original, seen.id)) AS proof_at,
         (SELECT max(operation) FROM proofs JOIN screenshots ON screenshots.vault = proofs.vault AND screenshots.snapshot = proofs.id AND screenshots.at = proofs.at
@@ -33,6 +36,11 @@ public sealed class SnapshotsTable
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>request.limit-invalid</c>, <c>request.after-invalid</c>.</exception>
     public Task<Page<SnapshotRow>> ListAsync(SnapshotsQuery query, CancellationToken cancellationToken) =>
         KeyedList.ReadAsync<Stored, SnapshotRow>(_database, Select(query), row => new PageKey(row.Taken, row.Key), row => row.Show(), cancellationToken);
+
+    /// <summary>Reads every snapshot whose facts are known, grouped by what it holds.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public Task<IReadOnlyList<SnapshotSeries>> ListSeriesAsync(CancellationToken cancellationToken) =>
+        _database.ReadAsync(connection => SnapshotSeriesQuery.RunAsync(connection, cancellationToken), cancellationToken);
 
     /// <summary>Finds a snapshot; null when the catalogue has none such.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
@@ -73,7 +81,7 @@ public sealed class SnapshotsTable
     {
         var connection = transaction.Connection!;
         var present = (await connection.QueryAsync<Stored>(
-            "SELECT key, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing FROM snapshots WHERE vault = @vault", new { vault }, transaction)).ToDictionary(row => row.Id, StringComparer.Ordinal);
+            "SELECT key, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing, facts FROM snapshots WHERE vault = @vault", new { vault }, transaction)).ToDictionary(row => row.Id, StringComparer.Ordinal);
         var known = present.Values.Where(row => row.Operation is not null || row.Thing is not null).ToLookup(row => row.Original ?? row.Id, StringComparer.Ordinal);
         foreach (var gone in present.Values.Where(row => removed.Contains(row.Id))) await connection.ExecuteAsync("DELETE FROM snapshots WHERE key = @Key", new { gone.Key }, transaction);
         foreach (var entry in entries.Where(entry => present.GetValueOrDefault(entry.Id)?.Says(entry) != true))
@@ -100,17 +108,17 @@ public sealed class SnapshotsTable
 
     private static async Task WriteAsync(DbTransaction transaction, string vault, CatalogueEntry entry, string? operation, string? thing) => await transaction.Connection!.ExecuteAsync(
         """
-        INSERT INTO snapshots (vault, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing)
-        VALUES (@vault, @Id, @Original, @Status, @name, @Type, @DeltaBytes, @UsedBytes, coalesce(@shared, '[]'), @taken, @Host, @Node, @paths, @tags, @operation, @thing)
+        INSERT INTO snapshots (vault, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing, facts)
+        VALUES (@vault, @Id, @Original, @Status, @name, @Type, @DeltaBytes, @UsedBytes, coalesce(@shared, '[]'), @taken, @Host, @Node, @paths, @tags, @operation, @thing, @facts)
         ON CONFLICT (vault, id) DO UPDATE SET original = coalesce(excluded.original, snapshots.original), status = excluded.status, name = excluded.name, type = coalesce(excluded.type, snapshots.type),
             delta_bytes = coalesce(excluded.delta_bytes, snapshots.delta_bytes), used_bytes = coalesce(excluded.used_bytes, snapshots.used_bytes), shared_volumes = coalesce(@shared, snapshots.shared_volumes), taken = excluded.taken, host = excluded.host,
             node = CASE WHEN @operation IS NULL THEN coalesce(snapshots.node, excluded.node) ELSE coalesce(excluded.node, snapshots.node) END,
-            paths = excluded.paths, tags = excluded.tags, operation = coalesce(excluded.operation, snapshots.operation), thing = coalesce(excluded.thing, snapshots.thing)
+            paths = excluded.paths, tags = excluded.tags, operation = coalesce(excluded.operation, snapshots.operation), thing = coalesce(excluded.thing, snapshots.thing), facts = coalesce(excluded.facts, snapshots.facts)
         """,
         new
         {
             vault, entry.Id, entry.Original, entry.Status, name = NameOf(entry), entry.Type, entry.DeltaBytes, entry.UsedBytes,
-            shared = entry.SharedVolumes is { } attached ? Texts(attached) : null, taken = Stamp.Of(entry.Taken), entry.Host, entry.Node, paths = Texts(entry.Paths), tags = Texts(entry.Tags), operation, thing,
+            shared = entry.SharedVolumes is { } attached ? Texts(attached) : null, taken = Stamp.Of(entry.Taken), entry.Host, entry.Node, paths = Texts(entry.Paths), tags = Texts(entry.Tags), operation, thing, facts = entry.Facts?.ToJson(),
         },
         transaction);
 
@@ -168,8 +176,13 @@ public sealed class SnapshotsTable
 
         public string? Thing { get; set; }
 
-        public SnapshotRow Show() => new()
+        public string? Facts { get; set; }
+
+        public SnapshotRow Show() => Show(CatalogFacts.Parse(Facts));
+
+        private SnapshotRow Show(CatalogFacts? facts) => new()
         {
+            Consistency = facts?.Consistency ?? SnapshotRow.UnknownConsistency, SafetyCopy = facts?.SafetyCopy == true,
             Id = Id, Vault = Vault, Status = Status, Name = Name, Type = Type, DeltaBytes = DeltaBytes, UsedBytes = UsedBytes, SharedVolumes = Read(SharedVolumes),
             Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at), BootRun) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,
         };
@@ -177,7 +190,7 @@ public sealed class SnapshotsTable
         // Whether writing the entry would leave it as it is.
         public bool Says(CatalogueEntry entry) =>
             (Status, Name, Taken, Host, Paths, Tags) == (entry.Status, NameOf(entry), Stamp.Of(entry.Taken), entry.Host, Texts(entry.Paths), Texts(entry.Tags))
-            && (entry.Original ?? Original) == Original && (Node is not null || entry.Node is null) && (entry.SharedVolumes is not { } attached || Texts(attached) == SharedVolumes) && (entry.Type ?? Type, entry.DeltaBytes ?? DeltaBytes, entry.UsedBytes ?? UsedBytes) == (Type, DeltaBytes, UsedBytes);
+            && (entry.Facts is null || entry.Facts.ToJson() == Facts) && (entry.Original ?? Original) == Original && (Node is not null || entry.Node is null) && (entry.SharedVolumes is not { } attached || Texts(attached) == SharedVolumes) && (entry.Type ?? Type, entry.DeltaBytes ?? DeltaBytes, entry.UsedBytes ?? UsedBytes) == (Type, DeltaBytes, UsedBytes);
 
         private static ImmutableArray<string> Read(string texts) => JsonSerializer.Deserialize(texts, StoredJson.Default.ImmutableArrayString);
     }

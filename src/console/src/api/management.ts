@@ -9,6 +9,8 @@ export type {
   AuditEntry,
   AuditRow,
   ChartLine as ChartSeries,
+  CoverageItem,
+  CoverageSummary,
   DatabaseInVault,
   DatabaseWanted,
   EventRow,

@@ -4,6 +4,7 @@ import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { FoundFile } from '../api/management';
+import { Consistency } from '../parts/Consistency';
 import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
 import { bytes, moment } from '../parts/format';
@@ -39,6 +40,7 @@ export function Find() {
             { title: 'Size', cell: row => bytes(row.size), look: 'right' },
             { title: 'Modified', cell: row => moment(row.modified), look: 'tight' },
             { title: 'Snapshot', cell: row => (can('POST /restores') ? <Link to={path`/restore/${of}/${row.snapshot}`}>{row.snapshot.slice(0, 8)}</Link> : row.snapshot.slice(0, 8)), look: 'tight' },
+            { title: 'Consistency', cell: row => <Consistency of={row.consistency} />, look: 'tight' },
             { title: '', when: can(downloads), cell: row => row.kind === 'file' && <Download vault={of} snapshot={row.snapshot} path={row.path} name={row.path.slice(row.path.lastIndexOf('/') + 1)} /> },
           ]} />
         </div>

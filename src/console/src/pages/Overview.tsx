@@ -6,6 +6,7 @@ import { useGet } from '../api/hooks';
 import type { Need, Overview as OverviewData } from '../api/management';
 import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
+import { overviewBadge, summarizeCoverage } from '../parts/coverage';
 import { outages, summarize } from '../parts/database/databaseText';
 import { FirstRun } from '../parts/FirstRun';
 import { JobProgress } from '../parts/JobProgress';
@@ -27,7 +28,7 @@ export function Overview() {
   const can = useCan();
   const databases = useGet(can('GET /replicated-databases') ? '/replicated-databases' : null, {}, 5_000).data?.databases ?? [];
   return (
-    <PageFrame title="Overview" badge={data && <State of={data.cluster.state} text={data.cluster.state === 'ok' ? 'Store healthy' : `Store: ${data.cluster.state}`} />}>
+    <PageFrame title="Overview" badge={data && <State {...overviewBadge(data.cluster.state, data.coverage)} />}>
       <ProblemNote error={data ? null : error} />
       <FirstRun />
       {data && <Figures of={data} databases={databases} />}
@@ -54,9 +55,10 @@ function Figures({ of, databases }: { of: OverviewData; databases: ReplicatedDat
   const { met = 0, broken = 0, unknown = 0, vaultUnreachable = 0 } = of.things;
   const { open, critical = 0, acknowledged = 0 } = of.alerts;
   return (
-    <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 5 : 4 }} spacing="sm">
+    <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 3 : 5 }} spacing="sm">
       <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
       {databases.length > 0 && <Figure title="Databases" {...summarize(databases)} to="/databases" />}
+      {of.coverage !== undefined && <Figure title="Coverage" {...summarizeCoverage(of.coverage)} to="/coverage" />}
       {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken + vaultUnreachable > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={vaultUnreachable > 0 ? `${count(vaultUnreachable, 'item')} with an unreachable vault${broken > 0 ? `, ${broken} overdue` : ''}` : broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
       {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open + acknowledged > 0 ? 'warn' : 'ok'} value={`${open} open`} text={open + acknowledged === 0 ? 'No active alerts.' : `${critical} critical, ${acknowledged} acknowledged`} to="/alerts" />}
       {of.jobs.running !== undefined && <Figure title="Jobs" {...summarizeJobs(of.jobs)} to="/jobs" />}

@@ -80,7 +80,7 @@ function What({ databases, draft, onChange }: StepProps) {
       {draft.point === 'time' && chosen?.walGaps?.map(gap => <Alert key={gap} color="yellow" variant="light">{gap}</Alert>)}
       {chosen && draft.point === 'time' && <TextInput type="datetime-local" step={1} label="Target time" description="In this browser’s time zone." required value={draft.time} onChange={event => onChange({ ...draft, time: event.currentTarget.value })} />}
       {chosen && draft.point === 'base' && (
-        <Select label="Base backup" required value={draft.base || null} onChange={base => onChange({ ...draft, base: base ?? '' })} data={chosen.bases.map(base => ({ value: base.snapshot, label: `${moment(base.taken, true)}, ${bytes(base.bytes)}` }))} />
+        <Select label="Base backup" required value={draft.base || null} onChange={base => onChange({ ...draft, base: base ?? '' })} data={chosen.bases.map(base => ({ value: base.snapshot, label: `${moment(base.taken, true)}, ${bytes(base.bytes)}, consistency ${base.consistency}` }))} />
       )}
       {chosen?.anyPoint && (
         <TextInput label="Timeline" description="Needed only if the dry run reports diverged timelines." inputMode="numeric"

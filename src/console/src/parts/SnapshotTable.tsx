@@ -4,6 +4,7 @@ import { useCan } from '../api/features';
 import { usePaged, type Query } from '../api/hooks';
 import { State } from './Badge';
 import { BootResult } from './BootResult';
+import { Consistency } from './Consistency';
 import { OperationLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
 import { Details } from './Details';
@@ -24,6 +25,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
       { title: 'Name', cell: row => <>{row.name || row.id.slice(0, 8)}<Text size="xs" c="dimmed">{row.paths.join(', ')}</Text></> },
       { title: 'Created', cell: row => <When at={row.taken} absolute />, look: 'tight' },
       { title: 'Type', cell: row => row.type, look: 'tight' },
+      { title: 'Consistency', cell: row => <Consistency of={row.consistency} safetyCopy={row.safetyCopy} />, look: 'tight' },
       { title: 'Delta', cell: row => bytes(row.deltaBytes), look: 'right' },
       { title: 'Used', cell: row => bytes(row.usedBytes), look: 'right' },
       { title: 'Shared volumes', cell: row => row.sharedVolumes?.join(', ') || '–', look: 'narrow' },
@@ -35,7 +37,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
           <SnapshotActions row={row} />
           <Details label={`Snapshot ${row.id.slice(0, 8)}`} facts={[
             ['ID', <span key="i" className="mono">{row.id}</span>], ['Vault', row.vault], ['Host', row.host], ['Node', row.node], ['Created', moment(row.taken, true)], ['Paths', row.paths.join(', ')], ['Tags', row.tags?.join(', ')],
-            ['Type', row.type], ['Delta', bytes(row.deltaBytes)], ['Used', bytes(row.usedBytes)], ['Run', row.operation ? <OperationLink key="o" id={row.operation}>Show</OperationLink> : null],
+            ['Type', row.type], ['Consistency', row.consistency], ['Delta', bytes(row.deltaBytes)], ['Used', bytes(row.usedBytes)], ['Run', row.operation ? <OperationLink key="o" id={row.operation}>Show</OperationLink> : null],
           ]}>{row.proof?.bootRun && <BootResult run={row.proof.bootRun} />}</Details>
         </Group>
       ) },

@@ -7,6 +7,7 @@ import { useChange, useList } from '../api/hooks';
 import type { JudgedSnapshot, VaultWorkAnswer } from '../api/management';
 import type { Body, Input } from '../api/routes';
 import { State } from './Badge';
+import { Consistency } from './Consistency';
 import { DataTable } from './DataTable';
 import { Facts } from './Facts';
 import { figure, moment, words } from './format';
@@ -98,6 +99,7 @@ function Preview({ of }: { of: VaultWorkAnswer }) {
           { title: 'Action', cell: row => <State of={row.stays ? 'keep' : 'forget'} tone={row.stays ? 'ok' : 'warn'} />, look: 'tight' },
           { title: 'Created', cell: row => moment(row.taken), look: 'tight' },
           { title: 'Host', cell: row => row.host },
+          { title: 'Consistency', cell: row => <Consistency of={row.consistency} safetyCopy={row.safetyCopy} />, look: 'tight' },
           { title: 'Paths', cell: row => row.paths.join(', ') },
           { title: 'Reason', cell: row => row.because.join(', ') || 'no matching rule' },
         ]} />
@@ -176,7 +178,7 @@ function CopyDialog({ vault, onClose }: { vault: string; onClose: () => void }) 
           {can('POST /vaults/{name}/seed') && <Radio value="seed" label="Initial seed" description="One complete backup of each selected node and shared volume. Nothing is copied if one is missing." />}
         </Stack>
       </Radio.Group>
-      {part === 'some' && <Choice label="Snapshots" known={there.map(row => ({ value: row.id, label: `${moment(row.taken)} ${row.host}: ${row.paths.join(', ')} (${row.id.slice(0, 8)})` }))} value={snapshots} onChange={setSnapshots} />}
+      {part === 'some' && <Choice label="Snapshots" known={there.map(row => ({ value: row.id, label: `${moment(row.taken)} ${row.host}: ${row.paths.join(', ')} (${row.id.slice(0, 8)}), consistency ${row.consistency}${row.safetyCopy ? ', safety copy' : ''}` }))} value={snapshots} onChange={setSnapshots} />}
       {part === 'seed' && (
         <>
           <Choice label="Nodes" placeholder="all nodes with backups" known={known(there.map(row => row.node ?? row.host))} value={nodes} onChange={setNodes} />

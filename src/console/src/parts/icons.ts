@@ -32,6 +32,7 @@ export { default as RefreshIcon } from '@tabler/icons-react/dist/esm/icons/IconR
 export { default as TrashIcon } from '@tabler/icons-react/dist/esm/icons/IconTrash.mjs';
 export { default as SearchIcon } from '@tabler/icons-react/dist/esm/icons/IconSearch.mjs';
 export { default as CrownIcon } from '@tabler/icons-react/dist/esm/icons/IconCrown.mjs';
+export { default as CoverageIcon } from '@tabler/icons-react/dist/esm/icons/IconUmbrella.mjs';
 export { default as ThingsIcon } from '@tabler/icons-react/dist/esm/icons/IconTarget.mjs';
 export { default as SyncIcon } from '@tabler/icons-react/dist/esm/icons/IconArrowsLeftRight.mjs';
 export { default as DatabasesIcon } from '@tabler/icons-react/dist/esm/icons/IconDatabaseCog.mjs';

@@ -1,0 +1,22 @@
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Cluster.Access.AccessLevel;
+
+namespace Holdfast.Contracts.Coverage;
+
+/// <summary>The operations on backup coverage.</summary>
+public static class CoverageApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.Rest);
+
+    public static Contract<CoverageReport> Get =>
+        new(Group, "/coverage", "Lists everything that holds data, with its restore points and gaps.");
+
+    public static Contract<AcceptGapRequest, Done> Accept =>
+        new(Group, "POST /coverage/accept", Admin, [], "Accepts the current gaps of an item.");
+
+    public static Contract<WithdrawAcceptanceRequest, Done> Withdraw =>
+        new(Group, "POST /coverage/withdraw", Operator, [], "Withdraws the acceptance of an item's gaps.");
+
+    public static Contract<ProtectItemRequest, ProtectItemResult> Protect =>
+        new(Group, "POST /coverage/protect", Admin, [], "Creates a daily backup policy for an item.");
+}

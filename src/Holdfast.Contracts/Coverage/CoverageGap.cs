@@ -1,0 +1,13 @@
+namespace Holdfast.Contracts.Coverage;
+
+/// <param name="Kind">no-restore-point, rpo-missed or no-off-node-copy.</param>
+/// <param name="Command">The shell command that closes it.</param>
+/// <param name="Accepted">Null while the gap is open.</param>
+public sealed record CoverageGap(string Kind, string Reason, string Command, GapAcceptance? Accepted = null)
+{
+    public const string NoRestorePoint = "no-restore-point";
+    public const string RpoMissed = "rpo-missed";
+    public const string NoOffNodeCopy = "no-off-node-copy";
+}
+
+public sealed record GapAcceptance(string Reason, string By, DateTimeOffset At);

@@ -1,0 +1,17 @@
+namespace Holdfast.Contracts.Coverage;
+
+/// <summary>Everything that holds data, with its protection.</summary>
+/// <param name="Warnings">What could not be observed, and therefore does not count.</param>
+public sealed record CoverageReport(IReadOnlyList<CoverageItem> Items, IReadOnlyList<string> Warnings)
+{
+    public CoverageSummary Summary =>
+        new(
+            Items.Count,
+            Items.Count(item => item.Protected),
+            Items.Sum(item => item.Gaps.Count(gap => gap.Accepted is null)),
+            Items.Sum(item => item.Gaps.Count(gap => gap.Accepted is not null))
+        );
+}
+
+/// <param name="Protected">The number of items without a gap.</param>
+public sealed record CoverageSummary(int Items, int Protected, int OpenGaps, int AcceptedGaps);

@@ -1,0 +1,138 @@
+using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Coverage;
+using Holdfast.Management.People;
+using Holdfast.Management.Policies;
+using Holdfast.Management.Vaults;
+
+namespace Holdfast.Management.Api;
+
+/// <summary>Handles the <see cref="CoverageApi"/>.</summary>
+internal sealed class CoverageOperations(
+    CoverageWatch watch,
+    TopologyReader topologies,
+    AcceptanceStore acceptances,
+    PolicyDesk policies,
+    VaultDesk vaults,
+    TimeProvider time
+)
+{
+    private const int MaxReasonLength = 200;
+
+    public IEnumerable<Operation> All() =>
+        [
+            CoverageApi.Get.HandledBy((http, _) => watch.ReportAsync(http.RequestAborted)),
+            CoverageApi.Accept.HandledBy((http, by, request) => AcceptAsync(request, by, http.RequestAborted)),
+            CoverageApi.Withdraw.HandledBy((http, by, request) => WithdrawAsync(request, by, http.RequestAborted)),
+            CoverageApi.Protect.HandledBy((http, by, request) => ProtectAsync(request, by, http.RequestAborted)),
+        ];
+
+    /// <summary>Finds an ID by itself or by the name in it.</summary>
+    internal static string? FindId(IReadOnlyList<string> ids, string wanted) =>
+        ids.Contains(wanted)
+            ? wanted
+            : ids.Where(id => id.Split(':', 2)[1] == wanted).ToList() switch
+            {
+                [] => null,
+                [var only] => only,
+                var several => throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "coverage.item-ambiguous",
+                    $"Several items are named {wanted}.",
+                    $"Use one of these: {string.Join(", ", several)}."
+                ),
+            };
+
+    private static T Require<T>(IReadOnlyList<T> items, Func<T, string> idOf, string wanted) =>
+        FindId([.. items.Select(idOf)], wanted) is { } id
+            ? items.First(item => idOf(item) == id)
+            : throw new HoldfastException(
+                ErrorKind.NotFound,
+                "coverage.item-not-found",
+                $"There is no item {wanted}.",
+                "List the items with 'holdfast coverage'."
+            );
+
+    private async Task<Done> AcceptAsync(AcceptGapRequest request, Person by, CancellationToken cancellationToken)
+    {
+        var reason = request.Reason.Trim();
+        if (reason.Length is 0 or > MaxReasonLength || reason.Any(char.IsControl))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "coverage.reason-invalid",
+                $"reason: must be one line of 1 to {MaxReasonLength} characters.",
+                "Nothing was changed."
+            );
+
+        var item = Require((await watch.ReportAsync(cancellationToken)).Items, item => item.Id, request.Item);
+        if (item.Protected)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "coverage.no-gap",
+                $"{item.Id} has no gap to accept.",
+                "Nothing was changed."
+            );
+
+        var acceptance = new Acceptance(
+            item.Id,
+            [.. item.Gaps.Select(gap => gap.Kind)],
+            new(reason, by.Name, time.GetUtcNow())
+        );
+        var gaps = string.Join(" and ", acceptance.Gaps);
+        await acceptances.PutAsync(acceptance, by.Did($"accepted {gaps} for {item.Id}: {reason}"), cancellationToken);
+        return new($"Accepted {gaps} for {item.Id}. A gap of another kind is still reported.");
+    }
+
+    private async Task<Done> WithdrawAsync(
+        WithdrawAcceptanceRequest request,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = FindId([.. acceptances.All.Select(acceptance => acceptance.Item)], request.Item)
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "coverage.not-accepted",
+                $"{request.Item} has no accepted gap.",
+                "See 'holdfast coverage'."
+            );
+        await acceptances.RemoveAsync(id, by.Did($"withdrew the acceptance for {id}"), cancellationToken);
+        return new($"The gaps of {id} are no longer accepted.");
+    }
+
+    private async Task<ProtectItemResult> ProtectAsync(
+        ProtectItemRequest request,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        var vault = vaults.Require(request.Vault).Name;
+        var topology = await topologies.ReadAsync(inBackground: false, cancellationToken);
+        var item = Require(
+            new ItemInventory(topology, [.. VaultJobFacts.Of(topology)]).List(),
+            item => item.Id,
+            request.Item
+        );
+        var wanted = ProtectionPolicy.For(item, vault, Environment.IsPrivilegedProcess);
+
+        // The policy of an earlier call may have been edited since.
+        var present = policies.All.FirstOrDefault(policy => policy.Name == wanted.Name);
+        if (present is { Suspended: true })
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "coverage.policy-suspended",
+                $"Policy {present.Name} protects {item.Id}, but it is suspended.",
+                "Apply it again without 'suspended: true'."
+            );
+
+        var applied = await policies.PutAsync(wanted.Name, present ?? wanted, by, cancellationToken);
+        return new(
+            present is null
+                ? $"Created policy {wanted.Name}: it backs up {item.Id} to vault {vault} every 24 hours, and keeps all snapshots."
+                : $"Policy {wanted.Name} exists already.",
+            wanted.Name,
+            [.. applied.Jobs.Where(job => job.Purpose == "backup").Select(job => job.Name)],
+            [.. applied.Warnings.Select(PolicyText.AsWritten)]
+        );
+    }
+}

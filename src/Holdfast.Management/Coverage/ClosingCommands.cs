@@ -1,0 +1,57 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Coverage;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Chooses the shell command that closes a gap. Pure.</summary>
+internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePlace Place)> vaults)
+{
+    /// <param name="data">Where the item is stored.</param>
+    /// <param name="jobs">The jobs whose next snapshot would be usable.</param>
+    public string For(string gap, DataItem item, IReadOnlyList<StoragePlace> data, IReadOnlyList<VaultJobFacts> jobs)
+    {
+        var needsOffNode = gap == CoverageGap.NoOffNodeCopy;
+        var candidates = (
+            from known in vaults
+            let isOffNode = known.Place.IsOffNode(item.Nodes, data) == true
+            where known.Vault.Problem is null && (isOffNode || !needsOffNode)
+            orderby isOffNode descending
+            select known
+        ).ToList();
+        var enabled = jobs.Where(job => job.Info?.Status != JobStatus.Disabled).ToList();
+
+        foreach (var (vault, _) in candidates)
+        {
+            if (enabled.Find(job => job.Vault == VaultState.Normalize(vault.Location)) is { } job)
+                return Run(job);
+        }
+
+        foreach (var (vault, place) in candidates)
+        {
+            if (vault.RegisteredName is { } name && (place.AccessNode is null || item.Nodes.Contains(place.AccessNode)))
+                return Protect(item, name);
+        }
+
+        // Its vault cannot be listed, or has never been used. The run then succeeds or tells why not.
+        if (!needsOffNode && enabled is [var first, ..])
+            return Run(first);
+
+        var free = Enumerable
+            .Range(1, vaults.Count + 1)
+            .Select(number => number == 1 ? "backup" : $"backup-{number}")
+            .First(name => vaults.All(known => known.Vault.RegisteredName != name));
+        return $"holdfast vault create {free} location=LOCATION && {Protect(item, free)}";
+    }
+
+    private static string Run(VaultJobFacts job) =>
+        (job.Info?.Status == JobStatus.Paused ? $"holdfast job resume {job.Name} && " : "")
+        + $"holdfast job run {job.Name} --wait --timeout 24h";
+
+    private static string Protect(DataItem item, string vault) =>
+        $"holdfast coverage protect {Quote(item.Id)} --vault {vault}";
+
+    private static string Quote(string word) =>
+        word.All(letter => char.IsAsciiLetterOrDigit(letter) || "/._:@-".Contains(letter, StringComparison.Ordinal))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

@@ -1,0 +1,22 @@
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Repository.Rows;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Everything that <see cref="CoverageRules"/> decides on.</summary>
+internal sealed record CoverageInput(
+    ClusterTopology Topology,
+    IReadOnlyList<VaultJobFacts> Jobs,
+    IReadOnlyList<VaultState> Vaults,
+    IReadOnlyList<SnapshotSeries> Series,
+    DateTimeOffset Now
+)
+{
+    public IReadOnlyList<Policy> Policies { get; init; } = [];
+
+    public IReadOnlyList<Acceptance> Acceptances { get; init; } = [];
+
+    /// <summary>Gets the clusters that this one was restored from, by ID, each with the time of the restore.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> Predecessors { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+}

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Coverage;
+using Holdfast.Management.Alerts;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Turns open gaps into alert signals. Pure.</summary>
+internal static class CoverageSignals
+{
+    public const string Source = "coverage";
+    public const string Prefix = "coverage:";
+
+    /// <summary>The record format that can store the trigger <c>coverage-gap</c>.</summary>
+    public const int SinceFormat = 3;
+
+    /// <summary>One lost vault opens a gap for every item, which must not use up the limit on all alerts.</summary>
+    public const int MaxSignals = 50;
+
+    /// <param name="open">The subjects that have an alert. They keep it.</param>
+    /// <param name="hasOwnTrigger">False while a node of an earlier release may have to read the alert.</param>
+    public static ImmutableArray<AlertSignal> Of(CoverageReport report, IReadOnlySet<string> open, bool hasOwnTrigger)
+    {
+        var trigger = hasOwnTrigger ? AlertTrigger.CoverageGap : AlertTrigger.JobFailed;
+        var signals = (
+            from item in report.Items
+            from gap in item.Gaps
+            where gap.Accepted is null
+            let subject = $"{Prefix}{item.Id}/{gap.Kind}"
+            orderby open.Contains(subject) descending
+            select new AlertSignal
+            {
+                Trigger = trigger,
+                Subject = subject,
+                Related =
+                    item.Role is not null ? [$"role:{item.Role}"]
+                    : item.Node is not null ? [$"node:{item.Node}"]
+                    : [],
+                Sentence = $"{item.Id} {Describe(gap.Kind)}.",
+                Because = gap.Reason,
+                Hint = "Run 'holdfast coverage' for the command that closes the gap.",
+            }
+        ).ToList();
+        if (signals.Count <= MaxSignals)
+            return [.. signals];
+
+        return
+        [
+            .. signals.Take(MaxSignals),
+            new AlertSignal
+            {
+                Trigger = trigger,
+                Subject = $"{Prefix}more",
+                Sentence = $"Backup coverage has {signals.Count} open gaps.",
+                Because = $"Only {MaxSignals} gaps get their own alert.",
+                Hint = "Run 'holdfast coverage' to list them all.",
+            },
+        ];
+    }
+
+    private static string Describe(string kind) =>
+        kind switch
+        {
+            CoverageGap.NoRestorePoint => "has no usable restore point",
+            CoverageGap.RpoMissed => "has no restore point within its RPO",
+            _ => "has no copy off its node",
+        };
+}

@@ -1,0 +1,203 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Alerts;
+using Holdfast.Management.Link;
+using Holdfast.Management.Policies;
+using Holdfast.Management.Recoveries;
+using Holdfast.Management.Repository;
+using Holdfast.Management.Vaults;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Evaluates coverage on request, and regularly for the overview, metrics and alerts.</summary>
+internal sealed partial class CoverageWatch(
+    AgentLink agent,
+    TopologyReader topologies,
+    VaultLister lister,
+    PolicyDesk policies,
+    VaultDesk vaults,
+    AcceptanceStore acceptances,
+    RepositoryDatabase repository,
+    AlertService alerts,
+    FormatGuard format,
+    TimeProvider time,
+    ILogger<CoverageWatch> logger
+)
+{
+    /// <summary>Up to this many snapshots in all, a request lists every vault first.</summary>
+    private const int SmallCatalog = 5000;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ListingWait = TimeSpan.FromSeconds(15);
+
+    // A listing outlives the request that began it.
+    private CancellationToken _stopping;
+    private string? _lastError;
+
+    /// <summary>Gets the last report; null before the first, and while coverage cannot be evaluated.</summary>
+    public CoverageReport? Latest { get; private set; }
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        _stopping = cancellationToken;
+        while (true)
+        {
+            try
+            {
+                await PublishAsync(cancellationToken);
+                _lastError = null;
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                // Whatever it was, a report must not end the service.
+                Latest = null;
+                if (_lastError != error.Message)
+                    Log.NotEvaluated(logger, error.Message);
+                _lastError = error.Message;
+            }
+
+            await Task.Delay(Latest is null ? RetryInterval : Interval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Evaluates coverage for a user.</summary>
+    /// <exception cref="HoldfastException">Code <c>repository.down</c>, or what the agent says.</exception>
+    public async Task<CoverageReport> ReportAsync(CancellationToken cancellationToken) =>
+        (await EvaluateAsync(inBackground: false, cancellationToken)).Report;
+
+    private async Task PublishAsync(CancellationToken cancellationToken)
+    {
+        var accepted = acceptances.All;
+        var (report, isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
+        if (!isSettled)
+            return; // After a failover, alerts stay as they are until every vault was tried.
+
+        var open = alerts
+            .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == CoverageSignals.Source)
+            .Select(alert => alert.Signal.Subject)
+            .ToHashSet();
+        var hasOwnTrigger =
+            report.Summary.OpenGaps == 0 || await format.IsReachedAsync(cancellationToken, CoverageSignals.SinceFormat);
+        var signals = CoverageSignals.Of(report, open, hasOwnTrigger);
+        await alerts.TellAsync(new AlertInput.Observed(CoverageSignals.Source, signals), cancellationToken);
+        await acceptances.RemoveClosedAsync(report, accepted, cancellationToken);
+    }
+
+    private async Task<(CoverageReport Report, bool IsSettled)> EvaluateAsync(
+        bool inBackground,
+        CancellationToken cancellationToken
+    )
+    {
+        var isSmall =
+            (await repository.Vaults.ListAsync(cancellationToken)).Sum(vault => vault.Snapshots) <= SmallCatalog;
+        var topology = await topologies.ReadAsync(inBackground, cancellationToken);
+        var jobs = await JobsAsync(topology, cancellationToken);
+        var sources = VaultSource.Of(vaults.All, jobs);
+        await WaitForListingsAsync(
+            sources.Where(source =>
+                inBackground ? lister.IsDue(source) && !lister.IsListing(source) : isSmall || !lister.WasTried(source)
+            ),
+            cancellationToken
+        );
+
+        var (report, isSettled) = await JudgeAsync();
+
+        // A gap may have been closed by a run that is not listed yet.
+        var urgent = UrgentVaults(report, jobs);
+        if (
+            sources
+                .Where(source =>
+                    urgent.Contains(VaultState.Normalize(source.Location))
+                    && lister.IsBehind(source)
+                    && !lister.IsListing(source)
+                )
+                .ToList() is
+            { Count: > 0 } behind
+        )
+        {
+            await WaitForListingsAsync(behind, cancellationToken);
+            (report, isSettled) = await JudgeAsync();
+        }
+
+        if (isSettled)
+            Latest = report;
+        return (report, isSettled);
+
+        async Task<(CoverageReport, bool)> JudgeAsync()
+        {
+            var settled = sources.All(lister.WasTried);
+            var states = sources.Select(lister.StateOf).ToList();
+            var resolved = await topologies.ResolveAsync(topology, states, cancellationToken);
+            var series = await repository.Snapshots.ListSeriesAsync(cancellationToken);
+            var input = new CoverageInput(resolved, jobs, states, series, time.GetUtcNow())
+            {
+                Policies = policies.All,
+                Acceptances = acceptances.All,
+            };
+            return (CoverageRules.Evaluate(input), settled);
+        }
+    }
+
+    /// <summary>The vaults in which a new snapshot would close an open gap.</summary>
+    private static HashSet<string> UrgentVaults(CoverageReport report, List<VaultJobFacts> jobs)
+    {
+        var names = (
+            from item in report.Items
+            where
+                item.Gaps.Any(gap =>
+                    gap.Accepted is null
+                    && (gap.Kind != CoverageGap.NoOffNodeCopy || item.Jobs.Count > item.Copies.Count)
+                )
+            from job in item.Jobs
+            select job
+        ).ToHashSet();
+        return
+        [
+            .. jobs.Where(job => names.Contains(job.Name) && job.Info?.Last?.State == JobState.Completed)
+                .Select(job => job.Vault),
+        ];
+    }
+
+    private async Task WaitForListingsAsync(IEnumerable<VaultSource> sources, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Task.WhenAll(sources.Select(source => lister.ListAsync(source, _stopping)))
+                .WaitAsync(ListingWait, time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            // The listing continues. The report shows when each vault was listed.
+        }
+    }
+
+    private async Task<List<VaultJobFacts>> JobsAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        var infos = (await agent.CallAsync(JobApi.List, cancellationToken))
+            .DistinctBy(job => job.Name)
+            .ToDictionary(job => job.Name);
+        List<VaultJobFacts> jobs = [];
+        foreach (var job in VaultJobFacts.Of(topology))
+        {
+            var info = infos.GetValueOrDefault(job.Name);
+            var completed =
+                !job.IsWal || info?.Last is null ? null
+                : info.Last.State == JobState.Completed ? info.Last
+                : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.FirstOrDefault(run =>
+                    run.State == JobState.Completed
+                );
+            jobs.Add(job with { Info = info, WalSaved = completed?.Started });
+        }
+
+        return jobs;
+    }
+
+    private static partial class Log // Event ids 6440-6459: coverage.
+    {
+        [LoggerMessage(6440, LogLevel.Warning, "Cannot evaluate coverage: {Reason}")]
+        public static partial void NotEvaluated(ILogger logger, string reason);
+    }
+}

@@ -1,0 +1,27 @@
+using Holdfast.Contracts.Policies;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Something that holds data.</summary>
+/// <param name="Selection">The policy items that protect it.</param>
+internal sealed record DataItem(string Kind, string Name, IReadOnlyList<PolicyThing> Selection)
+{
+    public string Id => $"{Kind}:{Name}";
+
+    /// <summary>Gets the only node on which it can be; null if it moves or is on several.</summary>
+    public string? Node { get; init; }
+
+    public string? Role { get; init; }
+
+    /// <summary>Gets the nodes that hold its data now.</summary>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
+
+    /// <summary>Gets what a snapshot of files must hold. It is empty if no such snapshot protects the item.</summary>
+    public IReadOnlyList<DataPath> Paths { get; init; } = [];
+
+    /// <summary>Gets the names under which a database is backed up.</summary>
+    public IReadOnlyList<string> BackupNames { get; init; } = [];
+
+    /// <summary>Gets the disks of a database's role. Its log may be on any of them.</summary>
+    public IReadOnlyList<string> RoleDisks { get; init; } = [];
+}

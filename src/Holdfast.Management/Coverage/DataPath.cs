@@ -1,0 +1,12 @@
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>A path with its file system: a role's disk, a machine's volume, or neither if that is unknown.</summary>
+internal sealed record DataPath(
+    string Path,
+    string Mount,
+    SharedVolumeSummary? Disk = null,
+    bool IsOnClusterVolume = false,
+    LocalVolume? Volume = null
+);

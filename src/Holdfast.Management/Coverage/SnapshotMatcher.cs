@@ -1,0 +1,106 @@
+using Holdfast.Management.Policies;
+using Holdfast.Management.Repository.Rows;
+using static Holdfast.Management.Coverage.ClusterTopology;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Decides whether a snapshot holds an item's data. Pure.</summary>
+internal static class SnapshotMatcher
+{
+    private static readonly string[] Levels = ["live", "crash", "application"];
+
+    public static string ManifestPath(string name, string id) => $"/holdfast-cluster/{name}/{id}/manifest.json";
+
+    /// <param name="manifest">The <see cref="ManifestPath"/> of this cluster.</param>
+    public static bool Holds(SnapshotContent content, DataItem item, string manifest)
+    {
+        if (content.Facts.DatabaseBackup is { } type)
+            return type != "log" && item.Kind == ItemKinds.Database && IsBackupOf(content, item);
+
+        switch (item.Kind)
+        {
+            case ItemKinds.Cluster:
+                return content.Paths.Contains(manifest);
+            case ItemKinds.Machine:
+                return content.Node == item.Node
+                    && (content.Facts.Machine || item.Paths.All(path => content.Paths.Contains(path.Path)));
+            default:
+                foreach (var path in item.Paths)
+                {
+                    if (!HoldsFiles(content, item, path))
+                        return false;
+                }
+
+                return item.Paths.Count > 0;
+        }
+    }
+
+    /// <summary>The consistency of the item's data. That of the whole snapshot is lower if it has other, live files.</summary>
+    public static string ConsistencyOf(SnapshotContent content, DataItem item) =>
+        content.Facts.PathConsistency is { } own
+        && item.Paths.Count > 0
+        && item.Paths.All(path => own.ContainsKey(path.Path))
+            ? item.Paths.Select(path => own[path.Path]).MinBy(level => Array.IndexOf(Levels, level))!
+            : content.Facts.Consistency;
+
+    /// <summary>Why the files of a database or VM in such a snapshot may be torn; null if they are not.</summary>
+    public static string? ConsistencyProblem(SnapshotContent content, DataItem item) =>
+        item.Kind is not (ItemKinds.Database or ItemKinds.VirtualMachine) || content.Facts.DatabaseBackup is not null
+            ? null
+            : ConsistencyOf(content, item) switch
+            {
+                "application" => null,
+                "crash" => item.RoleDisks.Count < 2 || item.RoleDisks.All(content.Facts.Volumes.Contains)
+                    ? null
+                    : "holds only some of the role's disks",
+                "live" => "is a live copy of files that were changing",
+                _ => "is a copy of files whose consistency is unknown",
+            };
+
+    private static bool IsBackupOf(SnapshotContent content, DataItem item) =>
+        item.Paths is [var data] && content.Paths.Contains(data.Path)
+            ? WasInPlace(content, item, data)
+            : item.BackupNames.Contains(content.Host)
+                && (item.Role is not null || (item.Node ?? content.Node) == content.Node);
+
+    private static bool HoldsFiles(SnapshotContent content, DataItem item, DataPath data)
+    {
+        if (content.Facts.PathConsistency?.ContainsKey(data.Path) == true && WasInPlace(content, item, data))
+            return true;
+
+        var isHeld = data.Disk is { } disk && content.Facts.Volumes.Contains(disk.Id);
+        for (var index = 0; index < content.Paths.Count; index++)
+        {
+            var source = content.Paths[index];
+            if (
+                Path.TrimEndingDirectorySeparator(source.AsSpan()).SequenceEqual(data.Path)
+                && (isHeld || WasInPlace(content, item, data))
+            )
+                return true;
+
+            // A source above the mount point may have stopped there. One of an unknown node may be another directory.
+            isHeld |=
+                IsWithin(data.Path, source)
+                && IsWithin(source, data.Mount)
+                && (data.Disk is not null || item.Node is not null)
+                && WasInPlace(content, item, data);
+        }
+
+        return isHeld && !content.Facts.Excludes.Any(pattern => Excludes(pattern, data.Path));
+    }
+
+    // Without the disk, a backup of that path read an empty mount point.
+    private static bool WasInPlace(SnapshotContent content, DataItem item, DataPath data) =>
+        data.Disk is { } disk
+            ? data.IsOnClusterVolume || content.Attached.Contains(disk.Id)
+            : item.Node is null || item.Node == content.Node;
+
+    // Here * also matches slashes, so a doubtful pattern counts as excluding the path.
+    private static bool Excludes(string pattern, string path)
+    {
+        var whole = (pattern.StartsWith('/') ? pattern : $"*/{pattern}")
+            .Replace("/**/", "*/", StringComparison.Ordinal)
+            .TrimEnd('/');
+        return Pattern.Matches(whole, path) || Pattern.Matches($"{whole}/*", path) || whole.TrimEnd('*') == $"{path}/";
+    }
+}

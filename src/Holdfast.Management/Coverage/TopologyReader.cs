@@ -1,0 +1,160 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text.Json;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Syncs;
+using Holdfast.Management.Hosting;
+using Holdfast.Management.Link;
+using Holdfast.Management.Machines;
+using Holdfast.Management.Policies;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>Gathers the <see cref="ClusterTopology"/>, and caches the parts that are slow to read.</summary>
+internal sealed class TopologyReader(
+    AgentLink agent,
+    ClusterFollower follower,
+    PolicyDesk policies,
+    MachineWatch machines,
+    TimeProvider time
+)
+{
+    // Each declaration takes one request, so those of a larger cluster are read in the background.
+    private const int MaxUncachedRoles = 100;
+    private static readonly TimeSpan RolesLifetime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly NodeRounds _rounds = new(follower, Interval, time);
+    private readonly ConcurrentDictionary<string, IReadOnlyList<RunningDatabase>> _servers = new();
+    private readonly ConcurrentDictionary<string, (long At, IPAddress[] Addresses)> _hosts = new();
+    private volatile CachedRoles? _roles;
+
+    /// <summary>Looks for database servers on each machine until cancelled.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        _rounds.RunAsync(
+            node => node.Kind == NodeKind.Witness ? Task.CompletedTask : FindServersAsync(node.Name, cancellationToken),
+            cancellationToken
+        );
+
+    /// <param name="inBackground">Whether nobody waits, so that expired declarations can be read again.</param>
+    public async Task<ClusterTopology> ReadAsync(bool inBackground, CancellationToken cancellationToken)
+    {
+        var roles = await RolesAsync(inBackground, cancellationToken);
+        var cluster = follower.Status!; // Reading the roles fails without it.
+        Dictionary<string, IReadOnlyList<LocalVolume>> volumes = [];
+        foreach (var node in cluster.Nodes)
+        {
+            if (machines.Find(node.Name)?.Local is { } local)
+                volumes[node.Name] = LocalVolume.Parse(local);
+        }
+
+        return new(cluster, roles)
+        {
+            Volumes = volumes,
+            DatabaseServers =
+            [
+                .. from node in cluster.Nodes
+                from server in _servers.GetValueOrDefault(node.Name) ?? []
+                select (node.Name, server),
+            ],
+            Syncs = cluster.Syncs.Count == 0 ? [] : (await agent.CallAsync(SyncApi.List, cancellationToken)).Syncs,
+        };
+    }
+
+    /// <summary>Adds the addresses that tell whether a vault's server is one of the nodes.</summary>
+    public async Task<ClusterTopology> ResolveAsync(
+        ClusterTopology topology,
+        IEnumerable<VaultState> vaults,
+        CancellationToken cancellationToken
+    )
+    {
+        var names = (
+            from vault in vaults
+            from node in vault.ListedOn
+            select vault.Location.StartsWith('/')
+                ? topology.Locate(vault.Location, node, null).Volume?.Server
+                : StorageLocator.ServerOf(vault.Location)?.Host
+        )
+            .OfType<string>()
+            .Distinct()
+            .ToList();
+        if (names.Count == 0)
+            return topology;
+
+        var addresses = await Task.WhenAll(names.Select(name => ResolveAsync(name, cancellationToken)));
+        return topology with
+        {
+            Hosts = names.Zip(addresses).ToDictionary(),
+            OwnAddresses =
+            [
+                .. from link in NetworkInterface.GetAllNetworkInterfaces()
+                from unicast in link.GetIPProperties().UnicastAddresses
+                select unicast.Address,
+            ],
+        };
+    }
+
+    private async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
+    {
+        if (_hosts.TryGetValue(host, out var known) && time.GetElapsedTime(known.At) < Interval)
+            return known.Addresses;
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken)
+                .WaitAsync(DnsTimeout, time, cancellationToken);
+            _hosts[host] = (time.GetTimestamp(), addresses);
+            return addresses;
+        }
+        catch (Exception error) when (error is SocketException or TimeoutException or ArgumentException)
+        {
+            return known.Addresses ?? []; // Without any, the vault's place is reported as unknown.
+        }
+    }
+
+    private async Task<IReadOnlyDictionary<string, RoleSpec>> RolesAsync(
+        bool inBackground,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            _roles is { Specs.Count: > MaxUncachedRoles } cached
+            && follower.Status is { } cluster
+            && cluster.Roles.Count == cached.Specs.Count
+            && cluster.Roles.All(role => cached.Specs.ContainsKey(role.Name))
+            && !(inBackground && time.GetElapsedTime(cached.At) > RolesLifetime)
+        )
+            return cached.Specs;
+
+        var specs = (await policies.RolesAsync(cancellationToken))
+            .DistinctBy(role => role.Name)
+            .ToDictionary(role => role.Name.Value);
+        _roles = new(time.GetTimestamp(), specs);
+        return specs;
+    }
+
+    private async Task FindServersAsync(string node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var json = await agent.DownloadAsync(
+                NodeVaultApi.Look.At(node),
+                new LookRequest(LookKind.DatabaseServers),
+                cancellationToken
+            );
+            _servers[node] = JsonSerializer.Deserialize(json, ApiJson.Default.IReadOnlyListRunningDatabase) ?? [];
+        }
+        catch (Exception error)
+            when (error is HoldfastException or HttpRequestException or IOException or JsonException)
+        {
+            _rounds.RetrySoon(node); // What it reported last still counts.
+        }
+    }
+
+    private sealed record CachedRoles(long At, Dictionary<string, RoleSpec> Specs);
+}

@@ -1,0 +1,68 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Repository.Rows;
+
+namespace Holdfast.Management.Coverage;
+
+/// <summary>A job that works on a vault, whether a policy or a user declared it.</summary>
+/// <param name="Node">The only node that it names.</param>
+/// <param name="Role">The role that it follows.</param>
+internal sealed record VaultJobFacts(
+    string Name,
+    VaultJob Options,
+    string? Node,
+    string? Role,
+    string? Policy,
+    string? Thing
+)
+{
+    public JobInfo? Info { get; init; }
+
+    /// <summary>Gets when the last completed run of a WAL job began.</summary>
+    public DateTimeOffset? WalSaved { get; init; }
+
+    public string Vault => VaultState.Normalize(Options.Vault.Location);
+
+    public bool IsWal => Options is DatabaseJob { Settings.Type: "log" };
+
+    public bool IsBackup => !IsWal && Options.SnapshotHost() is not null;
+
+    public static IEnumerable<VaultJobFacts> Of(ClusterTopology topology) =>
+        from role in topology.Roles.Values
+        from resource in role.Resources
+        where resource.Type == JobRoles.ResourceType && !role.Deleting
+        let options = JobKinds.OptionsOf(role.Name.Value, resource) as VaultJob
+        where options is not null
+        orderby role.Name.Value
+        select new VaultJobFacts(
+            role.Name.Value,
+            options,
+            role.PossibleOwners is [var node] ? node.Value : null,
+            (options as DatabaseJob)?.Role ?? FollowedBy(role),
+            resource.Text("policy"),
+            resource.Text("thing")
+        );
+
+    /// <summary>What a snapshot of it would hold.</summary>
+    public SnapshotContent Declared(ClusterTopology topology) =>
+        new(
+            Options.SnapshotHost() ?? Name,
+            Node ?? topology.OnlyNode(Role),
+            Options is ManifestJob
+                ? [SnapshotMatcher.ManifestPath(topology.Cluster.Name, topology.Cluster.Id)]
+                : [.. Options.DataPaths()],
+            [.. topology.Disks.Where(disk => Role is null || disk.Role == Role).Select(disk => disk.Id)],
+            new()
+            {
+                Machine = Options is BackupJob { Machine: true },
+                DatabaseBackup = (Options as DatabaseJob)?.Settings.Type,
+                Excludes = (Options as BackupJob)?.Exclude ?? [],
+            }
+        );
+
+    private static string? FollowedBy(RoleSpec job) =>
+        job.IsJobOnly() ? job.Affinity.FirstOrDefault(affinity => affinity.Required)?.Role.Value : job.Name.Value;
+}

@@ -1,0 +1,63 @@
+using System.Text.Json;
+using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.History;
+
+namespace Holdfast.Management.Repository.Rows;
+
+/// <summary>The column <c>facts</c> of the catalog. A snapshot's ID determines them, so they never become stale.</summary>
+public sealed record CatalogFacts
+{
+    private const int CurrentVersion = 1;
+
+    public int Version { get; init; } = CurrentVersion;
+
+    public string Consistency { get; init; } = SnapshotRow.UnknownConsistency;
+
+    public string? Cluster { get; init; }
+
+    public bool SafetyCopy { get; init; }
+
+    public bool Repaired { get; init; }
+
+    public bool Incomplete { get; init; }
+
+    public bool Machine { get; init; }
+
+    /// <inheritdoc cref="SnapshotLine.DatabaseBackup"/>
+    public string? DatabaseBackup { get; init; }
+
+    /// <summary>Gets the IDs of the volumes whose content it holds.</summary>
+    public IReadOnlyList<string> Volumes { get; init; } = [];
+
+    public IReadOnlyList<string> Excludes { get; init; } = [];
+
+    /// <inheritdoc cref="SnapshotLine.PathConsistency"/>
+    public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
+
+    /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
+    public static CatalogFacts? Of(SnapshotLine line) =>
+        line.Consistency is null
+            ? null
+            : new()
+            {
+                Consistency = line.Consistency,
+                Cluster = line.Cluster,
+                SafetyCopy = line.SafetyCopy == true,
+                Repaired = line.Repaired == true,
+                Incomplete = line.Incomplete,
+                Machine = line.Machine == true,
+                DatabaseBackup = line.DatabaseBackup,
+                Volumes = line.Volumes,
+                Excludes = line.Excludes ?? [],
+                PathConsistency = line.PathConsistency,
+            };
+
+    /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>
+    public static CatalogFacts? Parse(string? json) =>
+        json is not null
+        && JsonSerializer.Deserialize(json, StoredJson.Default.CatalogFacts) is { Version: CurrentVersion } facts
+            ? facts
+            : null;
+
+    public string ToJson() => JsonSerializer.Serialize(this, StoredJson.Default.CatalogFacts);
+}

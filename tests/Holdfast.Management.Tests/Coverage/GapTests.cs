@@ -1,0 +1,203 @@
+using System.Text;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Coverage;
+using Holdfast.Management.Api;
+using Holdfast.Management.Coverage;
+using Holdfast.Management.Machines;
+using Holdfast.Management.Policies;
+using Holdfast.Management.Tests.Policies;
+using Holdfast.Management.Vaults;
+using static Holdfast.Contracts.Coverage.CoverageGap;
+using static Holdfast.Management.Tests.Coverage.CoverageWorld;
+
+namespace Holdfast.Management.Tests.Coverage;
+
+[Tier(Tier.Quick), Area(Area.Management)]
+public sealed class GapTests
+{
+    private const string Disk = "disk:shop/data";
+    private const string Protect = "holdfast coverage protect disk:shop/data --vault far";
+    private static readonly GapAcceptance Details = new("scratch", "admin", Now);
+    private readonly CoverageWorld _world = new();
+
+    [Theory]
+    [InlineData(JobStatus.Scheduled, "holdfast job run nightly --wait --timeout 24h")]
+    [InlineData(JobStatus.Paused, "holdfast job resume nightly && holdfast job run nightly --wait --timeout 24h")]
+    [InlineData(JobStatus.Disabled, Protect)]
+    public void A_gap_is_closed_by_the_items_job_if_that_can_run(JobStatus status, string command)
+    {
+        _world.Job("nightly", "shop", Far + "/", "run=backup", "paths=/srv/shop");
+        _world.Runs = job => job with { Info = Info(job.Name, status) };
+
+        Assert.Equal(command, Assert.Single(_world[Disk].Gaps).Command);
+    }
+
+    [Fact]
+    public void A_missing_off_node_copy_is_closed_with_a_vault_off_the_node_that_the_job_can_open()
+    {
+        _world.UseVault("/srv/vault");
+        _world.Vaults.Add(new("/srv/on-b", "backup") { ListedOn = ["b"] });
+        _world.Job("nightly", "shop", "/srv/vault", "run=backup", "paths=/srv/shop");
+        _world.Snapshot();
+        Assert.StartsWith(
+            "holdfast vault create backup-2 location=LOCATION && ",
+            Assert.Single(_world[Disk].Gaps).Command
+        );
+
+        _world.Vaults.Add(new(Far, "far") { ListedOn = ["a"] });
+        Assert.Equal(Protect, Assert.Single(_world[Disk].Gaps).Command);
+    }
+
+    [Fact]
+    public void A_job_that_copies_a_database_live_is_not_suggested_for_it()
+    {
+        _world.Resource("shop", "server", "process", "command=postgres -D /srv/shop/pg");
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        _world.Snapshot();
+
+        Assert.Equal(
+            "holdfast coverage protect database:shop --vault far",
+            Assert.Single(_world["database:shop"].Gaps).Command
+        );
+    }
+
+    [Fact]
+    public void A_name_is_quoted_in_commands_and_escaped_in_metrics()
+    {
+        _world.Servers.Add(("a", new("postgresql", "/it's \"$(x)\"")));
+        var text = new StringBuilder();
+
+        CoverageMetrics.Write(text, _world.Evaluate());
+
+        Assert.Equal(
+            """holdfast coverage protect 'database:/it'\''s "$(x)"@a' --vault far""",
+            _world["database:/it's \"$(x)\"@a"].Gaps[0].Command
+        );
+        Assert.Contains("""holdfast_coverage_protected{kind="database",name="/it's \"$(x)\"@a"} 0""", text.ToString());
+    }
+
+    [Fact]
+    public void The_policy_for_each_kind_of_item_compiles_to_a_backup_job()
+    {
+        _world.Resource("shop", "server", "process", "command=postgres -D /srv/shop/pg");
+        _world.Resource("shop", "guest", "virtual-machine", "disks=/srv/shop/a.raw");
+        _world.Resource("local", "guest", "virtual-machine", "disks=/var/vms/a.raw");
+        _world.Servers.Add(("b", new("mariadb", "/var/lib/mysql")));
+        _world.Job("home", "a", Far, "run=backup", "paths=/home/");
+        _world.Job("image", "b", Far, "run=image", "path=/dev/sdc");
+        var inventory = MachineInventory.Of(_world.Topology.Cluster, new Dictionary<string, MachineSight>());
+
+        var policies = new ItemInventory(_world.Topology, _world.Jobs)
+            .List()
+            .Select(item => ProtectionPolicy.For(item, "far", asRoot: true))
+            .ToList();
+
+        Assert.Equal(10, policies.Count);
+        Assert.All(
+            policies.Select(policy =>
+                PolicyCompiler.Compile(policy, [PolicySamples.Far], inventory, PolicySamples.Schema)
+            ),
+            compiled =>
+            {
+                Assert.Empty(compiled.Problems);
+                Assert.Single(compiled.Jobs, job => job.Purpose == "backup");
+            }
+        );
+    }
+
+    [Fact]
+    public void An_acceptance_covers_only_its_kinds_of_gap_and_is_no_protection()
+    {
+        _world.UseVault("/srv/vault");
+        _world.Acceptances.Add(new(Disk, [NoRestorePoint], Details));
+        Assert.Equal((Details, false), (_world[Disk].Gaps[0].Accepted, _world[Disk].Protected));
+        Assert.Equal(new CoverageSummary(4, 0, 3, 1), _world.Evaluate().Summary);
+
+        _world.Snapshot();
+        Assert.Null(Assert.Single(_world[Disk].Gaps).Accepted);
+    }
+
+    [Fact]
+    public void An_acceptance_ends_when_its_gap_closes_but_not_while_the_vault_is_away()
+    {
+        var accepted = new Acceptance(Disk, [NoOffNodeCopy], Details);
+        Assert.Same(accepted, accepted.Remaining(_world[Disk]));
+
+        _world.Snapshot();
+        Assert.Null(accepted.Remaining(_world[Disk]));
+        Assert.Null(accepted.Remaining(null));
+        Assert.NotNull((accepted with { Item = "database:/var/lib/mysql@b" }).Remaining(null));
+    }
+
+    [Theory]
+    [InlineData(true, AlertTrigger.CoverageGap)]
+    [InlineData(false, AlertTrigger.JobFailed)]
+    public void Each_open_gap_is_a_signal_with_a_trigger_that_every_node_can_read(
+        bool hasOwnTrigger,
+        AlertTrigger trigger
+    )
+    {
+        _world.Acceptances.Add(new("machine:a", [NoRestorePoint], Details));
+
+        var signals = CoverageSignals.Of(_world.Evaluate(), new HashSet<string>(), hasOwnTrigger);
+
+        Assert.Equal(
+            [
+                "coverage:cluster:lab/no-restore-point",
+                "coverage:machine:b/no-restore-point",
+                "coverage:disk:shop/data/no-restore-point",
+            ],
+            signals.Select(signal => signal.Subject)
+        );
+        Assert.All(signals, signal =>
+            Assert.Equal((trigger, "/coverage"), (signal.Trigger, OverviewOperations.PageOf(signal.Subject)))
+        );
+    }
+
+    [Fact]
+    public void Many_gaps_leave_room_for_other_alerts_and_keep_those_that_are_open()
+    {
+        foreach (var number in Enumerable.Range(0, 400))
+            _world.Disk($"role{number}", "disk", $"/srv/{number}");
+        const string Open = "coverage:disk:shop/data/no-restore-point";
+
+        var subjects = CoverageSignals
+            .Of(_world.Evaluate(), new HashSet<string> { Open }, true)
+            .Select(signal => signal.Subject)
+            .ToList();
+
+        Assert.Equal(
+            (CoverageSignals.MaxSignals + 1, Open, "coverage:more"),
+            (subjects.Count, subjects[0], subjects[^1])
+        );
+    }
+
+    [Fact]
+    public void A_bare_name_must_be_unique()
+    {
+        string[] ids = ["database:shop", "vm:shop", "machine:a"];
+
+        Assert.Equal("machine:a", CoverageOperations.FindId(ids, "a"));
+        Assert.Equal("vm:shop", CoverageOperations.FindId(ids, "vm:shop"));
+        Assert.Equal(
+            "coverage.item-ambiguous",
+            Assert.Throws<HoldfastException>(() => CoverageOperations.FindId(ids, "shop")).Code
+        );
+    }
+
+    [Fact]
+    public void A_vault_that_only_jobs_name_is_listed_on_each_node_that_wrote_to_it()
+    {
+        _world.Job("on-a", "a", "/vault", "run=backup", "paths=/home");
+        _world.Job("on-b", "b", "/vault/", "run=backup", "paths=/home");
+        _world.Job("far", "a", Far + "/", "run=backup", "paths=/home");
+        _world.Runs = job => job with { Info = Info(job.Name, node: job.Node!) };
+
+        var sources = VaultSource.Of([new VaultRecord("far", Far, "/key", null)], _world.Jobs);
+
+        Assert.Equal([Far, "/vault"], sources.Select(source => source.Location));
+        Assert.Equal(["far:r1"], sources[0].Runs);
+        Assert.Equal(["a", "b"], sources[1].Access.Select(access => access.Node));
+    }
+}
