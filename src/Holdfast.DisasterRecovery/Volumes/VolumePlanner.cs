@@ -236,6 +236,12 @@ internal static class VolumePlanner
             yield return problem;
         foreach (var (node, disk) in facts.Targets.Where(target => target.Disk.ReadError is not null))
             yield return $"{disk.Path} has an {disk.ReadError} on node {node}. The recovery fails if the disk cannot be written either.";
+        if (facts.Targets is [var (_, first), ..])
+        {
+            foreach (var warning in EncryptionLoss.Warnings(facts.Volume.Id, facts.Former, first, DeviceOf(facts)))
+                yield return warning;
+        }
+
         if (facts.Role.WriteBack is { } held)
             yield return $"This takes over an unfinished recovery from snapshot {held.Order.Snapshot[..8]}.";
         if (!(facts.Role.WriteBack?.RestartRole ?? facts.Role.Desired == DesiredState.Online))

@@ -107,6 +107,7 @@ internal sealed class VolumeSurvey(
                     volume.Dependents.Contains(role.Name) && role.Desired == DesiredState.Online
                 ),
             ],
+            Former = Manifests.VolumeInspection.FindRecorded(volume, recorded),
             Recorded = recorded
                 ?.Volumes.FirstOrDefault(one => one.Id == volume.Id && one.Device == volume.Device)
                 ?.Disk,

@@ -57,11 +57,10 @@ internal static class SnapshotMatcher
                 _ => "is a copy of files whose consistency is unknown",
             };
 
+    // Its paths are the same for every database, so only its name tells which one it is.
     private static bool IsBackupOf(SnapshotContent content, DataItem item) =>
-        item.Paths is [var data] && content.Paths.Contains(data.Path)
-            ? WasInPlace(content, item, data)
-            : item.BackupNames.Contains(content.Host)
-                && (item.Role is not null || (item.Node ?? content.Node) == content.Node);
+        item.BackupNames.Contains(content.Host)
+        && (item.Role is not null || (item.Node ?? content.Node) == content.Node);
 
     private static bool HoldsFiles(SnapshotContent content, DataItem item, DataPath data)
     {

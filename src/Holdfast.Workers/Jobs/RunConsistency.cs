@@ -42,7 +42,7 @@ internal static class RunConsistency
         if (
             level < assignment.MinimumConsistency()
             && !hasGuests
-            && !held.Sources.Any(source => HasRunningPostgres(source.Path, filter))
+            && !held.Sources.Any(source => HasDatabase(source.Path, filter))
         )
             assignment.RequireConsistency(level, held);
     }
@@ -75,7 +75,7 @@ internal static class RunConsistency
         throw mayImprove ? new HoldfastException(ErrorKind.Unavailable, error.Code, error.Message, error.Hint) : error;
     }
 
-    private static bool HasRunningPostgres(string path, SourceFilter filter) =>
+    private static bool HasDatabase(string path, SourceFilter filter) =>
         Directory.Exists(path)
         && new FileSystemEnumerable<bool>(
             path,
@@ -83,7 +83,8 @@ internal static class RunConsistency
             new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint }
         )
         {
-            ShouldIncludePredicate = static (ref entry) => entry.FileName is "postmaster.pid",
+            ShouldIncludePredicate = static (ref entry) =>
+                entry.FileName is "PG_VERSION" or "ibdata1" or "aria_log_control",
             ShouldRecursePredicate = (ref entry) => !filter.Excludes.Match(entry.ToFullPath()).Matches,
         }.Any();
 }

@@ -77,7 +77,8 @@ internal static class CoverageText
         var open = coverage.Items.SelectMany(item => item.Gaps).Where(gap => gap.Accepted is null).ToList();
         if (open.Any(gap => gap.Command.Contains("location=LOCATION", StringComparison.Ordinal)))
             report.Line(
-                "Replace LOCATION with storage outside the nodes, such as rest:https://HOST:8000/NAME or an NFS mount."
+                "Replace LOCATION with storage outside the nodes, such as rest:https://HOST:8000/NAME or an NFS mount. "
+                    + "Create that vault once, then run this command again."
             );
         if (open.Count > 0)
             report.Line("To accept a gap instead: holdfast coverage accept ITEM --reason TEXT");

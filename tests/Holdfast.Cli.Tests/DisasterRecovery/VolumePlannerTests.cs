@@ -95,6 +95,25 @@ public sealed class VolumePlannerTests
 
     public static TheoryData<string> Blockers => [.. Refused.Keys];
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_plan_warns_if_encrypted_data_goes_to_a_plain_disk(bool isTargetEncrypted)
+    {
+        var facts = Healthy with
+        {
+            Former = Disk with { IsEncrypted = true },
+            Targets = [("b", Disk with { IsEncrypted = isTargetEncrypted })],
+        };
+
+        var warnings = VolumePlanner.Plan(facts).Warnings;
+
+        Assert.Equal(
+            !isTargetEncrypted,
+            warnings.Any(warning => warning.StartsWith("Encryption is lost", StringComparison.Ordinal))
+        );
+    }
+
     [Fact]
     public void A_file_snapshot_recreates_the_file_system_under_a_name_that_outlasts_its_uuid()
     {

@@ -16,7 +16,7 @@ public sealed class ManagedNodesWithDiskAndSpare() : ClusterFixture(["a", "b", "
     {
         Management = $"{ThreeManagedNodes.Address}/24";
         await Lab.AddSharedDiskAsync("orders", 64 << 20);
-        await Lab.AddSharedDiskAsync("wal", 16 << 20);
+        await Lab.AddSharedDiskAsync("wal", 64 << 20);
     }
 }
 

@@ -253,6 +253,16 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void The_backup_of_another_database_does_not_count()
+    {
+        _world.Servers.Add(("a", new("postgresql", "/data")));
+        _world.Job("base", "b", Far, "run=database", "database=sales", "data=/srv/pg");
+        _world.Snapshot(new() { DatabaseBackup = "full" }, ["/data"], host: "sales", node: "a");
+
+        Assert.Empty(Protected());
+    }
+
+    [Fact]
     public void Wal_backups_extend_only_a_base_backup_in_the_same_vault()
     {
         _world.Resource("orders", "database", "postgresql");

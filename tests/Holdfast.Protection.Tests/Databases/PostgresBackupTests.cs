@@ -37,6 +37,7 @@ public sealed class PostgresBackupTests : IAsyncLifetime
         Assert.True(acknowledged > 0);
         Assert.Equal(acknowledged, long.Parse(server.Ask("select count(*) from orders"), CultureInfo.InvariantCulture));
         Assert.False(Directory.Exists(Path.Combine(restored.Folder, "holdfast", "wal"))); // The log is taken away when recovery has ended.
+        Assert.All(await _lab.ChainAsync("orders"), entry => Assert.Equal(Vault.Snapshots.SnapshotConsistency.Application, entry.Snapshot.Facts.Consistency));
     }
 
     [Fact]
