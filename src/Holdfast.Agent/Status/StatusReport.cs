@@ -60,6 +60,7 @@ internal sealed class StatusReport(
             Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
             ClusterVolumes = volumes,
+            Predecessors = view.Settings?.Predecessors,
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             SingleNode = local.Keys is null,
             Stopped = view.Settings is { Stopped: true },

@@ -68,6 +68,9 @@ public sealed record ClusterStatus
     /// <summary>Gets the shared volumes, and which node each is attached to; null when an older build told.</summary>
     public IReadOnlyList<SharedVolumeSummary>? SharedVolumes { get; init; }
 
+    /// <summary>Gets the clusters whose configuration was restored into this one; null for none.</summary>
+    public IReadOnlyList<Cluster.Settings.ClusterPredecessor>? Predecessors { get; init; }
+
     /// <summary>Gets whether the store is embedded in the only node, so that no machine can join.</summary>
     public bool SingleNode { get; init; }
 

@@ -136,6 +136,7 @@ internal sealed partial class CoverageWatch(
             {
                 Policies = policies.All,
                 Acceptances = acceptances.All,
+                Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),
             };
             return (CoverageRules.Evaluate(input), settled);
         }

@@ -61,6 +61,12 @@ public sealed class SourceAudit
             Facts = snapshot.Facts with
             {
                 Consistency = result.Consistency,
+                DataDirectories =
+                [
+                    .. from database in result.Databases
+                    where database.Problem is null
+                    select (ByteText.ToRecorded(database.Path), database.Consistency),
+                ],
                 IsIncomplete = !result.IsComplete || missed.Length > 0,
                 MissedSources = missed,
                 Coverage = result.Coverage?.Describe(snapshot),

@@ -88,6 +88,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the mount points that a machine backup read live, without a volume snapshot.</summary>
     public IReadOnlyList<string> LiveVolumes { get; init; } = [];
 
+    /// <summary>Gets the consistency of each database among the files, by data directory. Other files can make the snapshot's lower.</summary>
+    public IReadOnlyList<(string Path, SnapshotConsistency Consistency)> DataDirectories { get; init; } = [];
+
     /// <summary>Gets a record, as JSON, of each file that is the disk of a running VM and was read through qemu.</summary>
     public IReadOnlyList<string> VmDisks { get; init; } = [];
 
@@ -108,6 +111,7 @@ public sealed record SnapshotFacts
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
         List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], unknown = [];
+        List<(string, SnapshotConsistency)> directories = [];
         Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
@@ -130,6 +134,7 @@ public sealed record SnapshotFacts
                 case "missed" when value.Length > 0: missed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
                 case "live" when value.Length > 0: live.Add(value); break;
+                case "data-directory" when value.Split(':', 2) is [var name, var path] && ConsistencyNames.Parse(name) is { } own: directories.Add((path, own)); break;
                 case "vm-disk" when value.Length > 0: vmDisks.Add(value); break;
                 case var key when SnapshotCoverage.HasKey(key):
                     coverage.TryAdd(key, []);
@@ -142,7 +147,7 @@ public sealed record SnapshotFacts
         return new()
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
-            VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
+            DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy,
         };
     }
@@ -164,6 +169,7 @@ public sealed record SnapshotFacts
         foreach (var source in MissedSources) yield return Fact("missed", source);
         if (IsMachine) yield return Fact("machine", "yes");
         foreach (var volume in LiveVolumes) yield return Fact("live", volume);
+        foreach (var (path, level) in DataDirectories) yield return Fact("data-directory", $"{level.ToName()}:{path}");
         foreach (var disk in VmDisks) yield return Fact("vm-disk", disk);
         foreach (var entry in Coverage?.Format(Fact) ?? []) yield return entry;
         foreach (var entry in Unknown) yield return entry;

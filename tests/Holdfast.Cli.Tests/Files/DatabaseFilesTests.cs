@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 
@@ -43,6 +44,18 @@ public sealed class DatabaseFilesTests : FileCommandTest
         Assert.False(result.Completed);
         Assert.Contains("database item", result.Reason, StringComparison.Ordinal);
         Assert.EndsWith("[backup.database-unprotected]", result.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_database_beside_live_files_is_listed_with_its_own_consistency()
+    {
+        await LockAsServer().DisposeAsync();
+
+        await SucceedsAsync("backup", Data);
+
+        var listed = JsonElement.Parse((await SucceedsAsync("snapshots", "--json")).Out)[0];
+        Assert.Equal("live", listed.GetProperty("consistency").GetString());
+        Assert.Equal("crash", listed.GetProperty("pathConsistency").GetProperty(Database).GetString());
     }
 
     private FileStream LockAsServer()
