@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Cluster.Naming;
@@ -6,12 +7,17 @@ using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Tests.Jobs;
 
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 [Tier(Tier.Quick), Area(Area.Jobs)]
-public sealed class BackupFreezeTests
+public sealed class BackupFreezeTests : IAsyncLifetime
 {
     private readonly FakeLeash _leash = new();
     private readonly Clock _time = new();
     private int _reserved;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _leash.DisposeAsync();
 
     [Fact]
     public async Task Disks_are_frozen_as_requested_and_share_one_limit()

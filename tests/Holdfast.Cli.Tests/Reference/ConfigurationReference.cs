@@ -133,6 +133,7 @@ internal static class ConfigurationReference
             | `verification` | See [verification](#verification). | none |
             | `rpo` | Recovery point objective: the maximum age of the newest snapshot. | none |
             | `rto` | Recovery time objective. | none |
+            | `consistency` | The minimum consistency of its backups: `live`, `crash` or `application`. | `live` |
             | `alert-channels` | Channels for this policy's alerts. | those of the alert rules |
             | `description` | Free text. | none |
             | `suspended` | With `true`, the policy's jobs stay offline. | `false` |
