@@ -5,7 +5,6 @@ namespace Holdfast.Contracts.DisasterRecovery;
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(RecoveryPlan))]
-[JsonSerializable(typeof(Cluster.Roles.RoleRecovery))]
 [JsonSerializable(typeof(IReadOnlyList<ScenarioInfo>))]
 [JsonSerializable(typeof(ClusterLayout))]
 [JsonSerializable(typeof(ClusterKeys))]

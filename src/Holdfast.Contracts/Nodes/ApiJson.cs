@@ -88,4 +88,5 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(ClusterEvent))]
 [JsonSerializable(typeof(IReadOnlyList<ClusterEvent>))]
 [JsonSerializable(typeof(JournalPage))]
+[JsonSerializable(typeof(RoleRecovery))]
 public sealed partial class ApiJson : JsonSerializerContext;

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.DisasterRecovery.Volumes;
 
@@ -22,7 +23,7 @@ internal static class RolePlanner
 
     public static RoleRecovery? RecoveryOf(RecoveryPlan plan) =>
         plan.Parameters.TryGetValue(RecoveryKey, out var json)
-            ? JsonSerializer.Deserialize(json, DisasterRecoveryJson.Default.RoleRecovery)
+            ? JsonSerializer.Deserialize(json, ApiJson.Default.RoleRecovery)
             : null;
 
     public static RecoveryPlan Plan(RoleFacts facts)
@@ -79,7 +80,7 @@ internal static class RolePlanner
         if (!HasNewFormat(facts))
             yield break;
         var recovery = new RoleRecovery(disks, facts.First.Volume.Recoveries, LeaveStopped: stops is not null);
-        yield return new(RecoveryKey, JsonSerializer.Serialize(recovery, DisasterRecoveryJson.Default.RoleRecovery));
+        yield return new(RecoveryKey, JsonSerializer.Serialize(recovery, ApiJson.Default.RoleRecovery));
     }
 
     private static string? WhyStaysStopped(RoleFacts facts) =>

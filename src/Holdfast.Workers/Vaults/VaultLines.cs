@@ -57,7 +57,7 @@ internal static class VaultLines
                 : null,
         };
 
-    public static NodeLine ToLine(this FoundNode found, string? snapshot = null) =>
+    public static NodeLine ToLine(this FoundNode found, Snapshot? snapshot = null) =>
         new(
             ByteText.ToPrintable(found.Path),
             found.Node.Type.ToString().ToLowerInvariant(),
@@ -67,7 +67,8 @@ internal static class VaultLines
             found.Node.Gid,
             found.Node.ModifiedAt.ToDateTimeOffset(),
             found.Node.LinkTarget.Length == 0 ? null : ByteText.ToPrintable(found.Node.LinkTarget),
-            snapshot
+            snapshot?.Id,
+            snapshot?.Facts.Consistency.ToName()
         );
 
     public static DifferenceLine ToLine(this Difference difference) =>

@@ -115,7 +115,7 @@ internal static class VaultListings
         foreach (var snapshot in (await vault.SnapshotsAsync(stop)).Where(SnapshotSelection.Any(context.Time).Matches))
         {
             await foreach (var found in browser.FindAsync(snapshot, [request.Pattern], ignoreCase: false, stop))
-                lines.Add(found.ToLine(snapshot.Id) with { Consistency = snapshot.Facts.Consistency.ToName() });
+                lines.Add(found.ToLine(snapshot));
         }
 
         return lines.ToArray();

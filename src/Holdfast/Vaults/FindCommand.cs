@@ -33,7 +33,7 @@ internal static class FindCommand
                     {
                         if (first) run.Report.Line(run.Report.Palette.Bold($"snapshot {snapshot.ShortId} of {Phrases.Instant(snapshot.Time)}, {snapshot.Hostname}, consistency {snapshot.Facts.Consistency.ToName()}"));
                         (first, matched) = (false, true);
-                        NodeText.Show(run, found, run.Get(details), snapshot.Id);
+                        NodeText.Show(run, found, run.Get(details), snapshot);
                     }
 
                     if (!first) run.Report.Line();

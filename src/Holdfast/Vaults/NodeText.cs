@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 using Holdfast.Workers.Vaults;
 
@@ -13,7 +14,7 @@ internal static class NodeText
 {
     private const string Rights = "rwxrwxrwx";
 
-    public static void Show(Invocation run, FoundNode found, bool details, string? snapshot = null)
+    public static void Show(Invocation run, FoundNode found, bool details, Snapshot? snapshot = null)
     {
         if (run.Json) run.Report.JsonLine(found.ToLine(snapshot), BrowsingJson.Default.NodeLine);
         else run.Report.Line(details ? Long(run.Report, found) : run.Report.Name(found.Path));

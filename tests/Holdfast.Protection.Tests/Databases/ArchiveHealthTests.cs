@@ -68,7 +68,7 @@ public sealed class ArchiveHealthTests
     {
         var later = BaseIn(7, timeline: 2);
 
-        var gaps = ClosedWalGap.FindAll([BaseIn(2, spool: wasArchiving ? "/spool" : null), .. Logs(stored), later]);
+        var gaps = ClosedWalGap.FindAll([BaseIn(2, spool: wasArchiving ? "/spool" : null), later, .. Logs(stored)]);
 
         if (position is null)
             Assert.Empty(gaps);
@@ -76,6 +76,10 @@ public sealed class ArchiveHealthTests
             Assert.Contains($"has a gap at {position},", Assert.Single(gaps).Message, StringComparison.Ordinal);
         Assert.All(gaps, gap => Assert.Same(later, gap.NextBase));
     }
+
+    [Fact]
+    public void A_gap_that_failed_a_WAL_backup_is_found_after_the_next_base() =>
+        Assert.Single(ClosedWalGap.FindAll([BaseIn(2), .. Logs("1:4"), BaseIn(5), .. Logs("1:5")]));
 
     private static IEnumerable<DatabaseSnapshot> Logs(string stored) =>
         stored

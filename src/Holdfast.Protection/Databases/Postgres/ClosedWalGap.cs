@@ -26,13 +26,14 @@ public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
         var timelines = archived.ToLookup(segment => segment.Number, segment => segment.Timeline);
         var (oldest, newest) = (archived.Min(segment => segment.Number), archived.Max(segment => segment.Number));
         var bases = chain.FindAll(entry => entry.IsBase);
+        var beforeFirstWal = chain.TakeWhile(entry => entry.IsBase).ToList();
         foreach (var (earlier, later) in bases.Zip(bases.Skip(1)))
         {
             var (from, to) = (PostgresBase.Of(earlier), PostgresBase.Of(later));
             var first = from.Stop.LastSegmentNumber(from.SegmentBytes) + 1;
 
             // WAL from before archiving began was never due. WAL after the newest stored segment may still be spooled.
-            if (earlier.Facts.Detail(ArchiveHealth.SpoolFact) is null)
+            if (earlier.Facts.Detail(ArchiveHealth.SpoolFact) is null && beforeFirstWal.Contains(later))
                 first = Math.Max(first, oldest);
             var end = Math.Min(to.Start.SegmentNumber(from.SegmentBytes), newest);
             for (var number = first; number < end; number++)

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { DatabaseInVault } from '../api/management';
 import { emptyDraft, isPlaced, keyOf, wantedOf } from './databaseDraft';
 
-const orders: DatabaseInVault = { name: 'orders', engine: 'postgresql', id: '7', latest: '2026-11-21T12:00:00Z', anyPoint: true, bases: [{ snapshot: 'aa', taken: '2026-11-21T02:00:00Z', bytes: 5, consistency: 'application' }] };
+const orders: DatabaseInVault = { name: 'orders', engine: 'postgresql', id: '7', latest: '2026-11-21T12:00:00Z', anyPoint: true, walGaps: [], bases: [{ snapshot: 'aa', taken: '2026-11-21T02:00:00Z', bytes: 5, consistency: 'application' }] };
 const older: DatabaseInVault = { ...orders, id: '6' };
 const draft = { ...emptyDraft, key: keyOf(orders) };
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Volumes;
 
 namespace Holdfast.Cli.Tests.DisasterRecovery.Steps;
@@ -86,10 +87,7 @@ public sealed class RoleStepsTests(StepVault vault) : IClassFixture<StepVault>
         var plan = harness.Plans.ForVolume();
         var data = new WriteBackDisk(VolumePlanner.OrderOf(plan)) { WantsSafetyCopy = true };
         var wal = data with { Order = data.Order with { Disk = "wal", Device = "/dev/sdc" } };
-        var json = JsonSerializer.Serialize(
-            new RoleRecovery([data, wal], 0, false),
-            DisasterRecoveryJson.Default.RoleRecovery
-        );
+        var json = JsonSerializer.Serialize(new RoleRecovery([data, wal], 0, false), ApiJson.Default.RoleRecovery);
         return With(plan, RolePlanner.RecoveryKey, json);
     }
 
