@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Bench.Vault;
 
 if (args is ["child", .. var command]) return Cost.Child(command);
+if (args is ["clone-snapshot", var vault, var key, var items, var each]) return await SnapshotCloning.RunAsync(vault, key, int.Parse(items, CultureInfo.InvariantCulture), int.Parse(each, CultureInfo.InvariantCulture));
 if (args is not [var root, var folder, var restic, var tree, var runs, var scale, .. var parts])
 {
     Console.Error.WriteLine("Use bench/vault/run.");

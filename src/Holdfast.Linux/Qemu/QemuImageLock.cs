@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -9,9 +9,6 @@ public static class QemuImageLock
 {
     // qemu locks byte 100 + N for each permission N that it holds, and permission 1 is writing.
     private const long WriteByte = 101;
-    private const int GetOpenFileLock = 36;
-    private const short ReadLock = 0;
-    private const short WriteLock = 1;
 
     /// <summary>Returns false if the file cannot be opened.</summary>
     public static bool IsHeld(string path)
@@ -23,16 +20,8 @@ public static class QemuImageLock
         return IsHeld(descriptor);
     }
 
-    public static unsafe bool IsHeld(int descriptor)
-    {
-        var range = new LockRange(WriteLock, Whence: 0, WriteByte, Length: 1, Process: 0);
-
-        // Another program's lock, such as one on the whole file, also covers the byte. qemu's ends at its permissions.
-        return LibC.fcntl_lock(descriptor, GetOpenFileLock, &range) == 0
-            && range is { Type: ReadLock, Start: WriteByte or WriteByte - 1, Length: > 0 and <= 8 };
-    }
-
-    /// <summary><c>struct flock</c>.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct LockRange(short Type, short Whence, long Start, long Length, int Process);
+    // Another program's lock, such as one on the whole file, also covers the byte. qemu's ends at its permissions.
+    public static bool IsHeld(int descriptor) =>
+        RecordLock.Find(descriptor, WriteByte, length: 1)
+            is { Type: RecordLock.ReadLock, Start: WriteByte or WriteByte - 1, Length: > 0 and <= 8 };
 }
