@@ -8,14 +8,14 @@ namespace Holdfast.Kernel.Tests.Guests;
 [Tier(Tier.Machine), Area(Area.DisasterSite)]
 public sealed class SiteTests(ITestOutputHelper log)
 {
-    private static readonly string[] NodeStages = ["replace_node", "lose_node", "fail_back_node", "lose_site"];
+    private static readonly string[] NodeStages = ["replace_node", "lose_node", "fail_back_node"];
     private static readonly string[] StorageStages = ["lose_storage", "fail_back_storage", "renew_storage 3"];
 
     [RootFact]
     public async Task Containers_survive_a_drill_a_lost_node_its_failback_and_the_loss_of_their_site() =>
         Assert.Contains(
             "owners=1\n",
-            await RunAsync(["--containers", "run_drill", .. NodeStages]),
+            await RunAsync(["--containers", "run_drill", .. NodeStages, "lose_site"]),
             StringComparison.Ordinal
         );
 
@@ -37,12 +37,17 @@ public sealed class SiteTests(ITestOutputHelper log)
 
     [RootFact]
     [Area(Area.DisasterGuests)]
-    public async Task Emulated_guests_keep_their_rows_through_each_loss_and_failback() =>
+    public async Task Emulated_guests_keep_their_rows_through_lost_storage_its_failback_and_a_lost_site() =>
         Assert.Contains(
             "owners=1\nrowsLost=0\n",
-            await RunAsync([.. StorageStages, .. NodeStages]),
+            await RunAsync([.. StorageStages, "lose_site"]),
             StringComparison.Ordinal
         );
+
+    [RootFact]
+    [Area(Area.DisasterNodes)]
+    public async Task Emulated_guests_keep_their_rows_through_a_replaced_node_a_lost_node_and_its_failback() =>
+        Assert.Equal("", await RunAsync(NodeStages));
 
     // One node, because a drill doubles the number of guests.
     [RootFact]

@@ -66,7 +66,7 @@ start_witness() {
   spawn w nsenter --net=/run/netns/w unshare --pid --fork --kill-child --mount-proc "$product-leash" "${folders[@]}" \
     --run /run/w --no-standby-agent -- "$product" agent "${folders[@]}" --run-dir /run/w
   eventually test -S /run/w/agent.sock
-  cli w node join --node w --address 10.9.0.20 --witness --token "$(join_token)"
+  eventually cli w node join --node w --address 10.9.0.20 --witness --token "$(join_token)"
 }
 
 # A witness keeps the quorum meanwhile.

@@ -56,8 +56,11 @@ public static class Area
     /// <summary>Lost nodes, lost sites and drills, with containers as nodes.</summary>
     public const string DisasterSite = "disaster-site";
 
-    /// <summary>The same with emulated guests as nodes.</summary>
+    /// <summary>Lost storage, a lost site and a drill, with emulated guests as nodes.</summary>
     public const string DisasterGuests = "disaster-guests";
+
+    /// <summary>The replacement, loss and failback of a node, with emulated guests as nodes.</summary>
+    public const string DisasterNodes = "disaster-nodes";
 
     /// <summary>The management service, REST API, console, and the command line as a whole.</summary>
     public const string Management = "management";
