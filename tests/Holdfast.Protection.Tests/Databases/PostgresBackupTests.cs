@@ -56,6 +56,21 @@ public sealed class PostgresBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_point_in_time_just_before_DROP_DATABASE_has_that_database()
+    {
+        _lab.Server.Ask("create database victim");
+        await _lab.BackupAsync("orders");
+        _lab.Server.Ask("create table kept as select 'row' as what", "victim");
+        var before = DateTimeOffset.Parse(_lab.Server.Ask("select clock_timestamp()"), CultureInfo.InvariantCulture);
+        _lab.Server.Ask("drop database victim");
+        await _lab.LogAsync("orders");
+
+        using var server = PostgresServer.On((await _lab.RestoreAsync("orders", new RecoveryTarget.Moment(before))).Folder);
+
+        Assert.Equal("row", server.Ask("select what from kept", "victim"));
+    }
+
+    [Fact]
     public async Task A_moment_after_the_last_commit_in_the_log_is_reached_too()
     {
         await _lab.BackupAsync("orders");

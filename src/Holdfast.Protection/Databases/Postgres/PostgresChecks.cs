@@ -14,6 +14,8 @@ internal sealed class PostgresChecks(string name, string programs, FileOwner own
         // A connection limit of -2 marks a database whose DROP was interrupted.
         var databases = await session.AskJsonAsync("select json_agg(datname order by datname) from pg_database where datconnlimit <> -2 and datname not in ('template0', 'template1')", cancellationToken);
         foreach (var database in databases.EnumerateArray()) checks.Add(await CountAsync(database.GetString()!, cancellationToken));
+        var invalid = await session.AskJsonAsync("select coalesce(json_agg(datname order by datname), '[]') from pg_database where datconnlimit = -2", cancellationToken);
+        checks.AddRange(invalid.EnumerateArray().Select(database => DatabaseCheck.Skipped($"rows of '{database.GetString()}'", "its DROP DATABASE had begun, so it cannot be opened")));
         return checks;
     }
 

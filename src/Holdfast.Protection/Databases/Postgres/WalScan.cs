@@ -9,9 +9,12 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
     // Resource managers (rmgrlist.h) and their record types.
     private const byte Xlog = 0,
         Transaction = 1,
-        Tablespace = 5;
+        Database = 4,
+        Tablespace = 5,
+        Heap = 10;
     private const int ParameterChange = 0x60,
         Create = 0x00,
+        InPlaceUpdate = 0x70,
         Commit = 0x00,
         Abort = 0x20,
         CommitPrepared = 0x30,
@@ -43,6 +46,12 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
     /// <summary>Gets the first record that the next one does not link to. PostgreSQL takes it for the end.</summary>
     public Lsn? BrokenAfter { get; private set; }
 
+    /// <summary>
+    /// Gets the first record after the last commit before the target that takes effect without a commit of its own.
+    /// DROP DATABASE, for example, marks the database invalid and deletes its files before it commits.
+    /// </summary>
+    public Lsn? IrreversibleChange { get; private set; }
+
     public void Add(Lsn position, ReadOnlySpan<byte> record)
     {
         if (ReachedTarget || position < backup.Start)
@@ -70,7 +79,13 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
                     && ReadUInt32LittleEndian(record[4..]) == (uint)wanted.Id,
                 _ => false,
             };
+            if (!ReachedTarget)
+                IrreversibleChange = null;
         }
+
+        // Recovery cannot stop before the base backup is consistent.
+        if (position >= backup.Stop && IsIrreversible(manager, type))
+            IrreversibleChange ??= position;
 
         ReachedTarget |= position >= _stop;
         if (!ReachedTarget)
@@ -88,6 +103,9 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
                     * TimeSpan.TicksPerMicrosecond
             )
             : null;
+
+    private static bool IsIrreversible(byte manager, int type) =>
+        manager is Database or Tablespace || (manager == Heap && (type & 0x70) == InPlaceUpdate);
 
     /// <summary>The payload of a record without block references; empty for any other.</summary>
     private static ReadOnlySpan<byte> MainData(ReadOnlySpan<byte> body) =>

@@ -62,9 +62,16 @@ internal sealed class WalStaging(
         var copy = request.Deferred is null ? "cp" : "ln -f";
         // Exit codes up to 125 mean "end of WAL", which a failed copy is not.
         var command = $"if test -f {Staged}/%f; then {copy} {Staged}/%f \"%p\" || exit 255; else {otherwise}; fi";
-        var target = await IsEndOfWalAsync(scan, programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target;
+        var target = BeforeIrreversibleChange(scan)
+            ?? (await IsEndOfWalAsync(scan, programs, cancellationToken) ? RecoveryTarget.Latest : plan.Target);
         return RecoverySettings.For(target, plan.Timeline.Timeline, command, $"rm -rf {Staged}", request.Pause);
     }
+
+    /// <summary>PostgreSQL replays up to the first commit after a target time. This position has the same commits.</summary>
+    private RecoveryTarget.Place? BeforeIrreversibleChange(WalScan scan) =>
+        plan.Target is RecoveryTarget.Moment && scan.IrreversibleChange is { } position
+            ? new(position.ToString()) { IsExclusive = true }
+            : null;
 
     /// <summary>PostgreSQL rejects a target time with no commit after it. The end of the WAL is that target.</summary>
     private async Task<bool> IsEndOfWalAsync(WalScan scan, string? programs, CancellationToken cancellationToken)
