@@ -29,6 +29,7 @@ public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<Worke
         var run = await _site.RunJobAsync(a, "log");
         Assert.True(run.Completed, run.Reason);
         Assert.EndsWith($"the vault lacks WAL segment {lost}", run.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("has a gap at", run.Reason, StringComparison.Ordinal);
         Assert.Equal(1, run.Figures![DatabaseJob.ClosedGapsFigure]);
 
         b.WaitForRow(3);

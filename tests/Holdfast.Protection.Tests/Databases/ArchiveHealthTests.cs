@@ -81,6 +81,24 @@ public sealed class ArchiveHealthTests
     public void A_gap_that_failed_a_WAL_backup_is_found_after_the_next_base() =>
         Assert.Single(ClosedWalGap.FindAll([BaseIn(2), .. Logs("1:4"), BaseIn(5), .. Logs("1:5")]));
 
+    [Fact]
+    public void A_damaged_record_counts_as_missing_and_fails_nothing()
+    {
+        KeyValuePair<string, string>[] damaged = [new("segment-bytes", $"{SegmentBytes}"), new("wal", "3-?")];
+        DatabaseSnapshot[] chain =
+        [
+            BaseIn(2, spool: "/spool"),
+            Entry(DatabaseBackupType.Log, Noon, damaged),
+            Entry(DatabaseBackupType.Full, Noon, damaged),
+            BaseIn(5),
+            .. Logs("1:4 1:5"),
+        ];
+
+        var gap = Assert.Single(ClosedWalGap.FindAll(chain));
+
+        Assert.Contains("has a gap at 0/300000,", gap.Message, StringComparison.Ordinal);
+    }
+
     private static IEnumerable<DatabaseSnapshot> Logs(string stored) =>
         stored
             .Split(' ')

@@ -12,10 +12,24 @@ public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
         [
             .. snapshots
                 .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
-                .Where(entry => PostgresLog.TrySegmentBytes(entry.Facts, out _))
+                .Where(HasPosition)
                 .GroupBy(entry => (entry.Facts.Name, entry.Facts.Id))
                 .SelectMany(chain => FindInChain([.. chain])),
         ];
+
+    // A damaged record cannot be restored, so it counts as missing. It must not fail a listing or a new backup.
+    private static bool HasPosition(DatabaseSnapshot entry)
+    {
+        try
+        {
+            _ = PostgresLog.SegmentsOf(entry);
+            return true;
+        }
+        catch (HoldfastException)
+        {
+            return false;
+        }
+    }
 
     private static IEnumerable<ClosedWalGap> FindInChain(List<DatabaseSnapshot> chain)
     {

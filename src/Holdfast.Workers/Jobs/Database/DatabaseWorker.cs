@@ -140,7 +140,8 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
             new(job.Directory),
             opened.Working
         );
-        var result = WithClosedGaps(ResultOf(job.Name, saved.Stored, begun, talk), job.Name, saved.Stored, snapshots);
+        var ended = ResultOf(job.Name, saved.Stored, begun, talk);
+        var result = WithClosedGaps(ended, job.Name, saved.Stored, snapshots);
         if (saved.LastSegment is not { } last)
             return result;
 
@@ -160,7 +161,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
         );
         return result with
         {
-            Reason = $"{result.Reason}; before the newest base backup, the vault lacks {missing}",
+            Reason = $"{ended.Reason}; before the newest base backup, the vault lacks {missing}",
             Figures = figures
                 .Add(DatabaseJob.GapFirstFigure, PositionOf(gap.First))
                 .Add(DatabaseJob.GapLastFigure, PositionOf(gap.Last)),
