@@ -54,7 +54,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         if (now - _looked >= LongInterval)
         {
             var roles = await policies.RolesAsync(cancellationToken);
-            _bound = cluster.Nodes.Count == 1 ? [.. cluster.Roles.Select(role => role.Name)] : [.. roles.Where(role => role.PossibleOwners is [_]).Select(role => role.Name.Value)];
+            _bound = cluster.Nodes.Count == 1 ? [.. cluster.Roles.Select(role => role.Name)] : BoundRoles.Of(roles);
             await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
             await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
             _looked = now;
