@@ -118,16 +118,30 @@ need_kernel() {
   package=$(apt-cache depends linux-image-amd64 2>/dev/null | sed -n 's/.*Depends: \(linux-image-[0-9][^ ]*\).*/\1/p' | head -1) || true
   [[ $package ]] || { say "No Debian kernel package is available; the virtual machine tests are skipped."; return 0; }
   say "Fetching $package, for a virtual machine. It is not installed."
-  rm -rf "$folder.new"
-  mkdir -p "$folder.new"
-  (
-    cd "$folder.new"
-    apt-get download -qq -o APT::Sandbox::User=root "$package" >/dev/null 2>&1 || { apt-get update -qq >/dev/null 2>&1 || true; apt-get download -qq -o APT::Sandbox::User=root "$package" >/dev/null; }
-    dpkg-deb --extract ./*.deb .
-    rm ./*.deb
-    depmod --basedir . "$(ls lib/modules)"
-  ) || fail "$package could not be fetched or unpacked."
+  unpack_package "$package" "$folder.new"
+  depmod --basedir "$folder.new" "$(ls "$folder.new/lib/modules")"
   mv "$folder.new" "$folder"
+}
+
+# qemu's guest agent, in artifacts/guest-agent. Installed, it would give this machine's hypervisor a root shell.
+need_guest_agent() {
+  local folder=artifacts/guest-agent
+  [[ ! -d $folder ]] || return 0
+  say "Fetching qemu-guest-agent, for a virtual machine. It is not installed."
+  unpack_package qemu-guest-agent "$folder.new"
+  mv "$folder.new" "$folder"
+}
+
+# unpack_package PACKAGE FOLDER
+unpack_package() {
+  local download=(apt-get download -qq -o APT::Sandbox::User=root "$1")
+  rm -rf "$2"
+  mkdir -p "$2"
+  (
+    cd "$2" || exit
+    "${download[@]}" >/dev/null 2>&1 || { apt-get update -qq >/dev/null 2>&1 || true; "${download[@]}" >/dev/null; }
+    dpkg-deb --extract ./*.deb . && rm ./*.deb
+  ) || fail "$1 could not be fetched or unpacked."
 }
 
 present() {

@@ -20,6 +20,9 @@ internal sealed class ScenarioSite(DemoOptions options, LabNetwork lab, Director
 
     public DemoOptions Options => options;
 
+    /// <summary>Gets the path of <see cref="SharedDirectory"/> on this machine.</summary>
+    public string SharedPath => shared.FullName;
+
     public static async Task<ScenarioSite> CreateAsync(DemoOptions options, IScenario scenario)
     {
         var shared = Directory.CreateTempSubdirectory("holdfast-demo-");
@@ -44,11 +47,13 @@ internal sealed class ScenarioSite(DemoOptions options, LabNetwork lab, Director
     }
 
     /// <summary>Creates a cluster of the hosts a, b and c. Add shared disks to the lab first.</summary>
-    public async Task<LabCluster> CreateClusterAsync()
+    /// <param name="profile">The timing profile, unless the user chose one.</param>
+    /// <param name="management">The address of the management service, with its prefix length; null for none.</param>
+    public async Task<LabCluster> CreateClusterAsync(string profile = "lan", string? management = null)
     {
         Say("Creating a cluster of three nodes…");
         LabHost[] hosts = [await lab.AddHostAsync("a"), await lab.AddHostAsync("b"), await lab.AddHostAsync("c")];
-        return await LabCluster.CreateAsync(lab, hosts, options.Profile ?? "lan");
+        return await LabCluster.CreateAsync(lab, hosts, options.Profile ?? profile, management: management);
     }
 
     /// <summary>Runs a shell script that must succeed, and returns its output.</summary>

@@ -22,6 +22,12 @@ public sealed class DemoScenarioTests
 
     [ClusterFact]
     [Slow]
+    [Area(Area.Disaster)]
+    public Task Every_successful_backup_of_a_database_and_a_guest_recovers_despite_a_move_and_a_power_cut() =>
+        AssertLosesNothingAsync("restore-points");
+
+    [ClusterFact]
+    [Slow]
     [Area(Area.Sync)]
     public Task A_sync_resumes_mid_file_after_its_file_server_loses_power() => AssertLosesNothingAsync("sync-failover");
 
