@@ -135,7 +135,11 @@ internal static class VolumePlanner
         var volume = facts.Volume;
         if (facts.Snapshot is not { } snapshot)
         {
-            yield return $"The vault has no complete snapshot that a job made of {volume.Id}. Choose one from 'holdfast snapshots' with --snapshot ID.";
+            var lack =
+                facts.SnapshotWarnings.Count > 0
+                    ? $"Every snapshot of {volume.Id} is skipped; the warnings say why."
+                    : $"The vault has no complete snapshot that a job made of {volume.Id}.";
+            yield return $"{lack} Choose one from 'holdfast snapshots' with --snapshot ID.";
             yield break;
         }
 
@@ -251,6 +255,12 @@ internal static class VolumePlanner
 
         if (!VolumeSnapshots.Holds(snapshot, facts.Volume, facts.Uuid) && !facts.IsUndo)
             yield return $"Snapshot {snapshot.ShortId} does not record that it was made of {facts.Volume.Id}. Check that it is the right one.";
+        foreach (var (volume, device) in snapshot.Facts.Devices)
+        {
+            if (volume == facts.Volume.Id && device != facts.Volume.Device)
+                yield return $"Snapshot {snapshot.ShortId} was made of device {device}, but {volume} is now {facts.Volume.Device}. Check that it holds the same data.";
+        }
+
         if (VolumeSnapshots.LacksData(snapshot))
             yield return $"Snapshot {snapshot.ShortId} is incomplete or was repaired. The files that it lacks are lost.";
         if (content.IsImage)

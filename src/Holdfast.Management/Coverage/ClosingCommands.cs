@@ -4,7 +4,7 @@ using Holdfast.Contracts.Coverage;
 namespace Holdfast.Management.Coverage;
 
 /// <summary>Chooses the shell command that closes a gap. Pure.</summary>
-internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePlace Place)> vaults)
+internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePlace Place, bool IsUsable)> vaults)
 {
     /// <param name="data">Where the item is stored.</param>
     /// <param name="jobs">The jobs whose next snapshot would be usable.</param>
@@ -14,19 +14,19 @@ internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePl
         var candidates = (
             from known in vaults
             let isOffNode = known.Place.IsOffNode(item.Nodes, data) == true
-            where known.Vault.Problem is null && (isOffNode || !needsOffNode)
+            where known.IsUsable && (isOffNode || !needsOffNode)
             orderby isOffNode descending
             select known
         ).ToList();
         var enabled = jobs.Where(job => job.Info?.Status != JobStatus.Disabled).ToList();
 
-        foreach (var (vault, _) in candidates)
+        foreach (var (vault, _, _) in candidates)
         {
             if (enabled.Find(job => job.Vault == VaultState.Normalize(vault.Location)) is { } job)
                 return Run(job);
         }
 
-        foreach (var (vault, place) in candidates)
+        foreach (var (vault, place, _) in candidates)
         {
             if (vault.RegisteredName is { } name && (place.AccessNode is null || item.Nodes.Contains(place.AccessNode)))
                 return Protect(item, name);

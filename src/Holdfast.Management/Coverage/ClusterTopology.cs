@@ -1,6 +1,7 @@
 using System.Net;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
 
@@ -66,7 +67,13 @@ internal sealed record ClusterTopology(ClusterStatus Cluster, IReadOnlyDictionar
             )
             .MaxBy(disk => disk.Target.Length);
         if (disk is not null)
-            return new(path, Path.TrimEndingDirectorySeparator(disk.Target), disk, IsClusterVolume(disk));
+            return new(path, Path.TrimEndingDirectorySeparator(disk.Target), disk, IsClusterVolume(disk))
+            {
+                Device = Roles
+                    .GetValueOrDefault(disk.Role)
+                    ?.Resources.FirstOrDefault(resource => $"{disk.Role}/{resource.Name}" == disk.Id)
+                    ?.Text("device"),
+            };
 
         var mounts =
             from volume in node is null ? [] : Volumes.GetValueOrDefault(node) ?? []

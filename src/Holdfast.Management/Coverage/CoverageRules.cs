@@ -16,6 +16,7 @@ internal sealed class CoverageRules
     private readonly ClosingCommands _commands;
     private readonly List<(VaultJobFacts Job, SnapshotContent Declared)> _backups;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _walJobs;
+    private readonly ILookup<string, VaultJobFacts> _failedChecks;
     private readonly List<Source> _sources;
 
     private CoverageRules(CoverageInput input)
@@ -25,6 +26,7 @@ internal sealed class CoverageRules
         _locator = new(input.Topology);
         _backups = [.. input.Jobs.Where(job => job.IsBackup).Select(job => (job, job.Declared(input.Topology)))];
         _walJobs = input.Jobs.Where(job => job.IsWal).ToLookup(job => (job.Vault, job.Options.SnapshotHost()));
+        _failedChecks = input.Jobs.Where(job => job.FailedCheck is not null).ToLookup(job => job.Vault);
 
         Dictionary<(string, string?), StoragePlace> places = [];
         _sources =
@@ -33,7 +35,9 @@ internal sealed class CoverageRules
             join vault in input.Vaults on series.Vault equals vault.Location
             select new Source(series, vault, PlaceOf(vault, series.Content.Node)),
         ];
-        _commands = new([.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null)))]);
+        _commands = new([.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null), IsUsable(vault)))]);
+
+        bool IsUsable(VaultState vault) => vault.Problem is null && FailedCheckOf(vault) is null;
 
         // Several nodes may each have their own vault under one path.
         StoragePlace PlaceOf(VaultState vault, string? writer)
@@ -57,6 +61,11 @@ internal sealed class CoverageRules
                 .. from vault in input.Vaults
                 where vault.Problem is not null
                 select $"The content of vault {vault.Name} is unknown, so its snapshots do not count: {vault.Problem}",
+                .. from vault in input.Vaults
+                let check = rules.FailedCheckOf(vault)
+                where check is not null
+                select $"The snapshots of vault {vault.Name} do not count until you repair it and job {check.Name} passes. "
+                    + $"Its last result: {check.FailedCheck!.Reason}",
             ]
         );
     }
@@ -91,7 +100,7 @@ internal sealed class CoverageRules
             Copies = [.. copies.OrderByDescending(copy => copy.Time).DistinctBy(copy => copy.Vault)],
         };
         var acceptance = _input.Acceptances.FirstOrDefault(known => known.Item == item.Id);
-        var working = jobs.FindAll(job => !CopiesLive(job, item, sources));
+        var working = jobs.FindAll(job => !_failedChecks.Contains(job.Vault) && !CopiesLive(job, item, sources));
         return result with
         {
             Gaps =
@@ -146,15 +155,21 @@ internal sealed class CoverageRules
     }
 
     /// <summary>Why no snapshot of a series is usable.</summary>
-    private static string? Objection(Source source, DataItem item) =>
+    private string? Objection(Source source, DataItem item) =>
         source.Series.Content.Facts switch
         {
             _ when source.Vault.Problem is not null => "cannot be confirmed, because the vault could not be listed",
+            _ when FailedCheckOf(source.Vault) is { } check => $"is in a vault that job {check.Name} found damaged",
             { SafetyCopy: true } => "is a safety copy",
             { Repaired: true } => "lost data and was repaired",
             { Incomplete: true } => "is incomplete",
-            _ => SnapshotMatcher.ConsistencyProblem(source.Series.Content, item),
+            _ => SnapshotMatcher.ContentProblem(source.Series.Content, item)
+                ?? SnapshotMatcher.ConsistencyProblem(source.Series.Content, item),
         };
+
+    // New snapshots are affected too, because they refer to the lost data until the index is repaired.
+    private VaultJobFacts? FailedCheckOf(VaultState vault) =>
+        _failedChecks[VaultState.Normalize(vault.Location)].FirstOrDefault();
 
     private string? Objection(Source source, SeriesSnapshot snapshot) =>
         snapshot.IsInTrash ? "is in the trash"
@@ -218,6 +233,7 @@ internal sealed class CoverageRules
             .MaxBy(source => source.Series.Snapshots.Max(snapshot => snapshot.Time))
             ?.Series.Content
             is { Facts.Consistency: not SnapshotRow.UnknownConsistency } last
+        && SnapshotMatcher.ContentProblem(last, item) is null
         && SnapshotMatcher.ConsistencyProblem(last, item) is not null;
 
     private sealed record Source(SnapshotSeries Series, VaultState Vault, StoragePlace Place);

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Link;
@@ -184,16 +185,27 @@ internal sealed partial class CoverageWatch(
         foreach (var job in VaultJobFacts.Of(topology))
         {
             var info = infos.GetValueOrDefault(job.Name);
-            var completed =
-                !job.IsWal || info?.Last is null ? null
-                : info.Last.State == JobState.Completed ? info.Last
-                : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.FirstOrDefault(run =>
-                    run.State == JobState.Completed
-                );
-            jobs.Add(job with { Info = info, WalSaved = completed?.Started });
+            var completed = job.IsWal ? await LastRunAsync(info, run => run.State == JobState.Completed) : null;
+            var verdict =
+                job.Options is CheckJob
+                    ? await LastRunAsync(info, run => run.Figures.ContainsKey(CheckJob.ErrorsFigure))
+                    : null;
+            jobs.Add(
+                job with
+                {
+                    Info = info,
+                    WalSaved = completed?.Started,
+                    FailedCheck = verdict?.Figures[CheckJob.ErrorsFigure] > 0 ? verdict : null,
+                }
+            );
         }
 
         return jobs;
+
+        async Task<RunInfo?> LastRunAsync(JobInfo? job, Func<RunInfo, bool> matches) =>
+            job?.Last is not { } last ? null
+            : matches(last) ? last
+            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.FirstOrDefault(matches);
     }
 
     private static partial class Log // Event ids 6440-6459: coverage.

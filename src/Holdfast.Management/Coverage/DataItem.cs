@@ -19,6 +19,9 @@ internal sealed record DataItem(string Kind, string Name, IReadOnlyList<PolicyTh
     /// <summary>Gets what a snapshot of files must hold. It is empty if no such snapshot protects the item.</summary>
     public IReadOnlyList<DataPath> Paths { get; init; } = [];
 
+    /// <summary>Gets whether a file backup would now record each of its paths: a data directory, or a running VM's disks.</summary>
+    public bool IsRecorded { get; init; }
+
     /// <summary>Gets the names under which a database is backed up.</summary>
     public IReadOnlyList<string> BackupNames { get; init; } = [];
 

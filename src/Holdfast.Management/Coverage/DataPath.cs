@@ -9,4 +9,8 @@ internal sealed record DataPath(
     SharedVolumeSummary? Disk = null,
     bool IsOnClusterVolume = false,
     LocalVolume? Volume = null
-);
+)
+{
+    /// <summary>Gets the device of <see cref="Disk"/>, as its role declares it.</summary>
+    public string? Device { get; init; }
+}

@@ -22,7 +22,10 @@ internal static class DatabaseServers
             from resource in role.Resources
             let found = Recognize(resource)
             where found.Engine is not null
-            select new Server(found.Engine!, found.Data, null, role.Name.Value, []);
+            select new Server(found.Engine!, found.Data, null, role.Name.Value, [])
+            {
+                Socket = found.Engine == MariaDb ? SocketOf(resource) : null,
+            };
         var running = topology.DatabaseServers.Select(seen => new Server(
             seen.Server.Engine,
             seen.Server.Data,
@@ -40,6 +43,7 @@ internal static class DatabaseServers
             let first = same.First()
             select first with
             {
+                Socket = same.Select(server => server.Socket).FirstOrDefault(socket => socket is not null),
                 BackupNames = [.. same.SelectMany(server => server.BackupNames).Append(DefaultName(first)).Distinct()],
             },
         ];
@@ -71,10 +75,7 @@ internal static class DatabaseServers
         switch (resource.Type)
         {
             case "process" or "script":
-                var words = resource
-                    .List(resource.Type == "process" ? "command" : "online")
-                    .SelectMany(word => word.Contains(" -", StringComparison.Ordinal) ? word.Split(' ') : [word])
-                    .ToList();
+                var words = CommandOf(resource);
                 // An account is often called postgres too, so a bare word counts only with a data directory.
                 var data = ValueOf(words, "-D")
                     ?? ValueOf(words, "--pgdata")
@@ -109,6 +110,16 @@ internal static class DatabaseServers
         }
     }
 
+    private static List<string> CommandOf(ResourceSpec resource) =>
+        [
+            .. resource
+                .List(resource.Type == "process" ? "command" : "online")
+                .SelectMany(word => word.Contains(" -", StringComparison.Ordinal) ? word.Split(' ') : [word]),
+        ];
+
+    private static string? SocketOf(ResourceSpec resource) =>
+        ValueOf(CommandOf(resource), "--socket") ?? Absolute(resource.Map("parameters").GetValueOrDefault("socket"));
+
     private static string? ValueOf(List<string> words, string option)
     {
         var at = words.FindIndex(word => word.StartsWith(option, StringComparison.Ordinal));
@@ -129,5 +140,9 @@ internal static class DatabaseServers
         string? Node,
         string? Role,
         IReadOnlyList<string> BackupNames
-    );
+    )
+    {
+        /// <summary>Gets MariaDB's socket, if its role names one.</summary>
+        public string? Socket { get; init; }
+    }
 }

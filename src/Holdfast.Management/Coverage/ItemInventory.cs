@@ -103,11 +103,17 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
                 ? DisksOf(server.Role!)
                 : Select(ThingKind.Database, server.BackupNames[0], server.Node, server.Role) with
                 {
-                    Server = new() { Engine = server.Engine, Data = server.Data },
+                    Server = new()
+                    {
+                        Engine = server.Engine,
+                        Data = server.Data,
+                        Socket = server.Socket,
+                    },
                 };
             var item = new DataItem(ItemKinds.Database, name, [selection])
             {
                 BackupNames = server.BackupNames,
+                IsRecorded = server.Data is not null,
                 RoleDisks = [.. disks.Select(disk => disk.Id)],
             };
             yield return At(
@@ -130,6 +136,7 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
                 var item = At(new(ItemKinds.VirtualMachine, name, []), null, role.Name.Value, machine.Phrases("disks"));
                 yield return item with
                 {
+                    IsRecorded = topology.OwnerOf(role.Name.Value) is not null,
                     Selection =
                     [
                         .. item

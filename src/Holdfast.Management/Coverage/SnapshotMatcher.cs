@@ -43,6 +43,33 @@ internal static class SnapshotMatcher
             ? item.Paths.Select(path => own[path.Path]).MinBy(level => Array.IndexOf(Levels, level))!
             : content.Facts.Consistency;
 
+    /// <summary>Why a snapshot of the item's place is not one of its present data; null if it is.</summary>
+    public static string? ContentProblem(SnapshotContent content, DataItem item)
+    {
+        foreach (var data in item.Paths)
+        {
+            if (
+                data is { Disk: { } disk, Device: { } device }
+                && content.Facts.Devices?.GetValueOrDefault(disk.Id) is { } former
+                && former != device
+            )
+                return $"is of device {former}, but {disk.Id} is now {device}";
+        }
+
+        // A file backup records each database and each disk of a running VM. It knows nothing of one that came later.
+        var recorded = content.Facts.PathConsistency;
+        var missing = item
+            .Paths.Where(data => recorded?.ContainsKey(data.Path) != true)
+            .Where(data => content.Paths.Any(source => IsWithin(data.Path, source)))
+            .ToList();
+        var isExpected =
+            item.Paths.Any(data => recorded?.ContainsKey(data.Path) == true)
+            || (item.IsRecorded && content.Facts.Consistency is "crash" or "application");
+        return item.Kind is ItemKinds.Database or ItemKinds.VirtualMachine && isExpected && missing is [var first, ..]
+            ? $"has no record of {first.Path}"
+            : null;
+    }
+
     /// <summary>Why the files of a database or VM in such a snapshot may be torn; null if they are not.</summary>
     public static string? ConsistencyProblem(SnapshotContent content, DataItem item) =>
         item.Kind is not (ItemKinds.Database or ItemKinds.VirtualMachine) || content.Facts.DatabaseBackup is not null
@@ -53,7 +80,7 @@ internal static class SnapshotMatcher
                 "crash" => item.RoleDisks.Count < 2 || item.RoleDisks.All(content.Facts.Volumes.Contains)
                     ? null
                     : "holds only some of the role's disks",
-                "live" => "is a live copy of files that were changing",
+                "live" => "is a live copy of files that could change",
                 _ => "is a copy of files whose consistency is unknown",
             };
 

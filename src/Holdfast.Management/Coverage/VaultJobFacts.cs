@@ -24,6 +24,9 @@ internal sealed record VaultJobFacts(
     /// <summary>Gets when the last completed run of a WAL job began.</summary>
     public DateTimeOffset? WalSaved { get; init; }
 
+    /// <summary>Gets the last run of a check job that reached a verdict, if it found errors.</summary>
+    public RunInfo? FailedCheck { get; init; }
+
     public string Vault => VaultState.Normalize(Options.Vault.Location);
 
     public bool IsWal => Options is DatabaseJob { Settings.Type: "log" };

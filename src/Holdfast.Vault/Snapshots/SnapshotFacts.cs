@@ -76,6 +76,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the ids of the volumes whose content it holds; of a shared volume what the cluster calls it, <c>ROLE/RESOURCE</c>.</summary>
     public IReadOnlyList<string> Volumes { get; init; } = [];
 
+    /// <summary>Gets the device of each shared volume that it holds, as the role declared it then.</summary>
+    public IReadOnlyList<(string Volume, string Device)> Devices { get; init; } = [];
+
     /// <summary>Gets what it holds beside them.</summary>
     public SnapshotRest Rest { get; init; }
 
@@ -112,6 +115,7 @@ public sealed record SnapshotFacts
         var rest = SnapshotRest.Unknown;
         List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], unknown = [];
         List<(string, SnapshotConsistency)> directories = [];
+        List<(string, string)> devices = [];
         Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
@@ -130,6 +134,7 @@ public sealed record SnapshotFacts
                 case "node" when value.Length > 0: node = value; break;
                 case "rest" when RestOf(value) is { } known: rest = known; break;
                 case "volume" when value.Length > 0: volumes.Add(value); break;
+                case "device" when value.Split('=', 2) is [var volume, var device]: devices.Add((volume, device)); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
@@ -148,7 +153,7 @@ public sealed record SnapshotFacts
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
-            Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy,
+            Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices,
         };
     }
 
@@ -164,6 +169,7 @@ public sealed record SnapshotFacts
         if (UsedBytes is { } used) yield return Fact("used", used.ToString(CultureInfo.InvariantCulture));
         if (Node is { } node) yield return Fact("node", node);
         foreach (var volume in Volumes) yield return Fact("volume", volume);
+        foreach (var (volume, device) in Devices) yield return Fact("device", $"{volume}={device}");
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);

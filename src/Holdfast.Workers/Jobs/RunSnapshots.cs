@@ -21,7 +21,11 @@ internal static class RunSnapshots
     public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held, HeldTrees? trees = null) => new()
     {
         Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync, Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
-        Facts = facts => facts with { Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)] },
+        Facts = facts => facts with
+        {
+            Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)],
+            Devices = [.. assignment.Attached.Where(volume => held.Volumes.Contains(volume.Id)).Select(volume => (volume.Id, volume.Device))],
+        },
     };
 
     /// <summary>The result of a run whose snapshot an attempt before this one had written; null when there is none.</summary>
@@ -33,7 +37,7 @@ internal static class RunSnapshots
         if (assignment.Claimed is not { } claimed || snapshots.FirstOrDefault(snapshot => snapshot.Id == claimed || snapshot.LastingId == claimed) is not { } written) return null;
         var reason = $"snapshot {claimed[..8]} was written by an earlier attempt";
         return written.Facts.MissedSources is [var missed, ..]
-            ? new(Completed: false, $"{reason} and has no data from {missed} [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
+            ? new(Completed: false, $"{reason} and has no data from {missed}; the job's log has the cause [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
             : written.Facts.IsIncomplete ? new(Completed: true, $"{reason} and lacks files that could not be read", Snapshot: claimed, Figures: ImmutableSortedDictionary<string, long>.Empty.Add(RunFigures.Incomplete, 1))
             : new(Completed: true, reason, Snapshot: claimed);
     }

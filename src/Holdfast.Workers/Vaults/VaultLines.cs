@@ -52,6 +52,9 @@ internal static class VaultLines
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,
             DatabaseBackup = DatabaseFacts.Of(snapshot) is { } database ? DatabaseFacts.TypeText(database.Type) : null,
             PathConsistency = PathConsistencies.Of(snapshot),
+            Devices = snapshot.Facts.Devices is [_, ..] devices
+                ? devices.DistinctBy(one => one.Volume).ToDictionary()
+                : null,
             Excludes = snapshot.Excludes.Union(snapshot.Facts.Coverage?.Excludes ?? []).ToList() is { Count: > 0 } all
                 ? all
                 : null,

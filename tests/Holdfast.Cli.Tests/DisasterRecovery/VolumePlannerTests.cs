@@ -56,6 +56,12 @@ public sealed class VolumePlannerTests
     private static readonly Dictionary<string, VolumeFacts> Refused = new()
     {
         ["no complete snapshot"] = Healthy with { Snapshot = null, Content = null },
+        ["the warnings say why"] = Healthy with
+        {
+            Snapshot = null,
+            Content = null,
+            SnapshotWarnings = ["It is later than --as-of."],
+        },
         ["neither an image nor all of /srv/db"] = Healthy with { Snapshot = Nightly with { Paths = ["/srv/db/part"] } },
         ["data that the vault lacks"] = Healthy with { Content = Healthy.Content with { MissingBlobs = 1 } },
         ["probably not mounted"] = Healthy with
@@ -165,6 +171,19 @@ public sealed class VolumePlannerTests
             "Files that the backup excluded are erased too: *.log.",
             VolumePlanner.Plan(Healthy with { Snapshot = Nightly with { Excludes = ["*.log"] } }).Warnings
         );
+
+    [Theory]
+    [InlineData("UUID=u1", false)]
+    [InlineData("UUID=u0", true)]
+    public void A_snapshot_of_the_roles_former_device_gets_a_warning(string device, bool warns)
+    {
+        var stored = (Nightly.Facts with { Devices = [("db/disk", device)] }).Format();
+        var facts = Healthy with { Snapshot = Nightly with { Facts = SnapshotFacts.Parse(stored) } };
+
+        var warnings = string.Join('\n', VolumePlanner.Plan(facts).Warnings);
+
+        Assert.Equal(warns, warnings.Contains($"was made of device {device},", StringComparison.Ordinal));
+    }
 
     [Fact]
     public void The_fingerprint_follows_the_snapshot_and_the_disk_but_not_the_owner()

@@ -51,6 +51,7 @@ public sealed class RoleFreezeTests(RoleFreezeTests.NodeWithTwoDisks lab)
         var (wal, data) = (await CountAsync("wal"), await CountAsync("data"));
         Assert.True(data > 0);
         Assert.InRange(wal - data, 0, 1);
+        Assert.Matches("\"db/wal\": *\"/dev/shared/wal\"", await a.ShellAsync($"holdfast snapshots --json {Vault}"));
 
         async Task<int> CountAsync(string disk) =>
             int.Parse(

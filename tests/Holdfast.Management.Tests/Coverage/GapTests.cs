@@ -63,6 +63,16 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void The_policy_for_MariaDB_uses_the_socket_that_its_role_names()
+    {
+        _world.Resource("shop", "server", "process", "command=mariadbd --datadir=/srv/shop/db --socket=/srv/shop/s");
+
+        var item = new ItemInventory(_world.Topology, _world.Jobs).List().Single(item => item.Id == "database:shop");
+
+        Assert.Equal("/srv/shop/s", Assert.Single(item.Selection).Server?.Socket);
+    }
+
+    [Fact]
     public void A_name_is_quoted_in_commands_and_escaped_in_metrics()
     {
         _world.Servers.Add(("a", new("postgresql", "/it's \"$(x)\"")));

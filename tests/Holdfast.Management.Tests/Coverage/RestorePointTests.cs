@@ -145,6 +145,64 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void A_vault_that_a_check_found_damaged_does_not_count_and_is_not_suggested()
+    {
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        _world.Job("weekly", "a", Far, "run=check");
+        _world.Snapshot();
+        Assert.True(_world[Disk].Protected);
+
+        var failed = Info("weekly").Last! with { Reason = "the vault is damaged: a pack is missing" };
+        _world.Runs = job => job with { FailedCheck = job.Name == "weekly" ? failed : null };
+
+        var gap = Assert.Single(_world[Disk].Gaps);
+        Assert.EndsWith("is in a vault that job weekly found damaged.", gap.Reason);
+        Assert.StartsWith("holdfast vault create backup ", gap.Command);
+        Assert.EndsWith("a pack is missing", Assert.Single(_world.Evaluate().Warnings));
+    }
+
+    [Theory]
+    [InlineData("UUID=1", true)]
+    [InlineData("UUID=2", false)]
+    public void A_snapshot_counts_only_for_the_device_that_it_was_made_of(string device, bool counts)
+    {
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        _world.Snapshot(new() { Devices = new Dictionary<string, string> { ["shop/data"] = device } });
+
+        Assert.Equal(counts, _world[Disk].Protected);
+        Assert.All(_world[Disk].Gaps, gap => Assert.StartsWith("holdfast job run nightly ", gap.Command));
+    }
+
+    [Theory]
+    [InlineData("crash", "/srv/shop/a.raw")]
+    [InlineData("live", "/srv/shop/a.raw")]
+    [InlineData("application", "/srv/shop/other.raw")]
+    public void A_vm_is_not_in_a_snapshot_from_before_it_had_a_disk(string consistency, string captured)
+    {
+        _world.Resource("shop", "guest", "virtual-machine", "disks=[/srv/shop/b.raw,/srv/shop/a.raw]");
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        var levels = new Dictionary<string, string> { [captured] = "application" };
+        _world.Snapshot(new() { Consistency = consistency, PathConsistency = levels });
+
+        var gap = Assert.Single(_world["vm:shop"].Gaps);
+
+        Assert.EndsWith("has no record of /srv/shop/b.raw.", gap.Reason);
+        Assert.StartsWith("holdfast job run nightly ", gap.Command);
+    }
+
+    [Fact]
+    public void A_database_is_not_in_a_volume_snapshot_from_before_it_was_created()
+    {
+        _world.Resource("shop", "server", "process", "command=postgres -D /srv/shop/pg");
+        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] });
+        Assert.Equal([Disk], Protected());
+
+        var levels = new Dictionary<string, string> { ["/srv/shop/pg"] = "crash" };
+        _world.Snapshot(new() { Consistency = "crash", PathConsistency = levels });
+        Assert.Equal(["database:shop", Disk], Protected());
+    }
+
+    [Fact]
     public void One_snapshot_of_a_role_protects_each_of_its_disks_and_no_others()
     {
         _world.Disk("shop", "wal", "/srv/wal");
@@ -208,11 +266,11 @@ public sealed class RestorePointTests
     [InlineData("unknown", false)]
     [InlineData("crash", true)]
     [InlineData("application", true)]
-    public void The_files_of_a_database_or_vm_count_only_if_they_are_of_one_instant(string consistency, bool counts)
+    public void An_image_counts_for_a_database_or_vm_only_if_it_is_of_one_instant(string consistency, bool counts)
     {
         _world.Resource("shop", "server", "process", "command=[/usr/sbin/mariadbd,--datadir=/srv/shop/db]");
         _world.Resource("shop", "guest", "virtual-machine", "disks=[/srv/shop/a.raw,/srv/shop/b.raw]");
-        _world.Snapshot(new() { Consistency = consistency, Volumes = ["shop/data"] });
+        _world.Snapshot(new() { Consistency = consistency, Volumes = ["shop/data"] }, ["/dev/sdc"]);
 
         string[] expected = counts ? ["database:shop", Disk, "vm:shop"] : [Disk];
         Assert.Equal(expected, Protected());
@@ -238,7 +296,7 @@ public sealed class RestorePointTests
     {
         _world.Disk("shop", "wal", "/srv/wal");
         _world.Resource("shop", "server", "process", "command=postgres -D/srv/shop/pg");
-        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] });
+        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] }, ["/dev/sdc"]);
 
         Assert.EndsWith("only some of the role's disks.", Assert.Single(_world["database:shop"].Gaps).Reason);
     }

@@ -8,7 +8,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class CoverageServiceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]
-    public async Task A_gap_is_closed_by_its_command_and_opens_again_when_the_snapshot_is_forgotten()
+    public async Task A_gap_is_closed_by_its_command_and_opens_again_when_the_vault_is_damaged_or_the_snapshot_forgotten()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "office");
         await dev.Admin.SendAsync(HttpMethod.Delete, "vaults/office");
@@ -33,6 +33,20 @@ public sealed class CoverageServiceTests(DevService dev) : IClassFixture<DevServ
         Assert.Equal((await dev.Admin.GetAsync("cluster")).Text("id"), listed.Text("cluster"));
         Assert.NotNull(listed.Text("consistency"));
         Assert.Equal(listed.Text("consistency"), row.Text("consistency"));
+
+        using var check = new StringContent(
+            $"{{ kind: Job, name: check, run: check, schedule: on-demand, user: {Environment.UserName}, "
+                + $"vault: {vault.Location}, password-file: {vault.Folder}/key }}"
+        );
+        await dev.Admin.PostAsync("apply", check);
+        var pack = Directory.GetFiles(Path.Join(vault.Location, "data"), "*", SearchOption.AllDirectories)[0];
+        File.Move(pack, Path.Join(vault.Folder, "pack"));
+        await dev.RunAsync(4, ["job", "run", "check", "--wait"]);
+        Assert.EndsWith("job check found damaged.", (await GapAsync(data)).Text("reason"));
+
+        File.Move(Path.Join(vault.Folder, "pack"), pack);
+        await dev.RunAsync(0, ["job", "run", "check", "--wait"]);
+        Assert.Equal("no-off-node-copy", (await GapAsync(data)).Text("kind"));
 
         await vault.RunAsync("forget", listed.Text("id")!, "--delay", "1d");
         Assert.EndsWith("is in the trash.", (await GapAsync(data)).Text("reason"));

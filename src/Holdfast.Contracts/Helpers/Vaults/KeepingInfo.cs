@@ -28,6 +28,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the consistency of files that record their own, such as the disks of a VM, by path; null for none.</summary>
     public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
 
+    /// <summary>Gets the declared device of each shared volume that it holds, by <c>ROLE/RESOURCE</c>; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Devices { get; init; }
+
     /// <summary>Gets its exclude patterns; null if it has none.</summary>
     public IReadOnlyList<string>? Excludes { get; init; }
 }

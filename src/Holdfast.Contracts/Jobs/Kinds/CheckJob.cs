@@ -6,6 +6,9 @@ namespace Holdfast.Contracts.Jobs;
 /// <param name="Subset">How much data to read; null for none.</param>
 public sealed record CheckJob(JobVault Vault, string? Subset, string? History = null) : VaultJob(Vault), IWritableJob
 {
+    /// <summary>The figure with the number of errors. Only a run that reached a verdict has it.</summary>
+    public const string ErrorsFigure = "errors";
+
     public static JobKind<CheckJob> Kind { get; } =
         new(
             "check",

@@ -34,6 +34,9 @@ public sealed record CatalogFacts
     /// <inheritdoc cref="SnapshotLine.PathConsistency"/>
     public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.Devices"/>
+    public IReadOnlyDictionary<string, string>? Devices { get; init; }
+
     /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
     public static CatalogFacts? Of(SnapshotLine line) =>
         line.Consistency is null
@@ -50,6 +53,7 @@ public sealed record CatalogFacts
                 Volumes = line.Volumes,
                 Excludes = line.Excludes ?? [],
                 PathConsistency = line.PathConsistency,
+                Devices = line.Devices,
             };
 
     /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>

@@ -37,7 +37,7 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
             foreach (var problem in report.Problems) talk.Log(problem.ToString());
             var errors = report.Problems.Where(problem => problem.Kind == ProblemKind.Error).ToList();
             var figures = ImmutableSortedDictionary<string, long>.Empty.Add("snapshots", report.Snapshots).Add("packs", report.Packs).Add("packsRead", report.PacksRead).Add("packsTrusted", report.PacksTrusted)
-                .Add("bytesRead", report.BytesRead).Add("errors", errors.Count).Add("bytesUnused", report.UnusedBytes ?? 0).Add("milliseconds", (long)time.GetElapsedTime(started).TotalMilliseconds);
+                .Add("bytesRead", report.BytesRead).Add(CheckJob.ErrorsFigure, errors.Count).Add("bytesUnused", report.UnusedBytes ?? 0).Add("milliseconds", (long)time.GetElapsedTime(started).TotalMilliseconds);
             return report.IsSound
                 ? new WorkerMessage.Result(Completed: true, string.Create(CultureInfo.InvariantCulture, $"no errors in {Plural.Of(report.Snapshots, "snapshot")} and {Plural.Of(report.Packs, "pack")}, of which {Plural.Of(report.PacksRead, "was", "were")} read"), Figures: figures)
                 : new WorkerMessage.Result(Completed: false, $"the vault is damaged: {string.Join("; ", errors.Take(ProblemsTold).Select(error => error.ToString().TrimEnd('.')))}{(errors.Count > ProblemsTold ? $"; and {errors.Count - ProblemsTold} more" : "")}", ErrorClass.Permanent, Figures: figures);

@@ -21,6 +21,8 @@ import { When } from '../parts/When';
 const touches = ['/coverage', '/overview', '/alerts'];
 const tones = { gap: 'bad', accepted: 'warn', protected: 'ok' } as const;
 const urgency = { gap: 0, accepted: 1, protected: 2 };
+const needsVault = (item: CoverageItem) =>
+  item.gaps.some((gap) => !gap.accepted && gap.command.includes('location=LOCATION'));
 const choices = [
   { name: 'status', label: 'Status', of: statusOf },
   { name: 'kind', label: 'Kind', of: (item: CoverageItem) => item.kind },
@@ -66,6 +68,12 @@ export function Coverage() {
           {warning}
         </Alert>
       ))}
+      {data?.items.some(needsVault) && (
+        <Alert color="yellow" variant="outline">
+          Some gaps need a new vault outside the nodes. <Link to="/vaults">Create it</Link> once, or replace LOCATION in
+          one command. The other commands then use that vault.
+        </Alert>
+      )}
       <div className="panel">
         <DataTable<CoverageItem>
           label="Coverage"
