@@ -52,6 +52,7 @@ public sealed class FirstUseTests
 
     // script(1) provides the terminal.
     [Fact]
+    [Slow]
     public async Task A_terminal_is_asked_before_a_restore_job_overwrites_again()
     {
         var output = await ProductShell.RunAsync(

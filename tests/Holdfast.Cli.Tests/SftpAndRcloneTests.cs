@@ -35,6 +35,7 @@ public sealed class SftpAndRcloneTests
     [RootTheory]
     [InlineData("sftp:root@nas:$PWD/vault")]
     [InlineData("rclone:disk:$PWD/vault")]
+    [Slow]
     public Task Restic_reads_what_was_written_and_the_reverse(string location) =>
         RunAsync(
             $"""
@@ -53,6 +54,7 @@ public sealed class SftpAndRcloneTests
 
     // script(1) provides the terminal, so ^C signals the whole foreground process group.
     [RootFact]
+    [Slow]
     public Task Only_a_terminal_is_asked_about_a_host_key_and_ctrl_c_releases_the_lock() =>
         RunAsync(
             """

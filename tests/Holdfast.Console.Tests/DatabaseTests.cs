@@ -28,6 +28,7 @@ public sealed class DatabaseTests(Browser browser)
     };
 
     [ConsoleFact]
+    [Slow]
     public async Task A_database_is_inspected_edited_and_promoted_by_force_after_its_loss_is_confirmed()
     {
         await using var window = await browser.SignedInAsync();

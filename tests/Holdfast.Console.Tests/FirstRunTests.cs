@@ -21,6 +21,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [ConsoleFact]
+    [Slow]
     public async Task A_file_is_restored_within_twenty_steps_and_the_sheet_alone_opens_the_vault()
     {
         var content = RandomNumberGenerator.GetBytes(100_000);

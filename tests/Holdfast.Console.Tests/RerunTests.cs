@@ -8,6 +8,7 @@ namespace Holdfast.Console.Tests;
 public sealed class RerunTests(Browser browser)
 {
     [ConsoleFact]
+    [Slow]
     public async Task A_restore_job_overwrites_again_only_after_a_confirmation()
     {
         await using var vault = await KnownVault.CreateAsync(browser.Service, "rerun");

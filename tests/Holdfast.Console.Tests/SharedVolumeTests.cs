@@ -17,6 +17,7 @@ public sealed class SharedVolumeTests(Browser browser)
     private volatile ClusterVolume _volume = SampleVolume.Degraded;
 
     [ConsoleFact]
+    [Slow]
     public async Task A_volume_is_inspected_and_put_into_maintenance_after_the_affected_roles_are_shown()
     {
         await using var window = await browser.SignedInAsync();

@@ -82,6 +82,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task An_administrator_sets_a_node_and_a_viewer_sees_it_and_can_change_nothing()
     {
         var node = (await browser.Service.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()!;
@@ -151,6 +152,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task What_needs_a_second_person_is_asked_for_by_one_and_approved_by_another()
     {
         const string Password = "four eyes see more";
@@ -466,6 +468,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task What_was_typed_outlives_the_session()
     {
         await using var window = await browser.SignedInAsync();

@@ -29,6 +29,7 @@ public sealed class HydrationModelTests
     }
 
     [RootFact]
+    [Slow]
     public async Task Fio_verifies_its_writes_during_and_after_hydration()
     {
         using var lab = await InstantLab.BackedUpAsync(16 << 20, 16 << 20);

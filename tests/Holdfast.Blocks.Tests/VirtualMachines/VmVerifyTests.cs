@@ -48,6 +48,7 @@ public sealed class VmVerifyTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(BrokenGuests))]
+    [Slow]
     public async Task A_broken_guest_fails_with_the_cause(string guest, string cause)
     {
         await _workspace.BackUpBiosGuestAsync(guest);

@@ -65,6 +65,7 @@ public sealed class InstalledPostgresTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task Verification_and_dumps_cope_with_timeouts_temporary_tables_partitions_and_odd_names()
     {
         const string Name = "port=1 it's";

@@ -42,6 +42,7 @@ public sealed class CompletionTests
     [InlineData("zsh")]
     [InlineData("fish")]
     [Tier(Tier.Integration)]
+    [Slow]
     public Task The_Tab_key_completes_commands_values_and_files(string shell) =>
         ProductShell.RunAsync(
             $$"""

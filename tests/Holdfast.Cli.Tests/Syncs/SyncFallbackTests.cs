@@ -31,6 +31,7 @@ public sealed class SyncFallbackTests
 
     // A user namespace has no fanotify, and its own limit on inotify watches.
     [RootFact]
+    [Slow]
     public Task Directories_past_the_watch_limit_are_polled_and_the_sysctl_is_named() =>
         IsolatedShell.RunAsync(
             """

@@ -19,6 +19,7 @@ public sealed class BackupResumeTests(WorkerFolder folder, ITestOutputHelper out
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Slow]
     public async Task An_attempt_after_a_kill_reads_at_most_64_MiB_again_and_its_snapshot_is_the_only_one(bool recorded)
     {
         var source = Directory.CreateDirectory(folder.In(recorded ? "quick" : "waiting")).FullName;

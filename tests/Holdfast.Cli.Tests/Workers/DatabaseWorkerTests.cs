@@ -11,6 +11,7 @@ namespace Holdfast.Cli.Tests.Workers;
 public sealed class DatabaseWorkerTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [Fact]
+    [Slow]
     public async Task Jobs_of_a_database_make_one_chain_wherever_its_server_runs_and_a_proof_job_starts_it()
     {
         using var server = PostgresServer.Create();

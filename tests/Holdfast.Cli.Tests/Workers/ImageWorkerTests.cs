@@ -13,6 +13,7 @@ public sealed class ImageWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     private const int Length = 128 * MiB;
 
     [RootFact]
+    [Slow]
     public async Task An_image_is_gone_on_with_from_its_checkpoint_and_the_next_run_reads_what_changed()
     {
         using var volume = LoopVolume.Xfs();

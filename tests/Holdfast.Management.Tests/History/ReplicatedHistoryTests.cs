@@ -75,6 +75,7 @@ public sealed class ReplicatedHistoryTests : CollectorWorld, IDisposable
 
     // Replication rule 7: a cancelled commit wait reports success, and its rows are lost at the failover.
     [Fact]
+    [Slow]
     public async Task A_commit_without_a_standby_is_an_outage_and_a_failover_loses_nothing()
     {
         using var standby = await _primary.StartStandbyAsync("b");

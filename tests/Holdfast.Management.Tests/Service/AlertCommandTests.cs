@@ -57,6 +57,7 @@ public sealed class AlertCommandTests(DevService dev)
     }
 
     [Fact]
+    [Slow]
     public async Task An_alert_is_listed_shown_acknowledged_and_muted()
     {
         await AlertAsync($"channel add refusing --command /bin/false --user {Environment.UserName}");

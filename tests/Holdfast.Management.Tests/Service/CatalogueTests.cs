@@ -12,6 +12,7 @@ public sealed class CatalogueTests(DevService dev) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Slow]
     public async Task A_vault_that_restic_made_is_listed_by_itself_once_it_is_known_and_says_how_old_that_is()
     {
         await File.WriteAllTextAsync(Path.Combine(_folder.Path, "key"), "a password");

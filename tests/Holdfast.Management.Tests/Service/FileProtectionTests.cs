@@ -87,6 +87,7 @@ public sealed class FileProtectionTests(DevService dev)
     [Theory]
     [InlineData("data", "/data/a")]
     [InlineData("data/a", "/data")]
+    [Slow]
     public async Task The_original_location_is_refused_only_for_relative_sources(string source, string selected)
     {
         await using var vault = await KnownVault.CreateAsync(dev, "relative");
@@ -138,6 +139,7 @@ public sealed class FileProtectionTests(DevService dev)
     }
 
     [Fact]
+    [Slow]
     public async Task A_run_that_could_not_read_a_file_is_incomplete_and_does_not_satisfy_the_RPO()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "unread");

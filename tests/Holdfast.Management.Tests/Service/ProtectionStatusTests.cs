@@ -10,6 +10,7 @@ public sealed class ProtectionStatusTests(DevService dev)
     private const string Alerts = "alerts?subject=vault:watched&rule=vault-unreachable";
 
     [Fact]
+    [Slow]
     public async Task A_missing_vault_a_paused_job_and_a_failed_backup_are_reported_until_they_are_fixed()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "watched");
@@ -42,6 +43,7 @@ public sealed class ProtectionStatusTests(DevService dev)
     }
 
     [Fact]
+    [Slow]
     public async Task A_vault_among_other_files_or_inside_its_own_item_is_warned_about()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "watched");

@@ -11,6 +11,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     private ApiClient Api => dev.Admin;
 
     [RootFact]
+    [Slow]
     public async Task A_target_keeps_its_changes_until_their_discard_is_confirmed()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "luns");
@@ -48,6 +49,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     }
 
     [RootFact]
+    [Slow]
     public async Task A_target_that_cannot_read_its_data_raises_an_alert_until_it_is_gone()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "damaged");
@@ -140,6 +142,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     }
 
     [Fact]
+    [Slow]
     public async Task An_error_of_the_declaration_names_the_keys_of_the_request()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "keys");

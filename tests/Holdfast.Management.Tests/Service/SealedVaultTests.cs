@@ -14,6 +14,7 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Slow]
     public async Task Its_password_is_used_by_every_job_and_is_never_lost_or_leaked()
     {
         using var agent = dev.OnSocket("agent.sock");

@@ -9,6 +9,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class SnapshotActTests(DevService dev)
 {
     [Fact]
+    [Slow]
     public async Task A_snapshot_is_tagged_held_released_forgotten_and_brought_back()
     {
         await using var vault = await WithSnapshotAsync("attic");

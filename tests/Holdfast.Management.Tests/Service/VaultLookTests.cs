@@ -8,6 +8,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class VaultLookTests(DevService dev)
 {
     [Fact]
+    [Slow]
     public async Task Files_are_found_snapshots_compared_and_a_vault_counted()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "looked-at");

@@ -42,6 +42,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task What_is_damaged_is_found_by_a_check_and_repaired_part_by_part()
     {
         await using var vault = await WithSnapshotsAsync("broken", 1);
@@ -58,6 +59,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task A_damaged_snapshot_is_removed_by_id_and_a_mistyped_tag_removes_nothing()
     {
         await using var vault = await WithSnapshotsAsync("torn", 2);
@@ -77,6 +79,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task A_password_is_added_used_and_the_old_one_removed_and_no_record_has_it()
     {
         await using var vault = await WithSnapshotsAsync("keyring", 1);
@@ -98,6 +101,7 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task A_file_comes_out_of_a_snapshot_whole_and_a_folder_as_an_archive()
     {
         await using var vault = await WithSnapshotsAsync("library", 1);

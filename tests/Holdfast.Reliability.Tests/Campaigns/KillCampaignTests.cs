@@ -10,6 +10,7 @@ public sealed class KillCampaignTests(ITestOutputHelper output)
     private static readonly int Moments = Tier.Rounds(inGate: 4, inArea: 50);
 
     [Fact]
+    [Slow]
     public async Task Killed_at_any_moment_no_completed_snapshot_is_harmed_and_the_next_run_cleans_up()
     {
         var seed = Environment.GetEnvironmentVariable("HOLDFAST_SEED") is { Length: > 0 } given ? int.Parse(given, CultureInfo.InvariantCulture) : Random.Shared.Next();

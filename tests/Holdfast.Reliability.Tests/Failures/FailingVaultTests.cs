@@ -97,6 +97,7 @@ public sealed class FailingVaultTests : IDisposable
     [Theory]
     [InlineData("backup")]
     [InlineData("restore")]
+    [Slow]
     public async Task A_server_that_goes_away_is_waited_for_and_then_told(string verb)
     {
         await _vault.InitAsync();

@@ -12,6 +12,7 @@ namespace Holdfast.Cli.Tests.Databases.Members;
 public sealed class ConfigurationTests
 {
     [RootFact]
+    [Slow]
     public async Task Managed_settings_stay_in_effect_whatever_the_user_configures()
     {
         await using var lab = await MemberLab.StartAsync();

@@ -123,6 +123,7 @@ public sealed class DataDirectoryTests
     }
 
     [RootFact]
+    [Slow]
     public async Task A_stopped_database_in_Debians_layout_is_adopted_with_its_settings_and_accounts()
     {
         await using var lab = await MemberLab.StartAsync();
@@ -210,6 +211,7 @@ public sealed class DataDirectoryTests
     }
 
     [RootFact]
+    [Slow]
     public async Task A_staged_database_becomes_the_first_copy_and_a_staged_backup_a_standby()
     {
         await using var lab = await MemberLab.StartAsync();

@@ -135,6 +135,7 @@ public sealed class FailoverTests
     }
 
     [RootFact]
+    [Slow]
     public async Task A_rewind_waits_for_the_checkpoint_and_an_interrupted_one_is_followed_by_a_clone()
     {
         await using var lab = await MemberLab.StartAsync();
@@ -189,6 +190,7 @@ public sealed class FailoverTests
     }
 
     [RootFact]
+    [Slow]
     public async Task A_rewind_reads_recycled_WAL_from_the_spool_and_every_diverged_directory_is_listed()
     {
         await using var lab = await MemberLab.StartAsync();

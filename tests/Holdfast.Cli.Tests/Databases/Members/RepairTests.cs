@@ -8,6 +8,7 @@ namespace Holdfast.Cli.Tests.Databases.Members;
 public sealed class RepairTests
 {
     [RootFact]
+    [Slow]
     public async Task A_copy_is_replaced_only_when_nothing_is_lost_or_it_was_discarded()
     {
         await using var lab = await MemberLab.StartAsync();
