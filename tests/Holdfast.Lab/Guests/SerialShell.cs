@@ -73,10 +73,29 @@ public sealed class SerialShell : IDisposable
 
     internal static async Task<SerialShell> ConnectAsync(string path)
     {
-        await Waiting.UntilAsync(() => File.Exists(path), TimeSpan.FromMinutes(1), $"qemu creates {path}");
+        // The file exists before qemu listens on it.
+        Socket? socket = null;
+        await Waiting.UntilAsync(
+            () => (socket = TryConnect(path)) is not null,
+            TimeSpan.FromMinutes(1),
+            $"qemu listens on {path}"
+        );
+        return new(socket!);
+    }
+
+    private static Socket? TryConnect(string path)
+    {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
-        return new(socket);
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return socket;
+        }
+        catch (SocketException)
+        {
+            socket.Dispose();
+            return null;
+        }
     }
 
     /// <summary>Waits for the shell. What is typed before it starts is lost.</summary>
