@@ -41,9 +41,13 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
         await AppliedAsync($"{Web}---\n{Policy("/srv/one", ", with: web")}");
         await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 1);
 
-        var planned = await AppliedAsync(Policy("/srv/two"), dryRun: true);
+        // The job list comes from the agent. A plan uses the service's copy of the cluster's state, which follows it.
+        await Wait.AssertAsync(async () =>
+        {
+            var planned = await AppliedAsync(Policy("/srv/two"), dryRun: true);
+            Assert.Equal(["create", "delete"], planned.GetProperty("changes").EnumerateArray().Select(change => change.GetProperty("action").GetString()!).Order(StringComparer.Ordinal));
+        });
 
-        Assert.Equal(["create", "delete"], planned.GetProperty("changes").EnumerateArray().Select(change => change.GetProperty("action").GetString()!).Order(StringComparer.Ordinal));
         Assert.Single(await NamesAsync("jobs"));
         await AppliedAsync(Policy("/srv/two"));
         await Wait.UntilAsync(async () => await NamesAsync("jobs") is [var only] && only.StartsWith("gold-srv-two", StringComparison.Ordinal));
