@@ -24,5 +24,5 @@ export default defineConfig(async () => ({
     },
   },
   server: { port: 7480, proxy: process.env.HOLDFAST_MOCK ? undefined : { '/api': service, '/openapi': service, '/health': service } },
-  test: { environment: 'node', include: ['src/**/*.test.ts', 'dev/**/*.test.ts'] },
+  test: { environment: 'node', pool: 'threads', isolate: false, include: ['src/**/*.test.ts', 'dev/**/*.test.ts'] },
 }));

@@ -30,6 +30,7 @@ public sealed class SourceListTests : IAsyncLifetime
     [InlineData("--files-from", @"\xff\xfet\x00/\x00c\x00\n\x00")] // UTF-16
     [InlineData("--files-from-verbatim", @"t/ space \nt/st*r\n\nt/#no\r\nt/bad\xff\xfe\n./t//c/../a\nt/b/.hidden")]
     [InlineData("--files-from-raw", @"t/new\nline\0t/bad\xff\xfe\0t/b\0t/b/x.txt\0")]
+    [Slow]
     public void What_is_stored_is_what_restic_stores(string option, string list)
     {
         Bash(Tree);

@@ -11,6 +11,7 @@ namespace Holdfast.Console.Tests;
 
 [Collection(BrowserCollection.Name)]
 [Tier(Tier.Integration), Area(Area.Management)]
+[Slow]
 public sealed class AlertChannelTests(Browser browser)
 {
     [ConsoleFact]

@@ -15,6 +15,7 @@ public sealed class PageTests(Browser browser)
     private static readonly Dictionary<string, string> Seen = new() { ["/snapshots"] = "Restore", ["/alerts"] = "broken", ["/coverage"] = "holdfast coverage protect", ["/things"] = "library", ["/jobs/broken"] = "Failed", ["/vaults"] = "archive", ["/policies"] = "library" };
 
     [ConsoleFact]
+    [Slow]
     public async Task Every_page_can_be_used_by_everybody()
     {
         var contents = await browser.ContentsAsync();

@@ -17,6 +17,7 @@ public sealed class ComparisonTests
     /// <summary>The operations follow from the seed. Which of them a fault interrupts depends on timing.</summary>
     [RootTheory]
     [MemberData(nameof(Seeds))]
+    [Slow]
     public async Task Random_operations_on_three_nodes_match_a_local_file_system_through_faults(
         string fileSystem,
         int seed

@@ -5,6 +5,7 @@ using Holdfast.Vault.Locks;
 namespace Holdfast.Blocks.Tests.Databases;
 
 [Tier(Tier.Integration), Area(Area.Instant)]
+[Slow]
 public sealed class InstantDatabaseRestoreTests(BackedUpDatabase backup) : IClassFixture<BackedUpDatabase>
 {
     private const string Notes = "select string_agg(id::text, ',' order by id) from notes";

@@ -9,6 +9,7 @@ using Holdfast.Testing;
 namespace Holdfast.Blocks.Tests.ImageFiles;
 
 [Tier(Tier.Integration), Area(Area.Instant)]
+[Slow]
 public sealed class InsideTests
 {
     // A GPT disk with ext4, XFS and LVM, copied while a synced file is only in the journals.

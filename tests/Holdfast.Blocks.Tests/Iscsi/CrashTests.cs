@@ -10,6 +10,7 @@ public sealed class CrashTests
     private const int Blocks = 128 * 1024;
 
     [RootFact]
+    [Slow]
     public async Task Kills_and_power_cuts_lose_no_flushed_write()
     {
         using var workspace = await Workspace.CreateAsync();

@@ -5,6 +5,7 @@ using static Holdfast.Blocks.Tests.VirtualMachines.TinyGuests;
 namespace Holdfast.Blocks.Tests.VirtualMachines;
 
 [Tier(Tier.Integration), Area(Area.Instant)]
+[Slow]
 public sealed class VmVerifyTests : IAsyncLifetime
 {
     private Workspace _workspace = null!;

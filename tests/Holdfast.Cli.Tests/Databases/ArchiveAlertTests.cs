@@ -9,6 +9,7 @@ using Holdfast.Management.Alerts.Sources;
 namespace Holdfast.Cli.Tests.Databases;
 
 [Tier(Tier.Integration), Area(Area.Backup)]
+[Slow]
 public sealed class ArchiveAlertTests(WorkerFolder folder) : IClassFixture<WorkerFolder>
 {
     [Fact]

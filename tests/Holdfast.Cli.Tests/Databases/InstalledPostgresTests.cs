@@ -5,6 +5,7 @@ namespace Holdfast.Cli.Tests.Databases;
 
 /// <summary>PostgreSQL as administrators install and configure it.</summary>
 [Tier(Tier.Integration), Area(Area.Backup)]
+[Slow]
 public sealed class InstalledPostgresTests : IDisposable
 {
     private readonly DebianSite _site = new();

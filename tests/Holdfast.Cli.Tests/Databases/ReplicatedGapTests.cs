@@ -11,6 +11,7 @@ public sealed class ReplicatedGapTests(WorkerFolder vault) : IClassFixture<Worke
     private readonly ReplicaSite _site = new(vault);
 
     [Fact]
+    [Slow]
     public async Task A_gap_behind_a_new_base_backup_is_reported_and_the_next_primary_fills_it()
     {
         var a = _site.Initialize("a");

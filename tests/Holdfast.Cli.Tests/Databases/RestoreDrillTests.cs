@@ -23,6 +23,7 @@ public sealed class RestoreDrillTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _site.Dispose();
 
     [Fact]
+    [Slow]
     public async Task Every_archived_commit_survives_two_drills_and_the_loss_of_the_server()
     {
         await _site.CreateAsync();

@@ -4,6 +4,7 @@ using Holdfast.Testing;
 namespace Holdfast.Cli.Tests.Syncs;
 
 [Tier(Tier.Integration), Area(Area.Sync)]
+[Slow]
 public sealed class SyncLockingTests
 {
     // A write that succeeds before the lock is known changes nothing, and its own lock ends by itself.

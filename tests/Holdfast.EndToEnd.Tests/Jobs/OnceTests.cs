@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Jobs;
 /// <summary>What the simulation says of jobs (<c>JobStorm</c>), said of real processes. HOLDFAST_LONG=1 strikes 200 times; HOLDFAST_SEED repeats a run's choices (moments depend on the machine, too).</summary>
 [Collection(ShortLeases.Name)]
 [Slow]
-[Tier(Tier.Lab), Area(Area.Jobs)]
+[Tier(Tier.Lab), Area(Area.JobCampaigns)]
 public sealed class OnceTests(ThreeNodes lab, ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly int Blows = Tier.IsLong ? 200 : 4;

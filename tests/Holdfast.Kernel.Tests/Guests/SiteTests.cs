@@ -51,7 +51,7 @@ public sealed class SiteTests(ITestOutputHelper log)
 
     // One node, because a drill doubles the number of guests.
     [RootFact]
-    [Area(Area.DisasterGuests)]
+    [Area(Area.DisasterDrill)]
     public async Task A_drill_starts_the_database_beside_production() =>
         Assert.Equal("", await RunAsync(["run_drill"], "a"));
 

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Collecting;
 
 [Collection(PostgresCollection.Name)]
 [Tier(Tier.Integration), Area(Area.Management)]
+[Slow]
 public sealed class PostgresCollectorTests(PostgresServer server) : CollectorContract
 {
     private readonly string _schema = $"test_{Guid.NewGuid():n}";

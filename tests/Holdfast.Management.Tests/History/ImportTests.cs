@@ -17,6 +17,7 @@ namespace Holdfast.Management.Tests.History;
 
 [Collection(PostgresCollection.Name)]
 [Tier(Tier.Integration), Area(Area.Management)]
+[Slow]
 public sealed class PostgresImportTests(PostgresServer server) : ImportTests
 {
     protected override RepositoryOptions Options { get; } =

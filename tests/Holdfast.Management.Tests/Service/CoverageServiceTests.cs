@@ -8,6 +8,7 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class CoverageServiceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]
+    [Slow]
     public async Task A_gap_is_closed_by_its_command_and_opens_again_when_the_vault_is_damaged_or_the_snapshot_forgotten()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "office");

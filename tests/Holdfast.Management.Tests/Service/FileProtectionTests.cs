@@ -61,6 +61,7 @@ public sealed class FileProtectionTests(DevService dev)
     }
 
     [Fact]
+    [Slow]
     public async Task A_policy_run_that_missed_its_data_fails_and_is_partial_until_empty_is_allowed()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "emptied");
@@ -119,6 +120,7 @@ public sealed class FileProtectionTests(DevService dev)
     }
 
     [Fact]
+    [Slow]
     public async Task A_run_that_missed_its_data_does_not_satisfy_the_RPO()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "missed");

@@ -133,6 +133,7 @@ public sealed class SecondPersonTests(DevService dev) : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_snapshot_is_forgotten_when_somebody_else_agrees()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "loft");

@@ -41,6 +41,7 @@ public sealed class PatternRefereeTests(ResticVault vault)
     [InlineData("--exclude-if-present", ".nobackup")]
     [InlineData("--exclude-if-present", "CACHEDIR.TAG:other")]
     [InlineData("--exclude-larger-than", "2k")]
+    [Slow]
     public async Task What_is_left_out_is_what_restic_leaves_out(params string[] options)
     {
         var folder = vault.NewFolder("patterns");

@@ -13,6 +13,7 @@ namespace Holdfast.Protection.Tests.Volumes;
 
 /// <summary>An image file on a real XFS, into a real vault, judged by restic.</summary>
 [Tier(Tier.Integration), Area(Area.Backup)]
+[Slow]
 public sealed class VolumeBackupTests : IAsyncLifetime, IDisposable
 {
     private readonly LoopVolume _volume = LoopVolume.Xfs();

@@ -4,6 +4,7 @@ namespace Holdfast.Reliability.Tests.Failures;
 
 /// <summary>A disk that is full or read-only, and a vault that goes away: one clear error, and the vault is whole afterwards.</summary>
 [Tier(Tier.Integration), Area(Area.Backup)]
+[Slow]
 public sealed class FailingVaultTests : IDisposable
 {
     private static readonly TimeProvider Clock = TimeProvider.System;

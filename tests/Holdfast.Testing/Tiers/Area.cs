@@ -17,6 +17,9 @@ public static class Area
     /// <summary>Schedules, job workers and client machines.</summary>
     public const string Jobs = "jobs";
 
+    /// <summary>Scheduled jobs whose owners fail around their due times.</summary>
+    public const string JobCampaigns = "job-campaigns";
+
     /// <summary>Seeded cluster simulations.</summary>
     public const string Simulation = "simulation";
 
@@ -56,8 +59,11 @@ public static class Area
     /// <summary>Lost nodes, lost sites and drills, with containers as nodes.</summary>
     public const string DisasterSite = "disaster-site";
 
-    /// <summary>Lost storage, a lost site and a drill, with emulated guests as nodes.</summary>
+    /// <summary>Lost storage and a lost site, with emulated guests as nodes.</summary>
     public const string DisasterGuests = "disaster-guests";
+
+    /// <summary>A drill beside production, with emulated guests as nodes.</summary>
+    public const string DisasterDrill = "disaster-drill";
 
     /// <summary>The replacement, loss and failback of a node, with emulated guests as nodes.</summary>
     public const string DisasterNodes = "disaster-nodes";

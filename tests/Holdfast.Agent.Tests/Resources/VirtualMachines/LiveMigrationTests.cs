@@ -15,6 +15,7 @@ using Node = Holdfast.Agent.Tests.Resources.VirtualMachines.GuestCluster.GuestNo
 namespace Holdfast.Agent.Tests.Resources.VirtualMachines;
 
 [Tier(Tier.Integration), Area(Area.Volumes)]
+[Slow]
 public sealed class LiveMigrationTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly GuestCluster _cluster = new();

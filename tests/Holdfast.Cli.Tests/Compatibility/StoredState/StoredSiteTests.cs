@@ -58,6 +58,7 @@ public sealed class StoredSiteTests(SiteSandbox site) : IClassFixture<SiteSandbo
         );
 
     [Postgres15Fact]
+    [Slow]
     public Task An_unfinished_recovery_still_holds_its_role_and_resumes_at_its_second_step() =>
         site.RunAsync(
             """

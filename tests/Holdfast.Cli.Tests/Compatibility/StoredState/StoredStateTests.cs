@@ -56,6 +56,7 @@ public sealed partial class StoredStateTests : IDisposable
     }
 
     [RootFact]
+    [Slow]
     public async Task A_vault_is_intact_and_restores_its_trees_and_images()
     {
         await RunAsync(
@@ -76,6 +77,7 @@ public sealed partial class StoredStateTests : IDisposable
     }
 
     [Postgres15Fact]
+    [Slow]
     public Task A_database_recovers_to_the_end_of_its_WAL_and_to_an_earlier_position() =>
         RunAsync(
             """
