@@ -53,6 +53,9 @@ internal sealed record DemoOptions
     /// <summary>Gets the faults of the scenario <c>database-faults</c>.</summary>
     public required Campaign.CampaignPlan Campaign { get; init; }
 
+    /// <summary>Gets how long the scenario <c>mixed</c> injects faults.</summary>
+    public TimeSpan Duration { get; init; }
+
     /// <summary>Gets the folder of the checkout: <c>dist</c> and <c>samples</c> are in it.</summary>
     public required string Root { get; init; }
 }

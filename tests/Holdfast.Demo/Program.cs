@@ -31,12 +31,17 @@ count.Validators.Add(result =>
 {
     if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value < 1) result.AddError("--count must be at least 1");
 });
-var seed = new Option<int?>("--seed") { Description = "The seed that selects the faults of database-faults. The default is random." };
+var seed = new Option<int?>("--seed") { Description = "The seed that selects the faults of database-faults and mixed. The default is random." };
+var minutes = new Option<int>("--minutes") { Description = "How long mixed injects faults.", DefaultValueFactory = _ => 3 };
+minutes.Validators.Add(result =>
+{
+    if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value is < 1 or > 45) result.AddError("--minutes must be from 1 to 45"); // A job keeps 50 runs, and each is restored.
+});
 var kinds = new Option<string[]>("--kind") { Description = "Limit database-faults to this kind of fault. Can be repeated." };
 kinds.AcceptOnlyFromAmong([.. CampaignFaults.All.Keys]);
 var root = new Option<string>("--root") { Description = "The directory of the checkout.", DefaultValueFactory = _ => Directory.GetCurrentDirectory() };
 
-var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, scenario, store, runs, json, table, keep, profile, leader, count, seed, kinds, root };
+var command = new RootCommand("Builds a cluster from namespaces on this machine, injects faults and measures the outage that clients see.") { faults, scenario, store, runs, json, table, keep, profile, leader, count, seed, minutes, kinds, root };
 command.Validators.Add(result =>
 {
     if (result.GetResult(faults) is not { Implicit: false } || result.GetValue(faults) is "all" or "stalls") return; // Then those without a meaning are left out, which is said.
@@ -50,7 +55,9 @@ command.Validators.Add(result =>
     Option[] forFaults = [faults, store, runs, table, keep, leader];
     if (result.GetResult(scenario) is not null && forFaults.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } other)
         result.AddError($"--scenario cannot be combined with {other.Name}");
-    Option[] forCampaign = [count, seed, kinds];
+    var isMixed = result.GetResult(scenario)?.Tokens is [{ Value: MixedScenario.ScenarioName }];
+    if (!isMixed && result.GetResult(minutes) is { Implicit: false }) result.AddError($"--minutes needs --scenario {MixedScenario.ScenarioName}");
+    Option[] forCampaign = isMixed ? [count, kinds] : [count, seed, kinds];
     if (result.GetResult(scenario)?.Tokens is not [{ Value: DatabaseFaultsScenario.ScenarioName }] && forCampaign.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } stray)
         result.AddError($"{stray.Name} needs --scenario {DatabaseFaultsScenario.ScenarioName}");
 });
@@ -67,6 +74,7 @@ command.SetAction(async (parsed, cancellationToken) =>
         Store = parsed.GetValue(store),
         Leader = parsed.GetValue(leader),
         Campaign = new(parsed.GetValue(seed) ?? Random.Shared.Next(), parsed.GetValue(count), parsed.GetValue(kinds) ?? []),
+        Duration = TimeSpan.FromMinutes(parsed.GetValue(minutes)),
         Root = Path.GetFullPath(parsed.GetValue(root)!),
     };
     try

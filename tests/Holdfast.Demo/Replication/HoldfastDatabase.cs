@@ -10,10 +10,10 @@ namespace Holdfast.Demo.Replication;
 /// <summary>A replicated role with default settings, operated through the command line.</summary>
 internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluster.Lab), IManagedDatabase
 {
+    public const string Role = "orders";
     public const string DataDirectory = $"{DataMount}/holdfast/{Role}";
     public const string CreateCommand = $"database create {Role} --nodes a,b,c --address {Address}/24";
 
-    private const string Role = "orders";
     private const string Address = "10.77.0.101";
 
     public override IPAddress FloatingAddress { get; } = IPAddress.Parse(Address);

@@ -33,7 +33,7 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
 
     public IRecordWriter Writer => writer;
 
-    public static async Task ApplyPolicyAsync(LabCluster cluster, LabHost host)
+    public static async Task ApplyPolicyAsync(LabCluster cluster, LabHost host, string every = "1h")
     {
         await Waiting.UntilAsync(
             async () => (await cluster.TryCommandAsync(host, "policy", "list")).ExitCode == 0,
@@ -49,7 +49,7 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
             holdfast vault set {Vault} location={SharedDirectory}/vault passwordFile={SharedDirectory}/password
             """
         );
-        await cluster.ApplyAsync(host, Policy);
+        await cluster.ApplyAsync(host, Policy.Replace("every 1h", $"every {every}", StringComparison.Ordinal));
     }
 
     public static async Task<PolicyBackups> FindAsync(LabCluster cluster, LabHost host, IRecordWriter writer)

@@ -7,4 +7,9 @@ internal sealed record ScenarioResult(TimeSpan Recovery, int AcknowledgedLost, i
 {
     /// <summary>Gets the measurements that only this scenario has, by their JSON names.</summary>
     public IReadOnlyDictionary<string, double> Figures { get; init; } = new Dictionary<string, double>();
+
+    /// <summary>Gets the other checks that failed.</summary>
+    public IReadOnlyList<string> Failures { get; init; } = [];
+
+    public bool HasPassed => this is { AcknowledgedLost: 0, DoubleActive: 0, Failures: [] };
 }

@@ -13,7 +13,7 @@ internal static class ScenarioRun
             .Select(type => (IScenario)Activator.CreateInstance(type)!)
             .ToDictionary(scenario => scenario.Name);
 
-    /// <returns>The exit code: 1 if a write was lost or two nodes were active.</returns>
+    /// <returns>The exit code: 1 if a write was lost, two nodes were active or another check failed.</returns>
     public static async Task<int> RunAsync(string name, DemoOptions options)
     {
         if (await LabRequirements.CheckAsync(withServices: true) is { } problem)
@@ -23,6 +23,8 @@ internal static class ScenarioRun
         await using (var site = await ScenarioSite.CreateAsync(options, All[name]))
             result = await All[name].RunAsync(site);
 
+        foreach (var failure in result.Failures)
+            await Console.Error.WriteLineAsync($"error: {failure}");
         var recoveryMs = Math.Round(result.Recovery.TotalMilliseconds, 1);
         var json = new JsonObject
         {
@@ -33,12 +35,14 @@ internal static class ScenarioRun
         };
         foreach (var (figure, value) in result.Figures)
             json[figure] = value;
+        if (result.Failures.Count > 0)
+            json["failures"] = new JsonArray([.. result.Failures.Select(failure => JsonValue.Create(failure))]);
         Console.WriteLine(
             options.Json
                 ? json.ToJsonString()
                 : $"{name}: client's outage {recoveryMs} ms, acknowledged lost {result.AcknowledgedLost}, "
                     + $"double active {result.DoubleActive}"
         );
-        return result is { AcknowledgedLost: 0, DoubleActive: 0 } ? 0 : 1;
+        return result.HasPassed ? 0 : 1;
     }
 }

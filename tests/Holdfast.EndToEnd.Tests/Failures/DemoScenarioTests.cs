@@ -48,22 +48,45 @@ public sealed class DemoScenarioTests
     public Task A_replicated_database_keeps_every_commit_and_one_primary_through_100_random_faults() =>
         AssertLosesNothingAsync("database-faults", profile: "standard");
 
+    // A node that has a shared volume attached cannot suspend, so a stall restarts its roles (ADR 86).
+    [ClusterFact]
+    [Slow]
+    public async Task All_features_together_pass_three_minutes_of_faults_except_for_restarts_after_a_stall()
+    {
+        var (demo, result) = await RunAsync("mixed", "standard", "--minutes", "3", "--seed", "1");
+
+        var failures = result.TryGetProperty("failures", out var listed) ? listed.GetArrayLength() : 0;
+        Assert.True(failures == result.GetProperty("stallRestarts").GetInt32(), demo.Errors);
+    }
+
     private static async Task AssertLosesNothingAsync(string scenario, string profile = "wan")
+    {
+        var (demo, _) = await RunAsync(scenario, profile);
+
+        Assert.True(demo.ExitCode == 0, demo.Output + demo.Errors);
+    }
+
+    private static async Task<(ProcessResult Demo, JsonElement Result)> RunAsync(
+        string scenario,
+        string profile,
+        params string[] options
+    )
     {
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
         var output = AppContext.BaseDirectory.Replace("Holdfast.EndToEnd.Tests", "Holdfast.Demo");
         string[] arguments = [Path.Join(output, "holdfast-demo.dll"), "--root", Repository.Root, "--json"];
         // The demo's own profile has leases of under a second, which a busy machine cannot keep.
         var demo = await TestProcess.RunAsync(
-            new(dotnet, [.. arguments, "--profile", profile, "--scenario", scenario]),
+            new(dotnet, [.. arguments, "--profile", profile, "--scenario", scenario, .. options]),
             limit: TimeSpan.FromMinutes(40)
         );
 
-        Assert.True(demo.ExitCode == 0, demo.Output + demo.Errors);
+        Assert.True(demo.Output.Length > 0, demo.Errors);
         var result = JsonSerializer.Deserialize<JsonElement>(demo.Output.TrimEnd().Split('\n')[^1]);
         Assert.Equal(scenario, result.GetProperty("scenario").GetString());
         Assert.True(result.GetProperty("recoveryMs").GetDouble() > 0);
         Assert.Equal(0, result.GetProperty("acknowledgedLost").GetInt32());
         Assert.Equal(0, result.GetProperty("doubleActive").GetInt32());
+        return (demo, result);
     }
 }
