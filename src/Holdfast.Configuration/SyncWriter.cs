@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using YamlDotNet.Core.Events;
@@ -91,7 +92,7 @@ public static class SyncWriter
             placement.Add("required", List(role.PossibleOwners));
         if (placement.Children.Count > 0)
             node.Add("placement", placement);
-        if (role.Failback != Failback.Never)
+        if (role.Failback != JobRoles.DefaultFailback(role))
             node.Add("failback", PolicyText.Format(role.Failback));
         if (role.Desired != DesiredState.Online)
             node.Add("desired", PolicyText.Format(role.Desired));

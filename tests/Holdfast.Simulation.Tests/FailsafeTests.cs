@@ -66,6 +66,18 @@ public sealed class FailsafeTests
 
     [Theory]
     [MemberData(nameof(Profiles))]
+    public void An_owner_that_is_told_of_the_takeover_kills_its_frozen_role(string profile) =>
+        Play(profile, async (simulation, cluster) =>
+        {
+            var limit = TimingProfile.Find(profile).LeaseDuration;
+            cluster["a"].Store.Cut();
+            await simulation.Until(() => cluster.RunsOn("r1") is "b" or "c", limit * 3, "another node has the role");
+
+            await simulation.Until(() => cluster.Expiries == 1, limit / 4, "the former owner's incarnation ends");
+        });
+
+    [Theory]
+    [MemberData(nameof(Profiles))]
     public void Promises_resume_a_role_before_the_store_is_back(string profile) =>
         Play(profile, async (simulation, cluster) =>
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -40,9 +41,10 @@ internal static class JobDeclaration
         var (path, inner) = ($"roles.{name}", $"roles.{name}.resources.{Resource}");
         reading.Give(path, root);
         var usual = new RoleSpec { Name = new RoleName(name) };
-        var role = Place(fields, usual with { PossibleOwners = DeclarationReader.ReadNodes(fields, "possible-owners", reading) }, reading) with
+        var role = Place(fields, usual with { PossibleOwners = DeclarationReader.ReadNodes(fields, "possible-owners", reading) }, reading);
+        role = role with
         {
-            Failback = fields.TakeParsed("failback", usual.Failback, PolicyText.ReadFailback),
+            Failback = fields.TakeParsed("failback", JobRoles.DefaultFailback(role), PolicyText.ReadFailback),
             Weight = fields.TakeNumber("weight", usual.Weight),
             Priority = fields.TakeNumber("priority", usual.Priority),
             Desired = fields.TakeParsed("desired", usual.Desired, DeclarationReader.ReadDesired),

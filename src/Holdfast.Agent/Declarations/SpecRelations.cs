@@ -25,6 +25,7 @@ public static class SpecRelations
             CheckNames(role, "anti-affinity", role.AntiAffinity.Where(IsJudged), byName, problems);
             problems.AddRange(DatabaseRelations.Validate(role, all, isComplete));
             problems.AddRange(VolumeRelations.Validate(role, byName, isComplete));
+            problems.AddRange(DeviceRelations.Validate(role, all));
             if (Circle(role, byName) is { } circle)
             {
                 problems.Add(new($"roles.{role.Name}.affinity", $"the affinity rules form a cycle: {string.Join(" → ", circle)}; remove one of them."));

@@ -1,5 +1,6 @@
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -93,7 +94,7 @@ public static class SpecValidator
             problems.Add(new($"{root}.failback", "has times, but only window takes times."));
         }
 
-        if (failback.Policy == FailbackPolicy.WhenIdle && role.Resources.All(resource => resource.Idle is null))
+        if (failback.Policy == FailbackPolicy.WhenIdle && !role.IsJobOnly() && role.Resources.All(resource => resource.Idle is null))
             problems.Add(new($"{root}.failback", "is when-idle, but no resource has an idle probe; add one, such as idle: { command: [/usr/local/bin/is-idle] }."));
         if (role.Quarantine is { } quarantine) CheckDuration(quarantine, TimeSpan.FromMinutes(1), Longest, $"{root}.quarantine", "it", problems);
         if (role.Resources.Length > 0 && role.Resources.All(resource => resource.NonCritical)) problems.Add(new($"{root}.resources", "no resource is critical, so the role could never fail; remove critical: false from at least one."));

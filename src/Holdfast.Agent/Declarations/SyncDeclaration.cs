@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Agent.Jobs;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
@@ -62,9 +63,10 @@ internal static class SyncDeclaration
             reading.Give($"roles.{name}.desired", root);
 
         var (properties, isMonitor) = ReadJobKeys(fields, reading);
-        var role = JobDeclaration.Place(fields, new RoleSpec { Name = new RoleName(name) }, reading) with
+        var role = JobDeclaration.Place(fields, new RoleSpec { Name = new RoleName(name) }, reading);
+        role = role with
         {
-            Failback = fields.TakeParsed("failback", Failback.Never, PolicyText.ReadFailback),
+            Failback = fields.TakeParsed("failback", JobRoles.DefaultFailback(role), PolicyText.ReadFailback),
             Desired = fields.TakeParsed("desired", DesiredState.Online, DeclarationReader.ReadDesired),
             Sync = ReadSpec(fields, isMonitor, reading),
             Resources =

@@ -17,6 +17,8 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
     private readonly DocumentStore _documents = new(node.Local.RetryingRegistry);
     private readonly Lazy<Forwarder> _forwarder = new(() => new Forwarder(node.Local.Keys, node.Options));
 
+    public CachedAlertSettings AlertSettings { get; } = new(node.Local);
+
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(DocumentApi.List, http => _documents.ListAsync(http.RequestAborted));
@@ -73,7 +75,9 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
     }
 
     private async Task<ManagementSecret> GetSecretAsync(HttpContext http) =>
-        new(await secrets.FindAsync(SecretName(http), http.RequestAborted));
+        new(
+            AlertSettings.FindSecret(SecretName(http)) ?? await secrets.FindAsync(SecretName(http), http.RequestAborted)
+        );
 
     private async Task<string> PutSecretAsync(HttpContext http, ManagementSecret secret)
     {
@@ -81,12 +85,11 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
         return secret.Value is null ? "The secret was deleted." : "The secret was encrypted and saved.";
     }
 
-    // The prefix keeps the cluster's other secrets out of reach.
     private static string SecretName(HttpContext http)
     {
         var name = Part(http, "name");
         EntityName.Require(name, "secret");
-        return "management." + name;
+        return CachedAlertSettings.SecretPrefix + name;
     }
 
     private Task ForwardAsync(HttpContext http)

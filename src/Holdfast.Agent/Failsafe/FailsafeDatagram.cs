@@ -14,6 +14,9 @@ namespace Holdfast.Agent.Failsafe;
 /// <param name="Answer">The answer.</param>
 internal sealed record FailsafeDatagram(Guid Id, string From, string To, FailsafeRequest? Request, PromiseAnswer Answer)
 {
+    /// <summary>Gets the sender's system time in an answer; null in a request and from an older build.</summary>
+    public DateTimeOffset? SystemTime { get; init; }
+
     /// <summary>Derives the signing key, so that the cluster key itself serves one purpose only.</summary>
     public static byte[] DeriveKey(byte[] clusterKey) =>
         HKDF.Expand(

@@ -26,6 +26,9 @@ internal sealed class PromiseExchange(
     /// <summary>Gets why the last round of requests failed; null when it did not.</summary>
     public string? Problem { get; private set; }
 
+    // A watch can hang without an error, so an overdue renewal counts as well.
+    private bool ReachesStore => feed.Trouble is null && !(keeper.Promises.OverdueIn(clock.Now) <= TimeSpan.Zero);
+
     /// <summary>Asks for promises whenever they are needed, until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -52,6 +55,8 @@ internal sealed class PromiseExchange(
         request.Kind switch
         {
             FailsafeRequestKind.Ping => PromiseAnswer.Granted,
+            FailsafeRequestKind.Quorum => ReachesStore ? PromiseAnswer.StoreAvailable : PromiseAnswer.Granted,
+            FailsafeRequestKind.Promise when HasEnded(sender, request.Incarnation) => PromiseAnswer.Ended,
             FailsafeRequestKind.Promise => Promise(sender, request.Roster),
             FailsafeRequestKind.Replace => keeper.Promises.TryAllowReplacement(
                 sender,
@@ -72,8 +77,14 @@ internal sealed class PromiseExchange(
             PromiseAnswer.TakeoverPending => $"{peer} has started a failover",
             PromiseAnswer.Restarted => $"{peer} restarted or has no lease",
             PromiseAnswer.RosterDiffers => $"{peer} has seen a membership change",
+            PromiseAnswer.Ended => $"{peer} reports that this node's lease has ended",
             _ => $"{peer} does not answer",
         };
+
+    private bool HasEnded(NodeName owner, long incarnation) =>
+        incarnation > 0
+        && feed.Current?.View.Leases.GetValueOrDefault(owner).Value is { } lease
+        && (lease.Incarnation > incarnation || (lease.Incarnation == incarnation && lease.State == LeaseState.Ended));
 
     private PromiseAnswer Promise(NodeName owner, string digest)
     {
@@ -95,18 +106,17 @@ internal sealed class PromiseExchange(
             // No answer can extend the lease, but a request restarts the others' wait (leases rule 28).
             Problem = "a node was already down";
             foreach (var peer in terms.PromiserNames())
-                _ = network.AskAsync(peer, new(FailsafeRequestKind.Promise), terms.Duration, cancellationToken);
+                _ = AskAsync(network, peer, terms, digest: "", cancellationToken);
             return;
         }
 
         var askedAt = clock.Now;
-        var request = new FailsafeRequest(FailsafeRequestKind.Promise) { Roster = roster.Digest };
-        var own = Describe(node, Answer(node, request)); // This node may have sent a takeover too.
+        var own = Describe(node, Promise(node, roster.Digest)); // This node may have sent a takeover too.
         var others = await Task.WhenAll(
             terms
                 .PromiserNames()
                 .Select(async peer =>
-                    Describe(peer, await network.AskAsync(peer, request, terms.Duration, cancellationToken))
+                    Describe(peer, await AskAsync(network, peer, terms, roster.Digest, cancellationToken))
                 )
         );
         var problem = Problem = own ?? others.FirstOrDefault(refusal => refusal is not null);
@@ -120,6 +130,25 @@ internal sealed class PromiseExchange(
         {
             Problem = refused.Message;
         }
+    }
+
+    private async Task<PromiseAnswer> AskAsync(
+        IFailsafeNetwork network,
+        NodeName peer,
+        LeaseRecord terms,
+        string digest,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = new FailsafeRequest(FailsafeRequestKind.Promise)
+        {
+            Roster = digest,
+            Incarnation = terms.Incarnation,
+        };
+        var answer = await network.AskAsync(peer, request, terms.Duration, cancellationToken);
+        if (answer == PromiseAnswer.Ended)
+            await keeper.EndLostAsync(terms, $"node {peer} reports that its lease has ended", cancellationToken);
+        return answer;
     }
 
     /// <summary>The leases of this node and its promisers; null unless all are live (leases rule 24).</summary>

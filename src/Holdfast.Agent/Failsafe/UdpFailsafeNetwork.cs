@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Agent.Leases;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -12,14 +13,15 @@ namespace Holdfast.Agent.Failsafe;
 /// Carries failsafe requests over UDP on the node API's port number. TCP would still be backing off when the network
 /// returns (ADR 53). Each network has its own socket, so a dead one cannot fill the other's send buffer.
 /// </summary>
-internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecord?> findNode, TimeProvider time)
+internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecord?> findNode, ClusterClock time)
     : IFailsafeNetwork,
         IDisposable
 {
     /// <summary>The networks are numbered: 0 joins the nodes' addresses, 1 their second addresses.</summary>
     public const int Networks = 2;
 
-    private const int MaxDatagramBytes = 1200;
+    /// <summary>The size of a receive buffer.</summary>
+    public const int MaxDatagramBytes = 1200;
 
     private readonly Socket?[] _sockets = new Socket?[Networks];
     private readonly ConcurrentDictionary<(Guid Id, string Peer), TaskCompletionSource<PromiseAnswer>> _pending = new();
@@ -158,12 +160,19 @@ internal sealed class UdpFailsafeNetwork(NodeName self, Func<NodeName, NodeRecor
         if (datagram.To != self.Value || !EntityName.IsValid(datagram.From))
             return;
         if (datagram.Request is { } request)
+        {
+            var answer = Handler(new(datagram.From), request);
             Send(
                 socket,
-                new(datagram.Id, self.Value, datagram.From, null, Handler(new(datagram.From), request)),
+                new(datagram.Id, self.Value, datagram.From, null, answer) { SystemTime = time.SystemTime },
                 sender
             );
-        else if (_pending.TryGetValue((datagram.Id, datagram.From), out var answer))
-            answer.TrySetResult(datagram.Answer);
+        }
+        else if (_pending.TryGetValue((datagram.Id, datagram.From), out var pending))
+        {
+            if (datagram.SystemTime is { } peerTime)
+                time.Observe(new(datagram.From), peerTime);
+            pending.TrySetResult(datagram.Answer);
+        }
     }
 }

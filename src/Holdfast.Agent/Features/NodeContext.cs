@@ -15,7 +15,7 @@ internal sealed record NodeContext(
     ILeash Leash,
     EventJournal Journal,
     INodeClock Clock,
-    TimeProvider Time,
+    ClusterClock Time,
     ILoggerFactory Loggers
 )
 {

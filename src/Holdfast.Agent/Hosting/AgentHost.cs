@@ -43,7 +43,7 @@ public sealed class AgentHost : IAsyncDisposable
     private readonly SemaphoreSlim _membership = new(1, 1);
     private readonly TaskCompletionSource<NodeRuntime> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TimeProvider _time = TimeProvider.System;
+    private readonly ClusterClock _time = new(TimeProvider.System, NodeClock.Instance);
 
     private ILeash? _control;
     private CancellationTokenSource? _ending;

@@ -16,6 +16,9 @@ internal sealed record JobDeskContext(JobRegistry Jobs, ClusterFeed Feed, ILeash
     /// <summary>Gets the disks that are being unmounted here.</summary>
     public LeavingDisks Leaving { get; } = new();
 
+    /// <summary>Gets what says why this machine's clock cannot be trusted; it returns null when it can.</summary>
+    public Func<string?> ClockDoubt { get; init; } = () => null;
+
     /// <summary>Gets what reserves a role's disks for a backup's freeze; null where nothing can be frozen.</summary>
     public Func<RoleName, CancellationToken, Task<BackupFreeze>>? BeginFreeze { get; init; }
 }

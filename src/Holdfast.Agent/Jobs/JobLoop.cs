@@ -157,7 +157,7 @@ internal sealed partial class JobLoop
             return;
         }
 
-        var around = JobSurroundingsReading.Of(state.View, job, _resource.Node);
+        var around = JobSurroundingsReading.Of(state.View, job, _resource.Node, _desk.ClockDoubt());
         var leaving = LeavingOf(); // Known here before the cluster hears of it, and also when the disk only comes back to this node.
         if (leaving is not null) around = around with { Obstacle = leaving };
         switch (JobPlanner.Decide(job, ledger.Value, _worker?.Run, now, around))
@@ -169,6 +169,11 @@ internal sealed partial class JobLoop
                 var passed = await _desk.Jobs.PassAsync(Job, _owner, pass, now, _abandoned.Token);
                 foreach (var row in passed is JobOutcome.Recorded ? pass.Rows : []) Tell($"Run {row.Id} of {Noun} {Job} was {(row.State == JobState.Missed ? "missed" : "skipped")}: {row.Reason}.", row);
                 await RecordAsync(passed);
+                break;
+            case JobDecision.Rewind rewind:
+                var rewound = await _desk.Jobs.RewindAsync(Job, _owner, now, _abandoned.Token);
+                if (rewound is JobOutcome.Recorded) _desk.Journal.Add("job.rewound", $"The history of {Noun} {Job} reached {rewind.Ahead.UtcDateTime:yyyy-MM-dd HH:mm} UTC, so a clock was or is wrong. Its schedule continues from now.", Job.Value, epoch: _owner.Epoch.ToString());
+                await RecordAsync(rewound);
                 break;
             case JobDecision.Await due:
                 await RecordAsync(await _desk.Jobs.AwaitAsync(Job, _owner, due, now, _abandoned.Token));

@@ -11,6 +11,9 @@ internal enum FailsafeRequestKind
 
     /// <summary>Asks whether the sender may replace its lease from another boot (leases rule 25).</summary>
     Replace = 2,
+
+    /// <summary>Asks whether the node reaches the store. An older build answers without saying.</summary>
+    Quorum = 3,
 }
 
 /// <summary>A request between nodes that needs no cluster store.</summary>
@@ -18,6 +21,9 @@ internal sealed record FailsafeRequest(FailsafeRequestKind Kind)
 {
     /// <summary>Gets the digest of the store and the incarnations that the sender knows, for a promise.</summary>
     public string Roster { get; init; } = "";
+
+    /// <summary>Gets the incarnation that asks for a promise; 0 from an older build.</summary>
+    public long Incarnation { get; init; }
 
     /// <summary>Gets the revision of the lease to replace.</summary>
     public long Revision { get; init; }

@@ -52,6 +52,20 @@ internal sealed partial class LeaseKeeper
     /// <summary>Stops giving and using promises until the next acknowledged renewal.</summary>
     public void StopPromising() => Terms = null;
 
+    /// <summary>Kills the frozen roles of a lost lease, whose locks in other services block the next owner.</summary>
+    public async Task EndLostAsync(LeaseRecord terms, string reason, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Standing.Incarnation == terms.Incarnation)
+                await GiveUpAsync(terms.Incarnation, reason, cancellationToken);
+        }
+        catch (LeashRefusedException)
+        {
+            // The next incarnation has begun.
+        }
+    }
+
     /// <summary>Extends the deadline after every promiser granted a request (leases rule 21).</summary>
     /// <param name="terms">The lease for which they were asked.</param>
     /// <param name="askedAt">The time before the first request was sent.</param>

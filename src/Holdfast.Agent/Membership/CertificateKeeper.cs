@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Store;
 
@@ -82,7 +83,7 @@ internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Adm
     private double RestOfLife()
     {
         using var certificate = local.Keys!.LoadCertificate();
-        return (certificate.NotAfter.ToUniversalTime() - time.GetUtcNow()) / (certificate.NotAfter - certificate.NotBefore);
+        return (certificate.NotAfter.ToUniversalTime() - time.GetUtcNow()) / ClusterAuthority.NodeLifetime;
     }
 
     /// <summary>Revokes the certificate that was replaced, unless it is what the node still has: then the new one was lost on the way.</summary>

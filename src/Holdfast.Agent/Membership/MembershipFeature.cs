@@ -1,4 +1,5 @@
 using Holdfast.Agent.Etcd;
+using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
@@ -33,6 +34,7 @@ internal sealed class MembershipFeature : IAgentFeature
         );
         Admission = new Admission(node.Local, _member, _operations, ClusterKeys, node.Journal, node.Time);
         Certificates = new CertificateKeeper(node.Local, _keeper, Admission, node.Journal, node.Time);
+        Probe = new NodeProbe(node.Name, () => node.Local.Keys?.LoadClusterKey(), node.Time);
         MemberTrust = new MemberTrust(node.Local, _member, _operations);
         NodeSettings = new NodeSettingsOperations(
             _operations,
@@ -49,6 +51,8 @@ internal sealed class MembershipFeature : IAgentFeature
     public Admission Admission { get; }
 
     public CertificateKeeper Certificates { get; }
+
+    public NodeProbe Probe { get; }
 
     public MemberTrust MemberTrust { get; }
 
@@ -70,9 +74,15 @@ internal sealed class MembershipFeature : IAgentFeature
 
     public void MapEndpoints(NodeRoutes routes)
     {
-        new NodeEndpoints(_operations, Admission, Certificates, NodeSettings, _peers.ClientFor, _node.Journal).Map(
-            routes
-        );
+        new NodeEndpoints(
+            _operations,
+            Admission,
+            Certificates,
+            NodeSettings,
+            Probe,
+            _peers.ClientFor,
+            _node.Journal
+        ).Map(routes);
         new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
     }
 

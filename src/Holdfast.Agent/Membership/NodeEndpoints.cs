@@ -1,4 +1,5 @@
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
@@ -15,6 +16,7 @@ internal sealed class NodeEndpoints(
     Admission admission,
     CertificateKeeper certificates,
     NodeSettingsOperations settings,
+    NodeProbe probe,
     Func<NodeRecord, PeerClient?> clientFor,
     EventJournal journal
 )
@@ -58,6 +60,20 @@ internal sealed class NodeEndpoints(
 
     private async Task<string> ConfirmDownAsync(HttpContext http)
     {
+        var nodes = operations.Situation().View.Nodes.Values.Select(node => node.Value);
+        if (
+            await probe.FindAsync(nodes.Where(node => node.Name == http.Node()), http.RequestAborted)
+            is [var sighting, ..]
+        )
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "node.still-up",
+                $"Node {http.Node()} is running: it answers at {sighting.Address}.",
+                "Power it off and try again, or restore its connection to the cluster."
+            );
+        }
+
         await operations.ConfirmDownAsync(http.Node(), http.RequestAborted);
         return $"Node {http.Node()} is confirmed down; its roles can start on other nodes.";
     }

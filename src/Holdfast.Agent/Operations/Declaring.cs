@@ -148,6 +148,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             }
         }
 
+        problems.AddRange(await DeviceRelations.CheckOnNodeAsync(roles.Where(role => MayOwn(role, self, view)), roles, view, cancellationToken));
         return problems;
     }
 

@@ -53,7 +53,7 @@ internal sealed class PromotedDatabase(PostgresClusterStore store, PostgresOptio
             catch (HoldfastException failed)
             {
                 // Another node was faster, or it is not there yet: the next look shows.
-                if (failed.Code is not ("store.conflict" or "recover.not-needed" or "store.postgres-unreachable")) Tell(failed.Code, $"Recovery after the database failover has not succeeded yet: {failed.Message}");
+                if (failed.Code is not ("store.conflict" or "recover.not-needed" or "recover.cut-off" or "store.postgres-unreachable")) Tell(failed.Code, $"Recovery after the database failover has not succeeded yet: {failed.Message}");
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
+using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
@@ -21,7 +22,7 @@ namespace Holdfast.Agent.Recovery;
 /// Lets the cluster go on when the majority of its voters is gone for good: this voter's copy of the store begins anew as another
 /// store, with this node as its only voter (leases rule 17; docs/design/recovery.md). Until the last step nothing of the old store is changed.
 /// </summary>
-internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
+internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, NodeProbe probe, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
 {
     /// <summary>How long the store must have been silent: an election, or a member that starts, must not look like the end.</summary>
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);
@@ -54,6 +55,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
             var view = ViewBuilder.From(old);
             var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
             await tell($"read {origin}, {old.Records.Count} records as of revision {old.Revision}");
+            if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken); // Only now are the second addresses known.
 
             var lost = view.Nodes.Values.Select(node => node.Value)
                 .Where(node => node.Voter || backup?.Replacements.ContainsKey(node.Name.Value) == true)
@@ -104,6 +106,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         var old = await PostgresDatabase.ReadRefusedAsync(database, cancellationToken);
         if (ViewBuilder.From(old).Settings is not { } settings)
             throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", $"The database {database.Address} contains no cluster.", "Restore the database from a database backup, or create a new cluster and restore a configuration backup into it.");
+        if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, ViewBuilder.From(old), cancellationToken);
         var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
         if (local.Identity.Client && ViewBuilder.From(old).Leases.Values.Any(lease => lease.Value.Promisers is not null))
             throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} is a client and cannot end failsafe mode on the members.", "Run this command on a member.");
@@ -141,6 +144,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
             throw new HoldfastException(ErrorKind.Conflict, "recover.cut-off", $"The voter at {quorate} still has quorum; this node is partitioned from it.", $"Restore connectivity to {quorate}, ports {EtcdAddress.ClientPort} and {EtcdAddress.PeerPort}.");
         if (leftBehind.Explain(replacedAt) is { } without)
             throw new HoldfastException(ErrorKind.Conflict, "recover.locked-out", without, "If that cluster no longer exists, shut down the node at that address and try again.");
+        await SurvivorCheck.RequireNoneAsync(probe, local.Feed.Current?.View, cancellationToken);
     }
 
     private async Task EndIncarnationAsync(CancellationToken cancellationToken)

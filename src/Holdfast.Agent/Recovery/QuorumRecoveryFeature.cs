@@ -49,6 +49,7 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             etcd.Member,
             leases.Keeper,
             _leftBehind,
+            membership.Probe,
             node.Options,
             node.Leash,
             journal,

@@ -91,6 +91,9 @@ public sealed record ResourceContext
     /// <summary>Gets where write-backs are recorded; null where there are none, as in a simulation.</summary>
     internal Disks.IWriteBackRecords? WriteBacks { get; init; }
 
+    /// <summary>Gets where devices are claimed; null where there is no store, as in a simulation.</summary>
+    internal Disks.DeviceClaims? DeviceClaims { get; init; }
+
     /// <summary>Gets this node's live migrations; null where there are none, as in a simulation.</summary>
     internal VirtualMachines.LiveMigrations? Migrations { get; init; }
 

@@ -31,6 +31,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     private readonly ProbeRunner _probes;
     private readonly RoleRunner _runner;
     private readonly NodeShutdown _shutdown;
+    private readonly DeviceClaimKeeper _claimKeeper;
     private readonly DatabaseMembers _databases;
     private readonly LiveMigrations _migrations;
     private bool _adoptedAny;
@@ -73,6 +74,8 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         );
         GuestBackups = new(new(Path.Join(node.Options.StateDirectory, "vm-scratch")), node.Time);
         _migrations = CreateMigrations(node, leases.Keeper, GuestBackups);
+        var claims = new DeviceClaims(node.Registry.Store, node.Feed, node.Time);
+        _claimKeeper = new DeviceClaimKeeper(node.Name, claims, node.Feed, node.Leash);
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -94,6 +97,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),
             Migrations = _migrations,
             WriteBacks = operations.WriteBacks,
+            DeviceClaims = claims,
         };
         _runner = new RoleRunner(
             node.Registry,
@@ -132,6 +136,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     {
         loops.AddCritical(_runner.RunAsync);
         loops.Add("live migrations", _migrations.RunAsync);
+        loops.Add("device claims", _claimKeeper.RunAsync);
         if (Environment.IsPrivilegedProcess) // A development cluster leaves the machine as it is.
             loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);
         if (!_node.Local.Identity.Client && !_adoptedAny) // Adopting a role has the same effect.

@@ -39,6 +39,9 @@ internal sealed record RoleRunContext(
     /// <summary>Gets where write-backs are recorded.</summary>
     public IWriteBackRecords? WriteBacks { get; init; }
 
+    /// <summary>Gets where devices are claimed.</summary>
+    public DeviceClaims? DeviceClaims { get; init; }
+
     /// <summary>Gets this node's live migrations.</summary>
     public LiveMigrations? Migrations { get; init; }
 }
@@ -244,7 +247,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
-                Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
+                Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)

@@ -47,6 +47,7 @@ internal sealed class JobFeature : IAgentFeature
                 vaults.Logins.FindAsync
             )
             {
+                ClockDoubt = () => node.Time.Doubt,
                 BeginFreeze = beginFreeze,
             }
         );

@@ -21,7 +21,7 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Scheduling;
 
 /// <summary>What people ask of jobs. Any node carries it out: the ledger is in the store, and its owner follows it.</summary>
-internal sealed class JobOperations(LocalNode local, ClusterOperations operations, PeerClient? peerClient, JobDesk desk, EventJournal journal, TimeProvider time)
+internal sealed class JobOperations(LocalNode local, ClusterOperations operations, PeerClient? peerClient, JobDesk desk, EventJournal journal, ClusterClock time)
 {
     private static readonly TimeSpan LongestCalendar = TimeSpan.FromDays(366);
     private static readonly TimeSpan ProgressLimit = TimeSpan.FromSeconds(2);
@@ -115,7 +115,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var now = time.GetUtcNow();
         var ledger = view.Ledgers.TryGetValue(job.Name, out var known) ? known.Value : JobLedger.New(job.Name, now);
         var owner = OwnerOf(view, job.Name);
-        var around = JobSurroundingsReading.Of(view, job, owner);
+        var around = JobSurroundingsReading.Of(view, job, owner, owner is { } other && other != local.Name ? time.SkewOf(other) ?? time.Step : time.Doubt);
         // What its owner would do now, by the function that it does it by.
         var decision = JobPlanner.Decide(job, ledger, ledger.Open is { State: JobState.Running } running ? running.Id : null, now, around);
         var (state, reason, next) = decision switch

@@ -39,7 +39,8 @@ internal sealed class StatusFeature(
             failsafe.LeaseMode,
             failsafe.Paths,
             planning.Planner,
-            operations.Cluster
+            operations.Cluster,
+            node.Time
         );
 
     public void MapEndpoints(NodeRoutes routes)
@@ -74,7 +75,11 @@ internal sealed class StatusFeature(
         return Info(state, condition.AddressProblem?.Message ?? reason);
 
         AgentInfo Info(string state, string reason) =>
-            new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason);
+            new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason)
+            {
+                Time = node.Time.GetUtcNow(),
+                ClockDoubt = node.Time.Doubt,
+            };
     }
 
     private IReadOnlyList<SharedVolumeInfo> ListSharedVolumes()

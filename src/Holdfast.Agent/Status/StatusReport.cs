@@ -30,7 +30,8 @@ internal sealed class StatusReport(
     LeaseModeReporter leaseMode,
     FailsafePathMonitor? failsafePaths,
     PlannerLoop planner,
-    ClusterOperations operations
+    ClusterOperations operations,
+    ClusterClock clock
 )
 {
     private static readonly string[] Worst = ["failed", "waiting", "stopping", "starting", "offline"];
@@ -97,11 +98,7 @@ internal sealed class StatusReport(
                 age is { } a ? Math.Round(a.TotalMilliseconds, 1) : null,
                 [.. owned[node.Name].Distinct()],
                 node.Quarantine is { } quarantine && seen.Wall < quarantine.Until ? quarantine : null,
-                [
-                    .. (view.Health.TryGetValue(node.Name, out var health) ? health.Value.Problems : []).Select(
-                        problem => problem.Sentence
-                    ),
-                ],
+                [.. ProblemsOf(view, node.Name)],
                 node.Settings?.Description,
                 node.PowerTrouble
             ),
@@ -111,6 +108,16 @@ internal sealed class StatusReport(
     /// <summary>The roles, except syncs.</summary>
     public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
         Roles(view, seen, Databases(view, seen));
+
+    private IEnumerable<string> ProblemsOf(ClusterView view, NodeName node)
+    {
+        foreach (var problem in view.Health.GetValueOrDefault(node).Value?.Problems ?? [])
+            yield return problem.Sentence;
+        foreach (var result in view.PingResultsOf(node).Where(result => !result.Unreached.IsEmpty))
+            yield return result.Describe();
+        if ((node == local.Name ? clock.Skew : clock.SkewOf(node)) is { } skew)
+            yield return skew;
+    }
 
     private List<RoleSummary> Roles(
         ClusterView view,
@@ -408,16 +415,10 @@ internal sealed class StatusReport(
                 yield return $"Node {node.Name} is in quarantine until {quarantine.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC: it {quarantine.Reason}. Fix the cause, then: holdfast node resume {node.Name}";
         }
 
-        foreach (
-            var health in view
-                .Health.Values.Select(health => health.Value)
-                .Where(health =>
-                    view.Nodes.TryGetValue(health.Node, out var node) && node.Value.Intent != NodeIntent.Evicted
-                )
-        )
+        foreach (var node in view.Nodes.Values.Where(node => node.Value.Intent != NodeIntent.Evicted))
         {
-            foreach (var problem in health.Problems)
-                yield return $"Node {health.Node} {problem.Sentence}.";
+            foreach (var problem in ProblemsOf(view, node.Value.Name))
+                yield return $"Node {node.Value.Name} {problem}.";
         }
 
         foreach (

@@ -14,7 +14,9 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
     private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
     private const string ClientAuth = "1.3.6.1.5.5.7.3.2";
     private static readonly TimeSpan AuthorityLifetime = TimeSpan.FromDays(3650);
-    private static readonly TimeSpan NodeLifetime = TimeSpan.FromDays(1825);
+
+    /// <summary>Gets how long a node's certificate is valid from its signing.</summary>
+    public static TimeSpan NodeLifetime { get; } = TimeSpan.FromDays(1825);
 
     /// <summary>Gets the authority's certificate, without its key.</summary>
     public X509Certificate2 Certificate => certificate;
@@ -80,7 +82,9 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuth), new Oid(ClientAuth)], critical: false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(certificate, true, false));
         var generator = X509SignatureGenerator.CreateForECDsa(key);
-        return request.Create(certificate.SubjectName, generator, now - TimeSpan.FromHours(1), now + NodeLifetime, RandomNumberGenerator.GetBytes(16));
+        // Valid for as long as the authority has been, so that one signed by a clock that is ahead works once that is corrected.
+        var since = new DateTimeOffset(certificate.NotBefore.ToUniversalTime());
+        return request.Create(certificate.SubjectName, generator, since, (now > since ? now : since) + NodeLifetime, RandomNumberGenerator.GetBytes(16));
     }
 
     /// <summary>Takes certificates back, beside those that were before. The list outlives the authority: what it refuses shall never be accepted again.</summary>

@@ -27,6 +27,10 @@ public abstract record JobDecision
     /// <summary>Record runs that nobody works at, and decide again.</summary>
     public sealed record Pass(ImmutableArray<JobRun> Rows, DateTimeOffset Handled) : JobDecision;
 
+    /// <summary>Continue the schedule from now, because a wrong clock has put it in the future, and decide again.</summary>
+    /// <param name="Ahead">The latest time in the ledger.</param>
+    public sealed record Rewind(DateTimeOffset Ahead) : JobDecision;
+
     /// <summary>Record that a run was cancelled, and decide again.</summary>
     public sealed record EndCancelled(string Run) : JobDecision;
 }

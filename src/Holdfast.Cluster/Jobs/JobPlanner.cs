@@ -23,6 +23,7 @@ public static class JobPlanner
         // A worker whose run is no longer the open one works for nobody.
         if (working is not null && ledger.Open?.Id != working) return new JobDecision.Stop(working, JobState.Skipped, "the run has ended");
         if (ledger.Cancelled is { } cancelled) return working == cancelled ? new JobDecision.Stop(working, JobState.Skipped, "it was cancelled") : new JobDecision.EndCancelled(cancelled);
+        if (ledger.FindTimeAhead(now) is { } ahead) return new JobDecision.Rewind(ahead);
         return ledger.Open is { } open ? GoOn(job, ledger, open, working, now, around) : Begin(job, ledger, now, around);
     }
 
@@ -57,35 +58,35 @@ public static class JobPlanner
         if (ledger.Requests is [var asked, ..]) return Open(asked, now, "requested manually", around);
         if (job.Schedule is JobSchedule.Continuous)
         {
-            var next = job.NextDue(ledger.Handled, ledger.LastEnded, around.Calendars);
+            var next = job.NextDue(ledger.Handled, ledger.LastEndedAsOf(now), around.Calendars);
             if (job.Kind == Syncs.SyncSpec.JobKind) next += Syncs.SyncRoles.RestartDelay(ledger);
             return next is null ? new JobDecision.Wait(null, JobState.Waiting, NeverComes)
-                : next <= now ? Open(JobRun.IdOf(now), now, "it runs continuously", around) : new JobDecision.Wait(next, JobState.Waiting, $"the next run begins at {Spoken(next.Value)}");
+                : next <= now ? Open(ledger.FreeId(now), now, "it runs continuously", around) : new JobDecision.Wait(next, JobState.Waiting, $"the next run begins at {Spoken(next.Value)}");
         }
 
         var dues = DuesOf(job, ledger, now, around);
-        return dues.Count == 0 ? Wait(job, ledger, around) : Begin(job, dues, now, around);
+        return dues.Count == 0 ? Wait(job, ledger, now, around) : Begin(job, ledger, dues, now, around);
     }
 
-    private static JobDecision Begin(JobSpec job, Dues dues, DateTimeOffset now, JobSurroundings around)
+    private static JobDecision Begin(JobSpec job, JobLedger ledger, Dues dues, DateTimeOffset now, JobSurroundings around)
     {
         var newest = dues.Latest[^1];
         var due = newest + job.PutOff(newest);
         // What was due while it was shut could not have started before it opened.
         var couldStart = job.Hours?.LastOpened(now, around.Calendars) is { } opened && opened > due ? opened : due;
         if (job.Missed == MissedPolicy.Skip && now - couldStart > job.Late) return Settle(dues, _ => (JobState.Missed, "no node could start it in time"), IsOneAtATime(job) ? now : newest);
-        if (dues.Count > 1) return Settle(dues with { Latest = dues.Latest[..^1], Count = dues.Count - 1 }, earlier => WhyNotOne(job, earlier, JobRun.IdOf(newest), around), dues.Latest[^2]);
-        return Open(JobRun.IdOf(newest), newest, couldStart > due ? $"it was due at {Spoken(newest)}, outside its allowed hours" : now - due > job.Late ? $"it was due at {Spoken(newest)}, when no node could start it" : "it is due", around);
+        if (dues.Count > 1) return Settle(dues with { Latest = dues.Latest[..^1], Count = dues.Count - 1 }, earlier => WhyNotOne(job, earlier, ledger.FreeId(newest), around), dues.Latest[^2]);
+        return Open(ledger.FreeId(newest), newest, couldStart > due ? $"it was due at {Spoken(newest)}, outside its allowed hours" : now - due > job.Late ? $"it was due at {Spoken(newest)}, when no node could start it" : "it is due", around);
     }
 
     /// <summary>Begins a run, or has it wait for its turn where everybody sees it, so that it is neither missed nor forgotten.</summary>
     private static JobDecision Open(string run, DateTimeOffset due, string reason, JobSurroundings around) =>
         FullCap(around) is { } full ? new JobDecision.Await(run, due, full.Sentence) : new JobDecision.Start(run, due, reason);
 
-    private static JobDecision.Wait Wait(JobSpec job, JobLedger ledger, JobSurroundings around)
+    private static JobDecision.Wait Wait(JobSpec job, JobLedger ledger, DateTimeOffset now, JobSurroundings around)
     {
         if (job.Schedule is JobSchedule.OnDemand) return new(null, JobState.Waiting, "it runs on demand");
-        if (job.NextDue(ledger.Handled, ledger.LastEnded, around.Calendars) is not { } next) return new(null, JobState.Waiting, NeverComes);
+        if (job.NextDue(ledger.Handled, ledger.LastEndedAsOf(now), around.Calendars) is not { } next) return new(null, JobState.Waiting, NeverComes);
         var putOff = job.PutOff(next);
         return new(next + putOff, JobState.Waiting, putOff == TimeSpan.Zero ? $"the next run is due at {Spoken(next)}" : $"the next run is due at {Spoken(next)}, plus {putOff.TotalSeconds:0} s of jitter");
     }
@@ -124,7 +125,7 @@ public static class JobPlanner
     {
         if (job.Schedule is JobSchedule.Continuous) return new(0, []);
         var (count, latest) = (0, new Queue<DateTimeOffset>());
-        var lastEnded = ledger.LastEnded;
+        var lastEnded = ledger.LastEndedAsOf(now);
         for (var next = job.NextDue(ledger.Handled, lastEnded, around.Calendars); next is { } due && due + job.PutOff(due) <= now && count < MostCounted; next = job.NextDue(due, lastEnded, around.Calendars))
         {
             count++;

@@ -10,4 +10,7 @@ public static class JobRoles
 
     /// <summary>Whether a role is a job and nothing else: then the schedulers of nodes decide whether it may be there.</summary>
     public static bool IsJobOnly(this RoleSpec role) => role.Resources is [{ Type: ResourceType }];
+
+    /// <summary>The failback of a job or sync that sets none: it returns to its preferred node between runs.</summary>
+    public static Failback DefaultFailback(RoleSpec role) => role.PreferredOwners.IsEmpty ? Failback.Never : new(FailbackPolicy.WhenIdle);
 }

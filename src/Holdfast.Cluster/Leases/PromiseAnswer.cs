@@ -23,4 +23,7 @@ public enum PromiseAnswer
 
     /// <summary>A promise to the holder of the lease may still be running (leases rule 25).</summary>
     PromiseRunning = 6,
+
+    /// <summary>The store has ended the asking incarnation, so it can never resume (leases rule 26).</summary>
+    Ended = 7,
 }

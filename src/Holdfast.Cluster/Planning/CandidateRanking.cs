@@ -9,7 +9,7 @@ using Holdfast.Cluster.Volumes;
 namespace Holdfast.Cluster.Planning;
 
 /// <summary>
-/// Who could own a role now, best first. The order: nodes in quarantine and nodes that are unwell last, nodes it did not fail on lately, then preferred owners as listed, then
+/// Who could own a role now, best first. The order: the fewest unreached ping targets, nodes in quarantine and nodes that are unwell last, nodes it did not fail on lately, then preferred owners as listed, then
 /// the fewest unmet wishes for company, then (for jobs) nodes that could begin another one, then the lowest load, then the name, so that every node breaks a tie the same way.
 /// </summary>
 internal static class CandidateRanking
@@ -30,6 +30,7 @@ internal static class CandidateRanking
             WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node) ?? view.WhyNotMounted(role.Spec, standing.Node),
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),
+            Unreached = view.PingResultOf(standing.Node, role.Name)?.Unreached.Length,
             Unmet = relations.Unmet(role.Spec, standing.Node),
             Load = loads.On(standing.Node) - (standing.Node == present ? role.Weight : 0),
         }).ToArray();

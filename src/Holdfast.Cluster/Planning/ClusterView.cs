@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
@@ -44,6 +45,15 @@ public sealed record ClusterView
     /// <summary>Gets what nodes say of their own health; a node that is well may have said nothing.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<NodeHealth>> Health { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeHealth>>.Empty;
 
+    /// <summary>Gets which ping targets each node does not reach.</summary>
+    public ImmutableSortedDictionary<NodeName, Versioned<NodeReachability>> Reachability { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeReachability>>.Empty;
+
+    /// <summary>Gets the device of each disk resource that has started, by <c>role/resource</c>.</summary>
+    public ImmutableSortedDictionary<string, Versioned<DeviceClaim>> DeviceClaims { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<DeviceClaim>>(StringComparer.Ordinal);
+
+    /// <summary>Gets the alert rules, channels, mutes and encrypted channel secrets as they are stored, by key. They are needed while the store is down.</summary>
+    public ImmutableDictionary<string, ImmutableArray<byte>> AlertSettings { get; init; } = ImmutableDictionary<string, ImmutableArray<byte>>.Empty;
+
     /// <summary>Gets the build that each node runs, as it said when it last had a lease.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<NodeBuild>> Builds { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeBuild>>.Empty;
 
@@ -53,7 +63,7 @@ public sealed record ClusterView
     /// <summary>Gets whom each node trusts, as it said last; nobody says so before an authority is replaced.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<NodeTrust>> Trusts { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeTrust>>.Empty;
 
-    /// <summary>Gets what became of the runs of each job; the planner has no use for it.</summary>
+    /// <summary>Gets what became of the runs of each job.</summary>
     public ImmutableSortedDictionary<RoleName, Versioned<JobLedger>> Ledgers { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<JobLedger>>.Empty;
 
     /// <summary>Gets the named calendars; the planner has no use for them.</summary>

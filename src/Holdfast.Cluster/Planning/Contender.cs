@@ -26,6 +26,12 @@ internal sealed record Contender : IComparable<Contender>
     /// <summary>Gets what it carries without the role.</summary>
     public required long Load { get; init; }
 
+    /// <summary>Gets how many of the role's ping targets it does not reach; null when it has not measured any.</summary>
+    public int? Unreached { get; init; }
+
+    /// <summary>Gets whether it is known to reach all ping targets that the role has.</summary>
+    public bool ReachesAll => Unreached == 0 || (Unreached is null && !Role.HasPingTargets());
+
     /// <summary>Gets what its copy of the database is worth; null for a role that does not depend on one.</summary>
     public ReplicaStanding? Replica { get; init; }
 
@@ -45,6 +51,7 @@ internal sealed record Contender : IComparable<Contender>
 
         var order = Nullable.Compare(Replica?.Tier, other.Replica?.Tier);
         if (order == 0 && Replica?.Tier == ReplicaTier.Lossy) order = Nullable.Compare(Replica.Lag, other.Replica?.Lag);
+        if (order == 0) order = (Unreached ?? 0).CompareTo(other.Unreached ?? 0);
         if (order == 0) order = other.Standing.IsWell.CompareTo(Standing.IsWell);
         if (order == 0) order = Failures.CompareTo(other.Failures);
         if (order == 0) order = Preference.CompareTo(other.Preference);
@@ -70,7 +77,7 @@ internal sealed record Contender : IComparable<Contender>
                 : $"preferred owner {Preference + 1} of {Role.PreferredOwners.Length}";
             var failed = Failures == 0 ? "" : $", failed here {CandidateRanking.Times(Failures)} recently";
             var wishes = Unmet switch { 0 => "", 1 => ", 1 affinity preference unmet", _ => $", {Unmet} affinity preferences unmet" };
-            return $"{(Replica is null ? "" : $"{Replica.Note}, ")}{preferred}, load {Load}{(IsFull ? ", at its concurrent job limit" : "")}{wishes}{failed}";
+            return $"{(Replica is null ? "" : $"{Replica.Note}, ")}{preferred}, load {Load}{(IsFull ? ", at its concurrent job limit" : "")}{wishes}{failed}{(Unreached > 0 ? $", {SpokenTime.Count(Unreached.Value, "ping target")} unreachable" : "")}";
         }
     }
 

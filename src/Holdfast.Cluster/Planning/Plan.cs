@@ -38,6 +38,9 @@ public abstract record PlanStep(Because Because)
     {
         /// <summary>Gets the revision of the replication record that was judged, 0 when it must not exist; null for a role that is not replicated.</summary>
         public long? JudgedReplication { get; init; }
+
+        /// <summary>Gets the revision of the ledger that showed a job without a run, 0 when it must not exist; null when that does not matter.</summary>
+        public long? JudgedLedger { get; init; }
     }
 
     /// <summary>Changes what is recorded of a role itself; its placement stays as it is.</summary>

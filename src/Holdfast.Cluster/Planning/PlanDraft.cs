@@ -67,11 +67,11 @@ internal sealed class PlanDraft
         _steps.Add(step);
     }
 
-    public void Place(RoleState role, Placement next, Because because, OwnerFate? lostOwner = null)
+    public void Place(RoleState role, Placement next, Because because, OwnerFate? lostOwner = null, long? judgedLedger = null)
     {
         if (next is { Phase: PlacementPhase.Assigned, Owner: { } owner }) Relations.Assigned(role.Name, next.Migration?.IsPending() == true ? next.Migration.Target : owner);
         long? replication = role.IsReplicated ? View.Replications.GetValueOrDefault(role.Name).Revision : null;
-        Add(new PlanStep.Place(next.Remembering(because, Wall), role.Placement.Revision, lostOwner?.Lease, because) { JudgedReplication = replication });
+        Add(new PlanStep.Place(next.Remembering(because, Wall), role.Placement.Revision, lostOwner?.Lease, because) { JudgedReplication = replication, JudgedLedger = judgedLedger });
     }
 
     /// <summary>Writes a placement again that is missing, if it still is.</summary>

@@ -128,7 +128,8 @@ internal static class RoleExplainer
         var names = string.Join(" or ", better);
         yield return role.Spec.Failback switch
         {
-            _ when role.Placement.Value.Kind == ChangeKind.PlannedMove => $"It was moved here manually, so it does not fail back to {names} automatically.",
+            _ when Rules.FailbackRule.IsPinned(role.Placement.Value) => $"It was moved here manually, so it does not fail back to {names} automatically.",
+            _ when Rules.FailbackRule.IsBetweenRuns(role) => $"It fails back to {names} between runs, as soon as that node is eligible.",
             { Policy: FailbackPolicy.AtOnce } => $"It fails back to {names} as soon as that node is eligible.",
             { Policy: FailbackPolicy.WhenIdle } => $"It fails back to {names} as soon as that node is eligible and the role is idle{(role.Status is { Idle: true } ? " (it is idle now)" : "")}.",
             { Policy: FailbackPolicy.Ask } => $"It fails back to {names} on request: holdfast role failback {role.Name}",

@@ -24,7 +24,14 @@ public sealed record ApiProblem(string Type, string Title, int Status, string De
 /// <param name="Cluster">The cluster's name; null before.</param>
 /// <param name="State">unconfigured, starting, member, fenced, no-quorum, left-behind, outdated.</param>
 /// <param name="Reason">Why it is in that state.</param>
-public sealed record AgentInfo(string Version, string? Node, string? Cluster, string State, string Reason);
+public sealed record AgentInfo(string Version, string? Node, string? Cluster, string State, string Reason)
+{
+    /// <summary>Gets the time that the agent goes by: its machine's, unless most nodes agree on another. Null outside a cluster.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>Gets why this machine's clock may be wrong; null when nothing suggests that.</summary>
+    public string? ClockDoubt { get; init; }
+}
 
 /// <summary>POST /v1/cluster: makes this node the first of a new cluster. Answered by a stream of <see cref="ProgressLine"/>.</summary>
 /// <param name="Store">The shared database (<c>postgres://…</c>); null for etcd on the nodes, or the embedded store of a single one.</param>

@@ -9,8 +9,11 @@ namespace Holdfast.Contracts.Settings;
 /// <param name="ConsoleAddress">Where the console is, for the links in alerts, such as <c>https://holdfast.example.org:7400</c>; null for no links.</param>
 /// <param name="RequestsPerSecond">How much one person or address may ask; four times as much at once. The default is 100; 10 to 10,000.</param>
 /// <param name="Revision">Of an answer: which state of the settings this is. Of a change: the state that it was made of, or null for whichever.</param>
+/// <param name="HeartbeatUrl">An HTTP or HTTPS URL that gets a POST while the cluster has quorum and alerts are evaluated; null for none.</param>
+/// <param name="HeartbeatSeconds">The time between two heartbeats. The default is 60; 10 to 86,400.</param>
 public sealed record ManagementSettings(
-    HistorySettings? History = null, SessionSettings? Sessions = null, SecondPersonSettings? SecondPerson = null, string? ConsoleAddress = null, int RequestsPerSecond = 100, string? Revision = null)
+    HistorySettings? History = null, SessionSettings? Sessions = null, SecondPersonSettings? SecondPerson = null, string? ConsoleAddress = null, int RequestsPerSecond = 100, string? Revision = null,
+    string? HeartbeatUrl = null, int HeartbeatSeconds = 60)
 {
     /// <summary>Gets for how long history is kept.</summary>
     public HistorySettings History { get; init; } = History ?? new();

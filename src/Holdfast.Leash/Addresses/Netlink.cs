@@ -129,7 +129,8 @@ internal sealed unsafe partial class Netlink : IDisposable
         {
             Span<byte> lifetimes = stackalloc byte[16];
             lifetimes.Clear();
-            BinaryPrimitives.WriteUInt32LittleEndian(lifetimes, LifetimeSeconds);
+            // Without a preferred lifetime an IPv6 address is deprecated: it answers, but is not chosen as a source (RFC 6724, rule 3).
+            BinaryPrimitives.WriteUInt32LittleEndian(lifetimes, address.IsIPv6 ? 0u : LifetimeSeconds);
             BinaryPrimitives.WriteUInt32LittleEndian(lifetimes[4..], LifetimeSeconds);
             length += Attribute(message[length..], AttributeCacheInfo, lifetimes);
             if (address.IsIPv6)

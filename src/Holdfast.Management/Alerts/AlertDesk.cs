@@ -14,9 +14,9 @@ namespace Holdfast.Management.Alerts;
 /// <summary>Rules, channels and mutes: what people set, kept in the cluster's store.</summary>
 internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, ClusterFollower follower, TimeProvider time)
 {
-    private const string RulesDocument = "alert-rules";
-    private const string ChannelsDocument = "alert-channels";
-    private const string MutesDocument = "alert-mutes";
+    public const string RulesDocument = "alert-rules";
+    public const string ChannelsDocument = "alert-channels";
+    public const string MutesDocument = "alert-mutes";
 
     /// <summary>A rule as people read it, with its revision.</summary>
     public static AlertRule Numbered(AlertRule rule) => rule with { Revision = Revisions.Of(rule, AlertApiJson.Default.AlertRule) };
@@ -25,13 +25,13 @@ internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, Clu
     public static AlertChannel Numbered(AlertChannel channel) => channel with { Revision = Revisions.Of(channel, AlertApiJson.Default.AlertChannel) };
 
     /// <summary>Gets the rules: those that come with the product, each as somebody changed it, and those that somebody added.</summary>
-    public ImmutableArray<AlertRule> Rules
+    public ImmutableArray<AlertRule> Rules => WithDefaults(documents.Find(RulesDocument, AlertJson.Default.AlertRules));
+
+    /// <summary>The stored rules, and the built-in ones that they do not replace.</summary>
+    public static ImmutableArray<AlertRule> WithDefaults(AlertRules? stored)
     {
-        get
-        {
-            var own = documents.Find(RulesDocument, AlertJson.Default.AlertRules)?.Rules ?? [];
-            return [.. DefaultAlertRules.All.Where(rule => own.All(other => other.Name != rule.Name)).Concat(own).OrderBy(rule => rule.Name, StringComparer.Ordinal)];
-        }
+        var own = stored?.Rules ?? [];
+        return [.. DefaultAlertRules.All.Where(rule => own.All(other => other.Name != rule.Name)).Concat(own).OrderBy(rule => rule.Name, StringComparer.Ordinal)];
     }
 
     /// <summary>Gets the channels.</summary>

@@ -78,7 +78,7 @@ internal sealed class AlertDraft
     /// <summary>What time alone changes: alerts open, close and are told.</summary>
     public void PassTime()
     {
-        foreach (var alert in _alerts.Values.ToList())
+        foreach (var alert in _alerts.Values.ToList().Select(NotAhead))
         {
             if (!_rules.TryGetValue(alert.Rule, out var rule))
             {
@@ -116,6 +116,15 @@ internal sealed class AlertDraft
         var changed = alerts.Where(alert => alert.Value.Status != AlertStatus.Pending && !ReferenceEquals(_before.Alerts.GetValueOrDefault(alert.Key), alert.Value)).Select(alert => alert.Value).ToImmutableArray();
         if (ReferenceEquals(alerts, _before.Alerts) && !Outbox.IsChanged && _dropped == 0) return new(_before, []);
         return new(_before with { Alerts = alerts, Outbox = Outbox.Waiting, Failing = Outbox.Failing, Dropped = _before.Dropped + _dropped + Outbox.Dropped }, changed);
+    }
+
+    /// <summary>After the clock was set back, an alert would neither open, escalate nor close until it had caught up.</summary>
+    private Alert NotAhead(Alert alert)
+    {
+        if (!new[] { alert.Opened, alert.Last, alert.Telling, alert.Ended, alert.Closed }.Any(time => time - _now > AlertTiming.Memory)) return alert;
+        return Put(alert with { Opened = Clamp(alert.Opened) ?? _now, Last = Clamp(alert.Last) ?? _now, Telling = Clamp(alert.Telling), Ended = Clamp(alert.Ended), Closed = Clamp(alert.Closed), Times = alert.Times.RemoveAll(time => time > _now) });
+
+        DateTimeOffset? Clamp(DateTimeOffset? time) => time > _now ? _now : time;
     }
 
     private IEnumerable<AlertRule> RulesFor(AlertSignal signal) =>

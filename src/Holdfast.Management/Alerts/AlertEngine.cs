@@ -48,5 +48,5 @@ public static class AlertEngine
     }
 
     /// <summary>The messages to be sent now, oldest first.</summary>
-    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now) => state.Outbox.Where(delivery => delivery.NextTry <= now);
+    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now) => state.Outbox.Where(delivery => delivery.NextTry <= now || delivery.NextTry - now > AlertTiming.Memory); // No back-off is that long: the clock was set back.
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Management.Alerts;
 
 /// <summary>
 /// Drives the engine: takes what it is told in order, saves, and only then sends. What was sent is told to the engine like everything else, so a message whose answer was lost is sent again, and
-/// what an owner did not send the next one does.
+/// what an owner did not send the next one does. While the store is down it goes on in memory, and saves when the store is back.
 /// </summary>
 /// <param name="store">Where the state is kept.</param>
 /// <param name="sender">What sends messages.</param>
@@ -17,15 +17,19 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     private const int MostOfAChannel = 2; // A server that does not answer must not keep the others' messages waiting.
     private const int MostInOneSave = 256;
     private static readonly TimeSpan TickPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SavePatience = TimeSpan.FromSeconds(5);
 
     private readonly Channel<Told> _inputs = Channel.CreateBounded<Told>(new BoundedChannelOptions(4096) { SingleReader = true });
     private readonly ConcurrentDictionary<string, (string Channel, Task Work)> _sending = new();
-    private volatile AlertState _saved = AlertState.Empty;
+    private readonly Dictionary<string, Alert> _unsaved = new(StringComparer.Ordinal);
+    private volatile AlertState _state = AlertState.Empty;
+    private AlertState _lastSave = AlertState.Empty;
+    private Task _saving = Task.CompletedTask;
 
-    /// <summary>Gets the state as it was saved last.</summary>
-    public AlertState State => _saved;
+    /// <summary>Gets the state that messages are sent from: saved, unless the store is down.</summary>
+    public AlertState State => _state;
 
-    /// <summary>Tells the engine something, and waits until what came of it is saved.</summary>
+    /// <summary>Tells the engine something, and waits until what came of it is saved, or the store has not answered for some seconds.</summary>
     /// <returns>The step's alerts that changed.</returns>
     /// <exception cref="HoldfastException">What the engine refuses: <c>alert.not-found</c>, <c>alert.closed</c>; <c>alert.not-owner</c> when this copy of the service has ended.</exception>
     public async Task<ImmutableArray<Alert>> TellAsync(AlertInput input, CancellationToken cancellationToken)
@@ -44,7 +48,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     }
 
     /// <summary>Reports where alerts are delivered under the current settings.</summary>
-    internal DeliveryReport Report() => new(settings(), _saved);
+    internal DeliveryReport Report() => new(settings(), _state);
 
     /// <summary>Sends a test message once, bypassing the outbox, and records whether the channel works.</summary>
     /// <exception cref="HoldfastException">Codes <c>channel.not-found</c>, <c>alert.not-delivered</c>.</exception>
@@ -74,7 +78,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         var ticking = TickAsync(stopping.Token);
         try
         {
-            _saved = await RetryAsync(store.LoadAsync, stopping.Token);
+            _state = _lastSave = await RetryAsync(store.LoadAsync, stopping.Token);
             while (await _inputs.Reader.WaitToReadAsync(stopping.Token))
             {
                 await StepAsync(stopping.Token);
@@ -90,6 +94,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
             _inputs.Writer.TryComplete();
             await stopping.CancelAsync();
             await Task.WhenAll([ticking, .. _sending.Values.Select(sending => sending.Work)]);
+            await Task.WhenAny(_saving);
             while (_inputs.Reader.TryRead(out var left)) left.Answer.TrySetException(NotOwner());
         }
     }
@@ -97,8 +102,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     /// <summary>Takes everything that waits, in order, and saves once.</summary>
     private async Task StepAsync(CancellationToken cancellationToken)
     {
-        var (state, judged, now) = (_saved, settings(), time.GetUtcNow());
-        var changed = new Dictionary<string, Alert>(StringComparer.Ordinal);
+        var (state, judged, now) = (_state, settings(), time.GetUtcNow());
         var answers = new List<Action>();
         Exception? failure = NotOwner();
         try
@@ -109,7 +113,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
                 {
                     var step = AlertEngine.Step(state, told.Input, judged, now);
                     state = step.State;
-                    foreach (var alert in step.Changed) changed[alert.Id] = alert;
+                    foreach (var alert in step.Changed) _unsaved[alert.Id] = alert;
                     answers.Add(() => _ = failure is null ? told.Answer.TrySetResult(step.Changed) : told.Answer.TrySetException(failure));
                 }
                 catch (HoldfastException refused)
@@ -118,16 +122,8 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
                 }
             }
 
-            if (!ReferenceEquals(state, _saved))
-            {
-                await RetryAsync(async token =>
-                {
-                    await store.SaveAsync(state, [.. changed.Values], token);
-                    return true;
-                }, cancellationToken);
-                _saved = state;
-            }
-
+            await SaveAsync(state, cancellationToken);
+            _state = state;
             failure = null;
         }
         finally
@@ -136,9 +132,34 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         }
     }
 
+    /// <summary>Saves, unless an earlier save still waits for the store; a later tick then saves what has changed since.</summary>
+    private async Task SaveAsync(AlertState state, CancellationToken cancellationToken)
+    {
+        if (!_saving.IsCompleted) return;
+        await _saving;
+        if (ReferenceEquals(state, _lastSave)) return;
+
+        ImmutableArray<Alert> changed = [.. _unsaved.Values];
+        _unsaved.Clear();
+        _lastSave = state;
+        _saving = RetryAsync(async token =>
+        {
+            await store.SaveAsync(state, changed, token);
+            return true;
+        }, cancellationToken);
+        try
+        {
+            await _saving.WaitAsync(SavePatience, time, cancellationToken);
+        }
+        catch (TimeoutException) when (!_saving.IsFaulted)
+        {
+            // The alert about the outage must not wait for its end.
+        }
+    }
+
     private void SendDue(CancellationToken cancellationToken)
     {
-        foreach (var delivery in AlertEngine.Due(_saved, time.GetUtcNow()))
+        foreach (var delivery in AlertEngine.Due(_state, time.GetUtcNow()))
         {
             if (_sending.ContainsKey(delivery.Id) || _sending.Values.Count(other => other.Channel == delivery.Channel) >= MostOfAChannel) continue;
             var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -20,13 +20,17 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
-    private DateTimeOffset _looked = DateTimeOffset.MinValue;
+    private long? _looked;
+    private long? _evaluated;
 
     // Roles that only one node may own: they lose nothing when nobody else could take them.
     private HashSet<string> _bound = [];
 
     /// <summary>Whether only one node may own a role, as far as that was seen. A sync counts as bound: it has its own alerts.</summary>
     public bool IsBound(string role) => _bound.Contains(role) || follower.Status?.Syncs.Contains(role) == true;
+
+    /// <summary>Gets whether the cluster has quorum and the alert rules were evaluated lately.</summary>
+    public bool IsWatching => follower.Status is { Store: not "no-quorum" } && _evaluated is { } at && time.GetElapsedTime(at) < LongInterval * 2;
 
     /// <summary>Looks until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -51,13 +55,13 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         if (follower.Status is not { } cluster) return;
         // What takes a question for each role or machine is asked more seldom.
         var now = time.GetUtcNow();
-        if (now - _looked >= LongInterval)
+        if (cluster.Store != "no-quorum" && (_looked is not { } looked || time.GetElapsedTime(looked) >= LongInterval))
         {
             var roles = await policies.RolesAsync(cancellationToken);
             _bound = cluster.Nodes.Count == 1 ? [.. cluster.Roles.Select(role => role.Name)] : BoundRoles.Of(roles);
             await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
             await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
-            _looked = now;
+            _looked = time.GetTimestamp();
         }
 
         var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
@@ -70,6 +74,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         await TellAsync(VaultSignals.ProbeSource, VaultSignals.OfProbes(vaults.All, probes.StatusOf, alerts.State.Alerts.Values, probes.HasOwnTrigger), cancellationToken);
         if (history.Report(cluster) is { Available: true } stored)
             await TellAsync(HistorySignals.Source, HistorySignals.Of(stored), cancellationToken);
+        _evaluated = time.GetTimestamp();
     }
 
     private async Task TellOfNodesAsync(List<string> nodes, DateTimeOffset now, CancellationToken cancellationToken)

@@ -83,7 +83,7 @@ internal sealed partial class ChannelSecrets(AgentLink agent, FormatGuard format
         }
     }
 
-    private static string NameOf(string id) => "channel-" + id;
+    public static string NameOf(string id) => "channel-" + id;
 
     [LoggerMessage(6319, LogLevel.Warning, "Cannot delete the unused channel secret {Id}: {Reason}")]
     private static partial void LogNotDeleted(ILogger logger, string id, string reason);

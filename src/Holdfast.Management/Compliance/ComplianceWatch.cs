@@ -135,7 +135,8 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         {
         }
 
-        return [.. runs.DistinctBy(run => run.Taken)];
+        // A run that a wrong clock dated in the future would satisfy the RPO until then.
+        return [.. runs.Where(run => !LedgerClockRules.IsAhead(run.Taken, time.GetUtcNow())).DistinctBy(run => run.Taken)];
     }
 
     private async Task<ImmutableArray<MeasuredRestore>> ProofsAsync(Policy policy, ProtectedThing thing, CancellationToken cancellationToken)

@@ -39,8 +39,10 @@ public sealed class ManagementHost
         using var agent = new AgentLink(_options.AgentSocket);
         var documents = new Documents(agent, _options.Epoch);
         await LoadAsync(documents, cancellationToken);
-        var cluster = (await agent.CallAsync(AgentApi.Get, cancellationToken)).Cluster ?? "";
-        await using var parts = new ServiceParts(_options, schema, agent, documents, cluster, _time, _loggers);
+        var node = await agent.CallAsync(AgentApi.Get, cancellationToken);
+        var clock = new AgentClock(agent, _time);
+        clock.Observe(node);
+        await using var parts = new ServiceParts(_options, schema, agent, documents, node.Cluster ?? "", clock, _loggers);
         await using var app = Build(parts.Routes, parts.Operations, parts.Standing, parts.Metrics);
         var socket = ManagementRole.SocketIn(_options.RunDirectory);
         File.Delete(socket);

@@ -37,7 +37,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly JobKeeper _jobs;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
-    public ServiceParts(ManagementOptions options, IDeclarationSchema schema, AgentLink agent, Documents documents, string cluster, TimeProvider time, ILoggerFactory loggers)
+    public ServiceParts(ManagementOptions options, IDeclarationSchema schema, AgentLink agent, Documents documents, string cluster, AgentClock time, ILoggerFactory loggers)
     {
         // Who may do what.
         PeopleDesk? desk = null;
@@ -80,6 +80,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, probes, time, loggers.CreateLogger<AlertWatch>());
+        var heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time, loggers.CreateLogger<Heartbeat>());
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
@@ -120,7 +121,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync,
+            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync, heartbeat.RunAsync, time.RunAsync,
         ];
     }
 

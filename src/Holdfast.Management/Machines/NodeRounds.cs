@@ -24,7 +24,7 @@ internal sealed class NodeRounds(ClusterFollower follower, TimeSpan interval, Ti
             foreach (var node in (follower.Status?.Nodes ?? []).Where(node => node.State == "up"))
             {
                 var (now, present) = (time.GetUtcNow(), mark?.Invoke(node));
-                if (_visited.TryGetValue(node.Name, out var visited) && now - visited.At < interval && visited.Mark == present) continue;
+                if (_visited.TryGetValue(node.Name, out var visited) && (now - visited.At).Duration() < interval && visited.Mark == present) continue;
                 _visited[node.Name] = (now, present);
                 await visitAsync(node);
             }

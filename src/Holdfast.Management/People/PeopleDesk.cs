@@ -6,6 +6,7 @@ using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Management.People;
 
@@ -72,7 +73,7 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     public Person? FindSession(string secret, string address)
     {
         var hash = Secrets.HashOf(secret);
-        return Sessions.Sessions.FirstOrDefault(session => session.Hash == hash && session.Expires > time.GetUtcNow()) is { } session
+        return Sessions.Sessions.FirstOrDefault(session => session.Hash == hash && session.Expires - time.GetUtcNow() is { Ticks: > 0 } left && left <= SettingsRules.LongestSession) is { } session
             && People.Find(session.Person) is { Disabled: false } person ? new Person(person.Name, person.Level, address, session) : null;
     }
 
@@ -142,7 +143,7 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
         var token = new TokenRecord(Guid.NewGuid().ToString("N")[..12], asked.Name, asked.Level, TokenRecord.HashOf(Secrets.HashOf(text), areas), asked.Expires, by.Principal) { Areas = areas };
         await ChangeAsync(
             people => people.Tokens.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"The limit of {MostTokens} tokens is reached.", "Revoke unused tokens.")
-                : people with { Tokens = [.. people.Tokens.Where(other => other.Expires > now), token] },
+                : people with { Tokens = [.. people.Tokens.Where(other => other.Expires > now || AgentClock.IsInDoubt(time)), token] },
             $"created token {asked.Name} ({string.Join(", ", (string[])[asked.Level.ToString().ToLowerInvariant(), .. areas])})", by, cancellationToken);
         return (token, text);
     }

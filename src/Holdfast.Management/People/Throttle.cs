@@ -43,7 +43,7 @@ internal sealed class Throttle(TimeProvider time)
             var wait = TimeSpan.Zero;
             foreach (var key in keys)
             {
-                if (_known.TryGetValue(key, out var found) && found.Until - time.GetUtcNow() is var left && left > wait) wait = left;
+                if (_known.TryGetValue(key, out var found) && found.Until - time.GetUtcNow() is var left && left > wait && left <= Longest) wait = left;
             }
 
             return wait;
@@ -57,7 +57,7 @@ internal sealed class Throttle(TimeProvider time)
             var now = time.GetUtcNow();
             foreach (var key in keys)
             {
-                var failures = (_known.TryGetValue(key, out var found) && now - found.Last < Longest ? found.Failures : 0) + 1;
+                var failures = (_known.TryGetValue(key, out var found) && (now - found.Last).Duration() < Longest ? found.Failures : 0) + 1;
                 var pause = failures < Free ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(Longest.TotalSeconds, Math.Pow(2, failures - Free)));
                 _known[key] = (failures, now + pause, now);
             }

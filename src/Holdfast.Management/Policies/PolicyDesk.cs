@@ -89,8 +89,9 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<IReadOnlyList<RoleSpec>> RolesAsync(CancellationToken cancellationToken)
     {
         // Compared with nothing, a policy would look as if it had no jobs, or meant no things.
-        var cluster = follower.Status ?? throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "The management service has not loaded the cluster state yet.", "Try again in a moment.");
-        return await RolesAsync(cluster.Roles.Select(role => role.Name), cancellationToken);
+        if (follower.Status is null) throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "The management service has not loaded the cluster state yet.", "Try again in a moment.");
+        // The followed status may lack a job that was created a moment ago.
+        return await RolesAsync((await agent.CallAsync(RoleApi.List, cancellationToken)).Select(role => role.Name), cancellationToken);
     }
 
     /// <summary>Those of these roles that still exist.</summary>

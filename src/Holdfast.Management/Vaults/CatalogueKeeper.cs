@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Repository;
 using Microsoft.Extensions.Logging;
@@ -44,7 +45,9 @@ internal sealed partial class CatalogueKeeper(VaultDesk vaults, RepositoryDataba
 
     private bool IsDue(VaultInfo vault) => DueAt(vault) <= time.GetUtcNow();
 
-    private DateTimeOffset DueAt(VaultInfo vault) => CatalogueTiming.NextDue(vaults.IsOutdated(vault.Name) ? null : vault.Listed, vaults.TroubleOf(vault.Name)?.At);
+    private DateTimeOffset DueAt(VaultInfo vault) => CatalogueTiming.NextDue(vaults.IsOutdated(vault.Name) ? null : UnlessAhead(vault.Listed), UnlessAhead(vaults.TroubleOf(vault.Name)?.At));
+
+    private DateTimeOffset? UnlessAhead(DateTimeOffset? at) => at is { } known && LedgerClockRules.IsAhead(known, time.GetUtcNow()) ? null : at;
 
     private async Task TryListAsync(string vault, CancellationToken cancellationToken)
     {

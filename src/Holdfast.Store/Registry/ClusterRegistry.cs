@@ -93,6 +93,7 @@ public sealed class ClusterRegistry(IClusterStore store)
     {
         if (place.LostOwner is { } lost) yield return new(RegistryKeys.Lease(lost.Node), lost.Revision);
         if (place.JudgedReplication is { } revision) yield return new(RegistryKeys.Replication(place.Next.Role), revision);
+        if (place.JudgedLedger is { } ledger) yield return new(RegistryKeys.Ledger(place.Next.Role), ledger);
     }
 
     private static StoreTransaction Replace<T>(string key, long judgedRevision, T next, JsonTypeInfo<T> type, params ImmutableArray<StoreCondition> also) =>

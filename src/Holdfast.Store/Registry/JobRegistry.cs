@@ -25,7 +25,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
     public Task<JobOutcome> BeginAsync(RoleName job, JobOwner owner, string run, DateTimeOffset due, string nonce, DateTimeOffset now, string reason, CancellationToken cancellationToken, IReadOnlyDictionary<string, int>? caps = null, int? nodeJobs = null, bool takesSlot = true) =>
         ChangeAsync(job, owner, now, ledger => ledger.Begin(run, due, new RunAttempt(owner.Epoch, 0, owner.Node, nonce), now, reason),
             async (conditions, writes) => !takesSlot ? null : await TakePlaceOnNodeAsync(new CapPlace(job, run, nonce), owner.Node, nodeJobs, conditions, writes, cancellationToken)
-                ?? await TakePlacesAsync(new CapPlace(job, run, nonce), owner, caps ?? ImmutableDictionary<string, int>.Empty, conditions, writes, cancellationToken), cancellationToken);
+                ?? await TakePlacesAsync(new CapPlace(job, run, nonce), owner, caps ?? ImmutableDictionary<string, int>.Empty, conditions, writes, cancellationToken), cancellationToken, begins: true);
 
     /// <summary>Records that a run is due and waits for its turn.</summary>
     public Task<JobOutcome> AwaitAsync(RoleName job, JobOwner owner, JobDecision.Await run, DateTimeOffset now, CancellationToken cancellationToken) =>
@@ -59,6 +59,10 @@ public sealed class JobRegistry(ClusterRegistry registry)
     /// <summary>Records runs that nobody works at.</summary>
     public Task<JobOutcome> PassAsync(RoleName job, JobOwner owner, JobDecision.Pass pass, DateTimeOffset now, CancellationToken cancellationToken) =>
         ChangeAsync(job, owner, now, ledger => ledger.Pass(pass.Rows, pass.Handled), null, cancellationToken);
+
+    /// <summary>Continues a schedule that a wrong clock has put in the future.</summary>
+    public Task<JobOutcome> RewindAsync(RoleName job, JobOwner owner, DateTimeOffset now, CancellationToken cancellationToken) =>
+        ChangeAsync(job, owner, now, ledger => ledger.Rewind(now), null, cancellationToken);
 
     /// <summary>Makes the ledger of a job that has none.</summary>
     public Task<JobOutcome> OpenAsync(RoleName job, JobOwner owner, DateTimeOffset now, CancellationToken cancellationToken) =>
@@ -152,7 +156,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
     }
 
     private async Task<JobOutcome> ChangeAsync(
-        RoleName job, JobOwner? owner, DateTimeOffset now, Func<JobLedger, LedgerVerdict> change, Func<List<StoreCondition>, List<StoreWrite>, Task<string?>>? with, CancellationToken cancellationToken)
+        RoleName job, JobOwner? owner, DateTimeOffset now, Func<JobLedger, LedgerVerdict> change, Func<List<StoreCondition>, List<StoreWrite>, Task<string?>>? with, CancellationToken cancellationToken, bool begins = false)
     {
         // Ledger and placement are read one after the other. Each condition names the revision that was judged, so a commit proves that both were so at its moment.
         var trouble = "too many concurrent updates to the job's run history";
@@ -166,6 +170,7 @@ public sealed class JobRegistry(ClusterRegistry registry)
                     var placement = await registry.FindAsync(RegistryKeys.Placement(job), RegistryJson.Default.Placement, cancellationToken);
                     if (placement is not { } placed || placed.Value.IsFree || placed.Value.Owner != owner.Node || placed.Value.OwnerIncarnation != owner.Incarnation || placed.Value.Epoch != owner.Epoch)
                         return new JobOutcome.Refused($"{owner.Node} no longer owns job {job} at epoch {owner.Epoch}.");
+                    if (begins && placed.Value is { Phase: PlacementPhase.Releasing, Kind: ChangeKind.Failback }) return new JobOutcome.Refused($"Job {job} is failing back from {owner.Node}.");
                     conditions.Add(new(RegistryKeys.Placement(job), placed.Revision));
                 }
 

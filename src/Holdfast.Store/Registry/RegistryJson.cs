@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Leases;
@@ -55,6 +56,8 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(ReplicationRecord))]
 [JsonSerializable(typeof(DeletedDatabase))]
 [JsonSerializable(typeof(MemberReport))]
+[JsonSerializable(typeof(NodeReachability))]
+[JsonSerializable(typeof(DeviceClaim))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {
     [ThreadStatic]

@@ -13,6 +13,12 @@ public static class RegistryKeys
     public const string Healths = "health/";
     public const string Builds = "builds/";
 
+    /// <summary>Which ping targets each node does not reach.</summary>
+    public const string Reachability = "reachability/";
+
+    /// <summary>Followed by <c>role/resource</c>: the device that a disk resource uses.</summary>
+    public const string DeviceClaims = "devices/";
+
     /// <summary>Whom each node trusts to sign certificates.</summary>
     public const string Trusts = "trust/";
     public const string Secrets = "secrets/";
@@ -93,6 +99,10 @@ public static class RegistryKeys
 
     /// <summary>The one key that every planner commit compares and advances (leases rule 13).</summary>
     public const string Planner = "settings/planner";
+
+    /// <summary>Whether an alert about a store outage needs a record, so that every node keeps it in memory.</summary>
+    public static bool IsAlertSetting(string key) =>
+        key is Management + "alert-rules" or Management + "alert-channels" or Management + "alert-mutes" || key.StartsWith(Secrets + "management.channel-", StringComparison.Ordinal);
 
     public static string Node(NodeName node) => Nodes + node.Value;
 

@@ -114,6 +114,8 @@ public static class ViewBuilder
             RegistryKeys.Nodes => view with { Nodes = Set(view.Nodes, known.Nodes, new NodeName(name), value, RegistryJson.Default.NodeRecord, revision, node => node.Name) },
             RegistryKeys.Leases => view with { Leases = Set(view.Leases, known.Leases, new NodeName(name), value, RegistryJson.Default.LeaseRecord, revision, lease => lease.Node) },
             RegistryKeys.Healths => view with { Health = Set(view.Health, known.Health, new NodeName(name), value, RegistryJson.Default.NodeHealth, revision) },
+            RegistryKeys.Reachability => view with { Reachability = Set(view.Reachability, known.Reachability, new NodeName(name), value, RegistryJson.Default.NodeReachability, revision) },
+            RegistryKeys.DeviceClaims => view with { DeviceClaims = Set(view.DeviceClaims, known.DeviceClaims, name, value, RegistryJson.Default.DeviceClaim, revision) },
             RegistryKeys.Builds => view with { Builds = Set(view.Builds, known.Builds, new NodeName(name), value, RegistryJson.Default.NodeBuild, revision) },
             RegistryKeys.Trusts => view with { Trusts = Set(view.Trusts, known.Trusts, new NodeName(name), value, RegistryJson.Default.NodeTrust, revision) },
             RegistryKeys.Roles => view with { Roles = Set(view.Roles, known.Roles, new RoleName(name), value, RegistryJson.Default.RoleSpec, revision, role => role.Name) },
@@ -127,6 +129,7 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
+            _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
         };
     }
@@ -149,6 +152,9 @@ public static class ViewBuilder
             RegistryKeys.SyncSessions => view with { SyncSessions = view.SyncSessions.Remove(name) },
             RegistryKeys.SyncEndpoints => view with { SyncEndpoints = view.SyncEndpoints.Remove(name) },
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
+            RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
+            RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
+            _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },
             _ when prefix != RegistryKeys.Calendars && !RoleName.IsValid(name) => view, // No name that anything was known by.
             RegistryKeys.Nodes or RegistryKeys.Leases or RegistryKeys.Healths or RegistryKeys.Builds or RegistryKeys.Trusts or RegistryKeys.Schedulers when !EntityName.IsValid(name) => view,
             RegistryKeys.Nodes => view with { Nodes = view.Nodes.Remove(new NodeName(name)) },

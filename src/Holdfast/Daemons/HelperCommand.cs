@@ -27,6 +27,7 @@ internal static class HelperCommand
             VaultChanges.Handlers,
             SnapshotChanges.Handlers,
             PlanningQueries.Handlers,
+            ManagementEntry.HelperHandlers,
         }.SelectMany(group => group());
 
     public static Verb Create()

@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Tracing;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Management.Alerts;
 using Holdfast.Management.Hosting;
 using Holdfast.Workers.Jobs;
 
@@ -10,6 +12,9 @@ namespace Holdfast.Cli.Daemons;
 /// <summary>The one line at which the command line hands over to the management service.</summary>
 internal static class ManagementEntry
 {
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static HelperHandler[] HelperHandlers() => OutageNotifier.Handlers();
+
     // Apart, so that no other command loads ASP.NET Core.
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static async Task RunAsync(string stateDirectory, string runDirectory, string epoch, string node, string? databaseFile, TimeProvider time, CancellationToken cancellationToken)

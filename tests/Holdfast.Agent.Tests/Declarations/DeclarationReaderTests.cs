@@ -125,7 +125,7 @@ public sealed class DeclarationReaderTests
             o.yaml:22:13: roles.orders.resources.two.probes[1]: needs one of tcp, http or command.
             o.yaml:23:13: roles.orders.resources.two.probes[2]: has tcp and http; a probe can have only one of them.
             o.yaml:26:9: roles.orders.resources.three.address: 10.0.0.0/24 is the address of the network itself.
-            o.yaml:27:9: roles.orders.resources.three.user: resource type ip-address has no property 'user'; available: address, interface, duplicate-check.
+            o.yaml:27:9: roles.orders.resources.three.user: resource type ip-address has no property 'user'; available: address, interface, duplicate-check, ping.
             o.yaml:29:3: roles.Web: 'Web' is not a valid role name; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.
             o.yaml:30:1: rolls: there is no key 'rolls' in a configuration file; did you mean 'roles'?
             """,

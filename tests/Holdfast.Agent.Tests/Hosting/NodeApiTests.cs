@@ -51,7 +51,7 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
             new FakeLeash(),
             _journal,
             NodeClock.Instance,
-            TimeProvider.System,
+            new ClusterClock(TimeProvider.System, NodeClock.Instance),
             NullLoggerFactory.Instance
         );
         _runtime = new NodeRuntime(node, endAgent: () => { });

@@ -240,7 +240,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         JobWorld.Say(second, new WorkerMessage.Result(Completed: true, "done"));
         _world.Exit(0);
 
-        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger.Open is null)).Runs);
+        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger is { Open: null, Runs.IsEmpty: false })).Runs);
         Assert.Equal((7, 2), (assignment.Checkpoint!.Value.GetInt32(), assignment.Attempt));
         Assert.Equal((JobState.Completed, 1, 2), (row.State, row.Resumed, row.Attempt!.Number));
     }
@@ -316,7 +316,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         JobWorld.Say(start, new WorkerMessage.Result(Completed: true, "done"));
         _world.Exit(0);
 
-        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger.Open is null)).Runs);
+        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger is { Open: null, Runs.IsEmpty: false })).Runs);
         Assert.Equal((JobState.Completed, 1), (row.State, row.Attempt!.Number));
         Assert.Empty(_world.Leash.Stopped);
     }
@@ -333,7 +333,7 @@ public sealed class JobDeskTests : IAsyncLifetime
         JobWorld.Say(start, new WorkerMessage.Result(Completed: true, "done meanwhile"));
         await _world.TakeUpAsync(1);
 
-        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger.Open is null)).Runs);
+        var row = Assert.Single((await _world.LedgerAsync(ledger => ledger is { Open: null, Runs.IsEmpty: false })).Runs);
         Assert.Equal((JobState.Completed, "done meanwhile"), (row.State, row.Reason));
     }
 

@@ -41,10 +41,12 @@ public sealed class NetworkNameTests
 
         leash.OnRun = _ => new RunResult(2, false, "update failed: NOTAUTH\n");
         Assert.Equal("Name server 10.0.0.53:5353 refused files.example.com: update failed: NOTAUTH.", await resource.CheckAsync(CancellationToken.None));
+        leash.OnRun = _ => new RunResult(2, false, "update failed: SERVFAIL\n");
+        Assert.Null(await resource.CheckAsync(CancellationToken.None));
         leash.OnRun = _ => new RunResult(0, false, "");
         Assert.Null(await resource.CheckAsync(CancellationToken.None));
         Assert.Null(await resource.CheckAsync(CancellationToken.None));
-        Assert.Equal(3, leash.Runs.Count());
+        Assert.Equal(4, leash.Runs.Count());
     }
 
     [Theory]

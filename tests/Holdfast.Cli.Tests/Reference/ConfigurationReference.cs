@@ -107,7 +107,7 @@ internal static class ConfigurationReference
         `possible-owners`, `failback`, `weight`, `priority` and `desired`. `placement` is `any` (the default) or a map:
 
         {Header}
-        | `preferred` | Nodes to run on while they are up. | none |
+        | `preferred` | Nodes to run on while they are up. The job returns to them between runs, unless it has another `failback` than `when-idle`. | none |
         | `required` | The only nodes to run on. | all members |
         | `with` | A role; the job runs on that role's owner. | none |
 

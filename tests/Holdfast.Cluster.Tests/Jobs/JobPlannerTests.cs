@@ -153,12 +153,12 @@ public sealed class JobPlannerTests
     }
 
     [Fact]
-    public void A_wall_clock_that_goes_back_makes_nothing_due_again()
+    public void A_wall_clock_that_goes_back_by_minutes_makes_nothing_due_again()
     {
         var (ledger, run) = Begun(Noon.AddHours(6));
         var done = Changed(ledger.Finish(run, ledger.Open!.Attempt!, new JobResult { Completed = true, Reason = "done" }, RetryPolicy.Usual, Noon.AddHours(6)));
 
-        Assert.Equal(Noon.AddHours(7), Assert.IsType<JobDecision.Wait>(Decide(Hourly, done, null, Noon.AddHours(1))).Until);
+        Assert.Equal(Noon.AddHours(7), Assert.IsType<JobDecision.Wait>(Decide(Hourly, done, null, Noon.AddHours(6).AddMinutes(-9))).Until);
     }
 
     [Fact]

@@ -26,6 +26,20 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         await _database.AssertNothingLostAsync();
     }
 
+    [DatabaseFact]
+    public async Task Killing_the_agent_of_the_primary_causes_no_failover_and_no_restart()
+    {
+        const string Started = "SELECT pg_postmaster_start_time()";
+        var before = await _database.SqlAsync(Started);
+
+        await lab.ReplaceAgentAsync(_primary, _database.Name);
+        await lab.RenewedAsync(_primary);
+        await _database.WriteAsync();
+
+        Assert.Same(_primary, await _database.HealthyAsync());
+        Assert.Equal(before, await _database.SqlAsync(Started));
+    }
+
     // Replication rules 1 and 9 to 12.
     [DatabaseFact]
     [Smoke]

@@ -6,7 +6,7 @@ using Xunit;
 namespace Holdfast.EndToEnd.Tests.Membership;
 
 /// <summary>A cluster whose nodes, store and roles have addresses of IPv6 only.</summary>
-[Tier(Tier.Lab), Area(Area.Membership)]
+[Tier(Tier.Lab), Area(Area.Cluster)]
 public sealed class VersionSixTests(ThreeNodesOfVersion6 lab) : IClassFixture<ThreeNodesOfVersion6>
 {
     private const string Address = "fd77::100";
@@ -32,6 +32,8 @@ public sealed class VersionSixTests(ThreeNodesOfVersion6 lab) : IClassFixture<Th
             """);
         await lab.OnlineAsync("six", B);
         Assert.True(await B.HasAddressAsync(Address));
+        Assert.Contains($"src {B.Address} ", await B.ShellAsync("ip -6 route get fd77::101"), StringComparison.Ordinal); // Of all addresses, the role's has the longest prefix in common with this one.
+        Assert.Equal(0, (await A.RunAsync(["bash", "-c", $"(: </dev/tcp/{Address}/1) 2>&1 | grep -q refused"], ClusterFixture.Limit)).ExitCode);
 
         await B.PowerOffAsync();
         await lab.UntilAsync(async () => await A.HasAddressAsync(Address) || await lab["c"].HasAddressAsync(Address), "another node has the address");

@@ -26,7 +26,7 @@ public sealed class AlertServiceTests
             return Task.CompletedTask;
         }));
         using var stop = new CancellationTokenSource();
-        _memory.Unavailable = 2; // And while it cannot be saved, it waits.
+        _memory.Unavailable = 2; // It waits through an election.
         var running = service.RunAsync(stop.Token);
 
         await service.TellAsync(new AlertInput.Observed("test", [AlertWorld.Failed()]), stop.Token).WaitAsync(Patience);
@@ -35,6 +35,27 @@ public sealed class AlertServiceTests
         await running.WaitAsync(Patience);
 
         Assert.Empty(unsaved);
+        Assert.Contains(_memory.History, alert => alert.Status == AlertStatus.Open);
+    }
+
+    [Fact]
+    public async Task During_an_outage_it_sends_once_and_saves_afterwards()
+    {
+        var sent = 0;
+        var service = Service(_memory, new Sender((_, _) => Task.FromResult(Interlocked.Increment(ref sent))));
+        using var stop = new CancellationTokenSource();
+        _memory.Unavailable = int.MaxValue;
+        var running = service.RunAsync(stop.Token);
+
+        await service.TellAsync(new AlertInput.Observed("test", [AlertWorld.Failed()]), stop.Token).WaitAsync(Patience);
+        await Wait.UntilAsync(() => sent > 0 && service.State.Outbox.IsEmpty, "the message is sent");
+        Assert.Empty(_memory.State.Alerts);
+        _memory.Unavailable = 0;
+        await Wait.UntilAsync(() => _memory.State is { Alerts.Count: 1, Outbox.IsEmpty: true }, "the state is saved");
+        await stop.CancelAsync();
+        await running.WaitAsync(Patience);
+
+        Assert.Equal(1, sent);
         Assert.Contains(_memory.History, alert => alert.Status == AlertStatus.Open);
     }
 

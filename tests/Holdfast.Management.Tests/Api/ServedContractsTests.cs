@@ -58,7 +58,7 @@ public sealed class ServedContractsTests
             agent,
             documents,
             "test",
-            TimeProvider.System,
+            new AgentClock(agent, TimeProvider.System),
             NullLoggerFactory.Instance
         );
 

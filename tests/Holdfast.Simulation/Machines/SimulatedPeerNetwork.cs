@@ -14,6 +14,9 @@ internal sealed class SimulatedPeerNetwork(SimulationRun simulation, SimulatedWo
     /// <summary>Gets or sets which datagrams are lost: <see cref="Direction.ToStore"/> stands for outgoing ones.</summary>
     public Direction CutOff { get; set; }
 
+    /// <summary>Gets or sets whether this machine's own requests are lost, although it answers those of others.</summary>
+    public bool LosesRequests { get; set; }
+
     /// <summary>Gets or sets the longest time that a datagram travels.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(2);
 
@@ -37,7 +40,7 @@ internal sealed class SimulatedPeerNetwork(SimulationRun simulation, SimulatedWo
     {
         if (world.Mistake == Mistake.PromiseNotKept)
             return PromiseAnswer.Granted;
-        if (peer is null || !await TravelAsync(this, peer.Network) || peer.Agent is not { } agent)
+        if (peer is null || LosesRequests || !await TravelAsync(this, peer.Network) || peer.Agent is not { } agent)
             return WithMistake(PromiseAnswer.None);
         var answer = await agent.Actor.AskAsync(() => Task.FromResult(agent.Exchange.Answer(self, request)));
         return WithMistake(await TravelAsync(peer.Network, this) ? answer : PromiseAnswer.None);

@@ -217,6 +217,7 @@ internal sealed class FailsafeFaults(SimulationRun simulation, SimulatedCluster 
         await simulation.Until(() => clone.Agent!.Keeper.Holds, LongEnough, "the clone has the lease of b");
         await simulation.Delay(Profile.LeaseDuration);
         B.Network.CutOff = Direction.None;
+        B.Network.LosesRequests = true; // An answer would tell it that its lease has ended.
         A.Store.Cut();
         C.Store.Cut();
         await simulation.Until(() => clone.Kernel.Running.Count > 0, LongEnough, "the clone has the role");

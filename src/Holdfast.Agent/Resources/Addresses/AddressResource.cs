@@ -34,7 +34,7 @@ internal sealed class AddressResource(ResourceContext context, string tag, Func<
         if (!context.HandedOver && await DuplicateAddressProbe.AskAsync(_prefix, nic, listen) is { } stranger)
             throw ResourceFailure.Of("address-in-use", $"{_prefix.Address} is in use on the network of {nic.Name} by {stranger}.", "Remove the address from that machine, or change the role's address.");
 
-        await context.Leash.AddAddressAsync(new AddressRequest(context.Unit, context.Warrant, nic.Name, _prefix.ToString(), tag), cancellationToken)
+        await context.Leash.AddAddressAsync(new AddressRequest(context.Unit, context.Warrant, nic.Name, nic.AsSecondary(_prefix).ToString(), tag), cancellationToken)
             .AsEffectOf("address-failed", $"{_prefix} could not be added to {nic.Name}");
     }
 

@@ -18,7 +18,10 @@ internal sealed class AddressResourceType : IResourceType
         new("address", PropertyShape.Text, Required: true, "The address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64."),
         new("interface", PropertyShape.Text, Required: false, "The network interface. The default is the one that has an address in the same subnet."),
         new("duplicate-check", PropertyShape.Text, Required: false, "How long to probe for a duplicate address before adding it, from 0s (off) to 3s. The default is 30ms.", InPlace: true),
+        PingTarget.Rule,
     ];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => resource.Properties.ContainsKey(PingTarget.Rule.Name) ? [(PingTarget.Rule.Name, PingTarget.SinceFormat)] : [];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -34,6 +37,7 @@ internal sealed class AddressResourceType : IResourceType
             yield return new(ResourceProperties.PathOf(role, resource, "interface"), $"'{nic}' is not an interface name (1 to 15 characters, no space, no '/').");
 
         foreach (var problem in ResourceProperties.CheckDuration(role, resource, "duplicate-check", TimeSpan.Zero, TimeSpan.FromSeconds(3))) yield return problem;
+        foreach (var problem in PingTarget.Validate(role, resource)) yield return new(ResourceProperties.PathOf(role, resource, PingTarget.Rule.Name), problem);
     }
 
     public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
@@ -49,6 +53,9 @@ internal sealed class AddressResourceType : IResourceType
                     : new(ResourceProperties.PathOf(role, resource, "address"), $"no interface of node {context.Node} has an address in the subnet of {prefix}; name one with 'interface'."),
             ];
         }
+
+        if (PingTarget.Of(resource).Any(target => target.Resolve() is null))
+            return [new(ResourceProperties.PathOf(role, resource, PingTarget.Rule.Name), $"node {context.Node} has no gateway on interface {nic.Name}; list IP addresses instead.")];
 
         // What the role itself has, here or on another node, is no stranger's.
         var isOurs = context.HeldHere.Any(held => held.Kind == UnitKind.Address && held.Role == role.Name.Value)

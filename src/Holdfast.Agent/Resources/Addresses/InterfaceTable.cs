@@ -5,7 +5,20 @@ using Holdfast.Linux.Native;
 namespace Holdfast.Agent.Resources.Addresses;
 
 /// <summary>A network interface as it is now.</summary>
-internal sealed record InterfaceState(string Name, int Index, bool IsUp, bool IsLoopback, byte[] HardwareAddress, IReadOnlyList<IPAddress> Addresses);
+internal sealed record InterfaceState(string Name, int Index, bool IsUp, bool IsLoopback, byte[] HardwareAddress, IReadOnlyList<IPAddress> Addresses)
+{
+    /// <summary>Gets its IPv4 addresses with their prefix lengths.</summary>
+    public IReadOnlyList<IpPrefix> Subnets { get; init; } = [];
+
+    /// <summary>
+    /// Returns the prefix to add an address with. An IPv4 address with a longer prefix than the node's own would be the primary one of a
+    /// more specific route, and so the source of the node's connections to its neighbours. A /32 adds no route.
+    /// </summary>
+    public IpPrefix AsSecondary(IpPrefix address) =>
+        address.Length < 32 && Subnets.Where(own => own.Length < 32 && own.IsSameSubnet(address.Address)).MaxBy(own => own.Length) is { } subnet && subnet.Length < address.Length
+            ? address with { Length = subnet.Length }
+            : address;
+}
 
 /// <summary>The interfaces of this node, from the kernel. Only looks.</summary>
 internal static class InterfaceTable
@@ -37,7 +50,10 @@ internal static class InterfaceTable
             nic.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown,
             nic.NetworkInterfaceType == NetworkInterfaceType.Loopback,
             nic.GetPhysicalAddress().GetAddressBytes(),
-            [.. properties.UnicastAddresses.Select(unicast => WithoutScope(unicast.Address))]);
+            [.. properties.UnicastAddresses.Select(unicast => WithoutScope(unicast.Address))])
+        {
+            Subnets = [.. properties.UnicastAddresses.Select(unicast => new IpPrefix(unicast.Address, unicast.PrefixLength)).Where(prefix => !prefix.IsVersion6)],
+        };
     }
 
     private static IPAddress WithoutScope(IPAddress address) => address.IsIPv6LinkLocal ? new IPAddress(address.GetAddressBytes()) : address;

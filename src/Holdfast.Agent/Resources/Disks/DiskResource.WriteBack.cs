@@ -94,6 +94,7 @@ internal sealed partial class DiskResource
 
         RefuseStale(header, order.Device);
         var uuid = header.Uuid.Length > 0 ? header.Uuid : order.Uuid ?? "";
+        await ClaimInStoreAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
         await RefuseMountedAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
         await _lock.TakeAsync(order.Device, cancellationToken);
     }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
@@ -40,6 +41,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         var fileSystem = context.Resource.Text("filesystem") ?? header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(path, cancellationToken)
             ?? throw ResourceFailure.Of("disk-no-filesystem", $"{path} has no file system.", $"Check the device name. If the disk is new, create one, for example with 'mkfs.ext4 {path}'.");
 
+        await ClaimInStoreAsync(header, path, cancellationToken);
         RefuseStale(header, path);
         await RefuseMountedAsync(header, path, cancellationToken);
         if (await _lock.TakeAsync(path, cancellationToken)) header = ReadHeader(path); // Until now a lost owner may have written.
@@ -112,6 +114,13 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         {
             await _tools.CloseAsync();
         }
+    }
+
+    private async Task ClaimInStoreAsync(DiskHeader header, string path, CancellationToken cancellationToken)
+    {
+        if (context.DeviceClaims is not { } claims) return;
+        var id = await DeviceIdReader.ReadAsync(path, header, cancellationToken);
+        await claims.ClaimAsync(new(context.Role.Name, context.Resource.Name, Device, id), context.Warrant.Epoch.ToEpoch(), cancellationToken);
     }
 
     private void RefuseStale(DiskHeader header, string path)

@@ -61,7 +61,7 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
         ];
     }
 
-    /// <summary>Returns what the server refused; null when it took the update, or did not answer.</summary>
+    /// <summary>Returns what the server refused; null when it took the update, did not answer or is faulty.</summary>
     private async Task<string?> PublishAsync(CancellationToken cancellationToken)
     {
         var result = await context.Leash.RunAsync(new RunRequest
@@ -82,7 +82,8 @@ internal sealed partial class NetworkNameResource(ResourceContext context, strin
         var server = context.Resource.RequiredText("server");
         var reason = result.TimedOut ? $"no response within {Durations.Format(Limit)}" : ResourceFailure.LastLine(result.Output);
         // nsupdate exits with 2 when the server said no; an update that got no answer was perhaps made, and is repeated.
-        if (result.ExitCode == 2 && reason.Contains("update failed", StringComparison.Ordinal)) return $"Name server {server} refused {NetworkNameType.FullNameOf(context.Resource)}: {reason}.";
+        // SERVFAIL is a fault of the server, which RFC 2136 treats like a timeout.
+        if (result.ExitCode == 2 && reason.Contains("update failed", StringComparison.Ordinal) && !reason.Contains("SERVFAIL", StringComparison.Ordinal)) return $"Name server {server} refused {NetworkNameType.FullNameOf(context.Resource)}: {reason}.";
         Log.NotPublished(context.Logger, NetworkNameType.FullNameOf(context.Resource), server, reason);
         return null;
     }

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
@@ -15,7 +16,7 @@ internal static class FailbackRule
     {
         var recent = FailureBudget.Recent(role.Spec, placement, draft.Wall);
         var better = draft.Candidates(role)
-            .Where(c => c.Eligible && draft.Judgement[c.Node].IsWell && CandidateRanking.PreferenceOf(role.Spec, c.Node) < standing && FailureBudget.On(recent, c.Node) == 0)
+            .Where(c => c.Eligible && draft.Judgement[c.Node].IsWell && CandidateRanking.PreferenceOf(role.Spec, c.Node) < standing && FailureBudget.On(recent, c.Node) == 0 && c.ReachesAll)
             .MinBy(c => CandidateRanking.PreferenceOf(role.Spec, c.Node));
         if (better is null) return false;
         if (role.Spec.Failback.Policy == FailbackPolicy.Ask)
@@ -26,7 +27,8 @@ internal static class FailbackRule
         }
 
         draft.Place(role, role.MovingTo(better, ChangeKind.Failback),
-            Because.Of("failback", $"{role.Name} fails back to {better.Node}, which is preferred over {owner}.", $"{better}"));
+            Because.Of("failback", $"{role.Name} fails back to {better.Node}, which is preferred over {owner}.", $"{better}"),
+            judgedLedger: IsBetweenRuns(role) ? draft.View.Ledgers.GetValueOrDefault(role.Name).Revision : null);
         draft.Loads.Put(role, better.Node);
         return true;
     }
@@ -34,13 +36,21 @@ internal static class FailbackRule
     /// <summary>Whether a role may be moved only to make things better: not against somebody's wish, and not off a paused node.</summary>
     public static bool CanMoveFreely(PlanDraft draft, RoleState role, Placement placement, NodeName owner) =>
         role.Spec.Failback.Policy != FailbackPolicy.Never
-        && placement.Kind != ChangeKind.PlannedMove // Who moved it by hand wants it there; a later failover ends that wish.
+        && !IsPinned(placement)
         && draft.Judgement[owner].Record?.Intent == NodeIntent.Active;
+
+    /// <summary>Whether it was moved by hand, which holds until its owner changes for another reason. Stopping a scheduler chooses no node.</summary>
+    public static bool IsPinned(Placement placement) =>
+        placement.Kind == ChangeKind.PlannedMove && placement.History is not [{ Phase: PlacementPhase.Assigned }, { Because.Rule: OwnedRoleRules.SchedulerStopped }, ..];
+
+    /// <summary>Whether a job fails back only while it has no run. A run that begins first then prevents the move.</summary>
+    public static bool IsBetweenRuns(RoleState role) => role.Spec.Failback.Policy == FailbackPolicy.WhenIdle && role.Spec.IsJobOnly();
 
     private static bool IsOpen(PlanDraft draft, RoleState role)
     {
         var failback = role.Spec.Failback;
         if (failback.Policy is FailbackPolicy.AtOnce or FailbackPolicy.Ask) return true;
+        if (IsBetweenRuns(role)) return draft.View.Ledgers.GetValueOrDefault(role.Name).Value?.Open is null;
         if (failback.Policy == FailbackPolicy.WhenIdle) return role.Status is { Idle: true };
         if (failback is not { From: { } from, To: { } to }) return false;
 

@@ -71,7 +71,7 @@ internal static class LoadSpreadRule
         var here = draft.Loads.On(placement.Owner!.Value);
         var recent = FailureBudget.Recent(role.Spec, placement, draft.Wall);
         return from candidate in draft.Candidates(role)
-               where candidate.Eligible && candidate.Node != placement.Owner && candidate.Standing.IsWell && FailureBudget.On(recent, candidate.Node) == 0
+               where candidate.Eligible && candidate.Node != placement.Owner && candidate.Standing.IsWell && candidate.ReachesAll && FailureBudget.On(recent, candidate.Node) == 0
                let gain = weight * (here - candidate.Load - weight)
                where draft.Relations.Unmet(role.Spec, candidate.Node) <= draft.Relations.Unmet(role.Spec, placement.Owner.Value)
                where here - candidate.Load >= SmallestDifference && gain > 0

@@ -11,7 +11,8 @@ internal static class NodeHealthRule
 
     private static bool TryLeave(PlanDraft draft, RoleState role, NodeName owner, string problem)
     {
-        if (draft.Candidates(role).FirstOrDefault(c => c.Eligible && c.Node != owner && draft.Judgement[c.Node].IsWell) is not { } next) return false;
+        var unreached = draft.View.PingResultOf(owner, role.Name)?.Unreached.Length ?? 0; // It would only come back from a node that reaches less.
+        if (draft.Candidates(role).FirstOrDefault(c => c.Eligible && c.Node != owner && draft.Judgement[c.Node].IsWell && (c.Unreached ?? 0) <= unreached) is not { } next) return false;
 
         draft.Place(role, role.MovingTo(next, ChangeKind.NodeUnhealthy),
             Because.Of("node-unhealthy", $"{role.Name} moves from {owner} to {next.Node} because {owner} {problem}.", $"{next}"));

@@ -14,6 +14,8 @@ namespace Holdfast.Cluster.Planning.Rules;
 /// </summary>
 internal static class OwnedRoleRules
 {
+    public const string SchedulerStopped = "scheduler-stopped";
+
     public static void Apply(PlanDraft draft, RoleState role)
     {
         if (role is { IsWantedOnline: true, HasResult: false, IsOfClient: false }) draft.Tiers.OnItsWay(role);
@@ -26,6 +28,7 @@ internal static class OwnedRoleRules
             || LiveMigrationRule.TryApply(draft, role, placement, owner)
             || SwitchoverBackoff.Applies(draft, role)
             || TryMoveAway(draft, role, placement, owner)
+            || ReachabilityRule.TryApply(draft, role, owner)
             || NodeHealthRule.TryApply(draft, role, owner)
             || AffinityRule.TryApply(draft, role, owner)
             || RollingRestartRule.TryApply(draft, role, placement, owner)
@@ -80,7 +83,7 @@ internal static class OwnedRoleRules
     private static void MoveAway(PlanDraft draft, RoleState role, Placement placement, NodeName owner, bool draining, SchedulerStop? stop)
     {
         var (kind, rule, why) = draining ? (ChangeKind.Drain, "drain", $"{owner} is being drained")
-            : stop is not null ? (ChangeKind.PlannedMove, "scheduler-stopped", stop.Sentence) : (ChangeKind.PlannedMove, "owner-not-possible", $"{owner} is no longer a possible owner");
+            : stop is not null ? (ChangeKind.PlannedMove, SchedulerStopped, stop.Sentence) : (ChangeKind.PlannedMove, "owner-not-possible", $"{owner} is no longer a possible owner");
         var candidates = draft.Candidates(role);
         if (candidates.FirstOrDefault(c => c.Eligible && c.Node != owner) is not { } next)
         {

@@ -45,7 +45,7 @@ public static class ClusterSignals
             {
                 yield return new()
                 {
-                    Trigger = AlertTrigger.NodeUnhealthy, Subject = $"node:{node.Name}", Sentence = $"Node {node.Name} {problem.TrimEnd('.')}.", Because = "A health check on the node failed.", Hint = "Run 'holdfast doctor' on the node. Roles prefer other nodes until it is healthy.",
+                    Trigger = AlertTrigger.NodeUnhealthy, Subject = $"node:{node.Name}", Sentence = $"Node {node.Name} {problem.TrimEnd('.')}.", Because = "A health check on the node failed.", Hint = "Run 'holdfast doctor' on the node.",
                 };
             }
         }
@@ -64,15 +64,14 @@ public static class ClusterSignals
         }
     }
 
-    private static IEnumerable<AlertSignal> Store(ClusterStatus cluster)
+    private static IEnumerable<AlertSignal> Store(ClusterStatus cluster) =>
+        cluster.Store == "no-quorum" ? [StoreUnreachable(cluster.Warnings.FirstOrDefault() ?? "Too few voters are reachable for quorum.")] : [];
+
+    internal static AlertSignal StoreUnreachable(string because) => new()
     {
-        if (cluster.Store != "no-quorum") yield break;
-        yield return new()
-        {
-            Trigger = AlertTrigger.StoreUnreachable, Subject = "cluster", Sentence = "The cluster store is unreachable.", Because = cluster.Warnings.FirstOrDefault() ?? "Too few voters are reachable for quorum.",
-            Hint = "Bring a voter back online to restore quorum. Roles cannot fail over until then.",
-        };
-    }
+        Trigger = AlertTrigger.StoreUnreachable, Subject = "cluster", Sentence = "The cluster store is unreachable.", Because = because,
+        Hint = "Bring a voter back online to restore quorum. Roles cannot fail over until then.",
+    };
 
     /// <summary>What could not be lost now without losing more than it.</summary>
     internal static IEnumerable<AlertSignal> Redundancy(ClusterStatus cluster, IReadOnlyList<FailureOutlook> failures, Func<string, bool> isBound)

@@ -52,6 +52,12 @@ function Form({ start }: { start: SettingsData }) {
             <TextInput label="Console URL" description="Optional. Used for links in alerts." placeholder="https://holdfast.example.org:7400" value={settings.consoleAddress ?? ''} readOnly={readOnly} onChange={event => set({ ...settings, consoleAddress: event.currentTarget.value || null })} />
           </Fields>
         </Panel>
+        <Panel title="Heartbeat">
+          <Fields>
+            <TextInput label="Heartbeat URL" description="Optional. Gets a POST while the cluster has quorum and alerts work, so that an outside monitor notices silence." placeholder="https://monitor.example.org/ping/cluster" value={settings.heartbeatUrl ?? ''} readOnly={readOnly} onChange={event => set({ ...settings, heartbeatUrl: event.currentTarget.value || null })} />
+            <Days label="Heartbeat interval" unit="seconds" value={settings.heartbeatSeconds} readOnly={readOnly} onChange={heartbeatSeconds => set({ ...settings, heartbeatSeconds })} />
+          </Fields>
+        </Panel>
         <Panel title="Two-person approval">
           <Stack gap="xs">
             <Text size="sm">The selected actions run only after a second administrator approves them. Turning this off also requires approval.</Text>
