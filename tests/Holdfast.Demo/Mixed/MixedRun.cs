@@ -161,12 +161,12 @@ internal sealed class MixedRun(ScenarioSite site, LabCluster cluster, HoldfastDa
         return count;
     }
 
-    // Members of the database on untouched nodes follow a new primary without a restart.
+    // A unit with a dot in its name is a resource's helper. Standbys follow a new primary without a restart.
     private void CheckRestarts(string kind, MixedFault fault, StatusSample before, TimeSpan since)
     {
         var restarted =
             from fact in observer.Facts
-            where fact.InitOf is not null
+            where fact.InitOf?.Contains('.', StringComparison.Ordinal) == false
             group fact by (Unit: fact.InitOf!, fact.Name) into process
             where process.Min(fact => fact.From) > since
             let unit = process.Key.Unit

@@ -82,6 +82,6 @@ public sealed class OutageAlertTests(ThreeNodesWithManagement lab) : IClassFixtu
             .Count(line =>
                 line.StartsWith("/alerts signed", StringComparison.Ordinal)
                 && line.Contains("store-unreachable", StringComparison.Ordinal)
-                && line.Contains($"\"{kind}\"", StringComparison.Ordinal)
+                && line.Contains($"\"kind\":\"{kind}\"", StringComparison.Ordinal)
             );
 }
