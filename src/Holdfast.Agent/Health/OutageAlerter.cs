@@ -27,7 +27,7 @@ internal sealed class OutageAlerter(
 )
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan HelperLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan HelperLimit = TimeSpan.FromMinutes(11); // A channel's command may take ten.
 
     private long? _outageSince;
     private OutageAlertState? _state;
