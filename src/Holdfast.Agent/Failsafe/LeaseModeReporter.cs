@@ -32,6 +32,9 @@ internal sealed class LeaseModeReporter(
     /// <summary>Gets whether the store is unavailable while every member and witness answers.</summary>
     public bool IsFailsafe => Mode == Failsafe;
 
+    /// <summary>Gets whether this node's roles may run, with or without the store.</summary>
+    public bool RolesRun => Mode is Held or Failsafe;
+
     /// <summary>Gets the status warning in failsafe mode and during a suspension; otherwise null.</summary>
     public string? Warning => WarningFor(Mode);
 

@@ -52,7 +52,7 @@ internal sealed class OutageAlerter(
 
     // Members come first, because a witness may lack the files and programs that channels use.
     private bool IsSender(ClusterView view, IReadOnlyList<NodeSighting> peers) =>
-        !(leaseMode.IsFailsafe && ManagementPlacement.Where(view, local.Name) is not ManagementPlace.Nowhere)
+        !(leaseMode.RolesRun && ManagementPlacement.Where(view, local.Name) is not ManagementPlace.Nowhere)
         && view.Settings?.Maintenance?.IsInEffect(time.GetUtcNow()) != true
         && view.Nodes.GetValueOrDefault(local.Name).Value is { Intent: not NodeIntent.Evicted } self
         && peers.Select(peer => peer.Node).Append(self).MinBy(node => (node.Kind, node.Name)) == self;
@@ -84,6 +84,9 @@ internal sealed class OutageAlerter(
         var state = outcome.Require(crash => Looks.OwnCommand.Failed(crash.ExitCode, crash.Output));
         foreach (var report in state.Reports)
             journal.Add("alert.outage", report);
-        _state = request.Duration is null && state.Undelivered == 0 ? null : state;
+
+        // A node that has tried to send also reports the end. Until then, the sender is chosen anew each time.
+        var hasBegun = _state is not null || state.Reports.Count > 0;
+        _state = hasBegun && (request.Duration is not null || state.Undelivered > 0) ? state : null;
     }
 }
