@@ -48,7 +48,7 @@ internal sealed class SettingsDesk(Documents documents, Func<Person, int> approv
     }
 
     private static void RequireRevision(ManagementSettings asked, ManagementSettings current) =>
-        Revisions.Require(asked.Revision, current, asked with { Revision = null }, KeptSettingsJson.Default.ManagementSettings, "settings.changed", "the settings");
+        Revisions.Require(asked.Revision, current, asked with { Revision = null }, SettingsRevision.Json, "settings.changed", "the settings");
 
-    private static ManagementSettings WithRevision(ManagementSettings settings) => settings with { Revision = Revisions.Of(settings with { Revision = null }, KeptSettingsJson.Default.ManagementSettings) };
+    private static ManagementSettings WithRevision(ManagementSettings settings) => settings with { Revision = Revisions.Of(settings with { Revision = null }, SettingsRevision.Json) };
 }
