@@ -59,11 +59,7 @@ internal sealed class ReachabilityMonitor(
     private IEnumerable<RoleSpec> RolesToCheck(ClusterView view) =>
         from stored in view.Roles.Values
         let role = stored.Value
-        where role.HasPingTargets()
-        where
-            role.PossibleOwners.IsEmpty
-                ? view.Nodes.GetValueOrDefault(node).Value?.Kind == NodeKind.Member
-                : role.PossibleOwners.Contains(node)
+        where role.HasPingTargets() && view.MayOwn(role, node)
         select role;
 
     private async Task PublishAsync(

@@ -140,7 +140,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         foreach (var role in roles.Where(role => MayRun(role, self, view)))
         {
             var context = new NodeCheckContext(self, held, peers, view.Roles.TryGetValue(role.Name, out var present) ? present.Value : null) { UnavailablePaths = [.. VolumeRelations.UnavailablePathsOf(role, roles, view, self)] };
-            foreach (var resource in role.Resources.Where(resource => MayOwn(role, self, view) || resource.Name == role.Volume?.Resource))
+            foreach (var resource in role.Resources.Where(resource => view.MayOwn(role, self) || resource.Name == role.Volume?.Resource))
             {
                 if (!ResourceTypes.TryFind(resource.Type, out var type)) continue;
                 problems.AddRange(await type.CheckOnNodeAsync(role, resource, context, cancellationToken));
@@ -148,7 +148,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             }
         }
 
-        problems.AddRange(await DeviceRelations.CheckOnNodeAsync(roles.Where(role => MayOwn(role, self, view)), roles, view, cancellationToken));
+        problems.AddRange(await DeviceRelations.CheckOnNodeAsync(roles.Where(role => view.MayOwn(role, self)), roles, view, cancellationToken));
         return problems;
     }
 
@@ -163,10 +163,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
     }
 
     // Every member mounts a shared volume.
-    private static bool MayRun(RoleSpec role, NodeName node, ClusterView view) => MayOwn(role.Volume is null ? role : role with { PossibleOwners = [] }, node, view);
-
-    private static bool MayOwn(RoleSpec role, NodeName node, ClusterView view) =>
-        role.PossibleOwners.IsEmpty ? view.Nodes.TryGetValue(node, out var record) && record.Value.Kind == NodeKind.Member : role.PossibleOwners.Contains(node);
+    private static bool MayRun(RoleSpec role, NodeName node, ClusterView view) => view.MayOwn(role.Volume is null ? role : role with { PossibleOwners = [] }, node);
 
     private static RoleChange Describe(RoleSpec? before, RoleSpec after) => new(
         after.Name.Value, before is null ? "create" : before == after ? "unchanged" : "update",

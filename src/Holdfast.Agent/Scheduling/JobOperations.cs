@@ -115,7 +115,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var now = time.GetUtcNow();
         var ledger = view.Ledgers.TryGetValue(job.Name, out var known) ? known.Value : JobLedger.New(job.Name, now);
         var owner = OwnerOf(view, job.Name);
-        var around = JobSurroundingsReading.Of(view, job, owner, owner is { } other && other != local.Name ? time.SkewOf(other) ?? time.Step : time.Doubt);
+        var around = JobSurroundingsReading.Of(view, job, owner, owner is { } other && other != local.Name ? time.SkewOf(other) : time.Doubt);
         // What its owner would do now, by the function that it does it by.
         var decision = JobPlanner.Decide(job, ledger, ledger.Open is { State: JobState.Running } running ? running.Id : null, now, around);
         var (state, reason, next) = decision switch

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Blocks.Overlays;
@@ -21,21 +22,9 @@ internal static class DeviceIdentity
         var link = $"/sys/dev/block/{status.DeviceNumberMajor}:{status.DeviceNumberMinor}";
         if (!Directory.Exists(link) || Directory.ResolveLinkTarget(link, returnFinalTarget: false) is not { } device)
             return null;
-        var start = Attribute(device.FullName, "start");
+        var start = Sysfs.Attribute(device.FullName, "start");
         var disk = start is null ? device.FullName : Path.GetDirectoryName(device.FullName)!;
-        var serial = IdentityAttributes.Select(name => Attribute(disk, name)).FirstOrDefault(text => text is not null);
+        var serial = IdentityAttributes.Select(name => Sysfs.Attribute(disk, name)).FirstOrDefault(text => text is not null);
         return serial is null || start is null ? serial : $"{serial} from sector {start}";
-    }
-
-    private static string? Attribute(string directory, string name)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Join(directory, name)).Trim() is { Length: > 0 } text ? text : null;
-        }
-        catch (IOException)
-        {
-            return null;
-        }
     }
 }

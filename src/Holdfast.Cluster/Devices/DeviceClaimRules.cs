@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 
@@ -19,6 +20,10 @@ public static class DeviceClaimRules
                 _ => false,
             }
         select claim;
+
+    /// <summary>Whether a role, or its instance, has an owner that may be using its devices.</summary>
+    public static bool MayUseDevices(this ClusterView view, string role) =>
+        RoleName.IsValid(role) && view.Placements.GetValueOrDefault(new RoleName(role)).Value is { IsFree: false };
 
     /// <summary>Returns the resource that made a claim; null if it is gone or names another device now.</summary>
     public static ResourceSpec? DeclarationOf(this ClusterView view, DeviceClaim claim) =>

@@ -24,7 +24,7 @@ public static class JobForecast
         // Only an interval has to be counted from where it was; the clock on the wall says the rest.
         var after = job.Schedule is JobSchedule.Cron && from > ledger.Handled ? from.AddTicks(-1) : ledger.Handled;
         List<PlannedRun> runs = [];
-        var lastEnded = ledger.LastEnded;
+        var lastEnded = ledger.LastEndedAsOf(to);
         for (var next = everyDay.NextDue(after, lastEnded, around.Calendars); next is { } due && due <= to && runs.Count < Most; next = oneOnly ? null : everyDay.NextDue(due, lastEnded, around.Calendars))
         {
             if (due >= from) runs.Add(Of(job, due, around));

@@ -8,15 +8,16 @@ using Holdfast.Contracts.Policies;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
+using Holdfast.Store.Registry;
 
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Rules, channels and mutes: what people set, kept in the cluster's store.</summary>
 internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, ClusterFollower follower, TimeProvider time)
 {
-    public const string RulesDocument = "alert-rules";
-    public const string ChannelsDocument = "alert-channels";
-    public const string MutesDocument = "alert-mutes";
+    public const string RulesDocument = RegistryKeys.AlertRules;
+    public const string ChannelsDocument = RegistryKeys.AlertChannels;
+    public const string MutesDocument = RegistryKeys.AlertMutes;
 
     /// <summary>A rule as people read it, with its revision.</summary>
     public static AlertRule Numbered(AlertRule rule) => rule with { Revision = Revisions.Of(rule, AlertApiJson.Default.AlertRule) };

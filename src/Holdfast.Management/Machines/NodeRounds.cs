@@ -11,10 +11,10 @@ namespace Holdfast.Management.Machines;
 internal sealed class NodeRounds(ClusterFollower follower, TimeSpan interval, TimeProvider time, Func<NodeStatus, string>? mark = null)
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(5);
-    private readonly Dictionary<string, (DateTimeOffset At, string? Mark)> _visited = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (TimeSpan At, string? Mark)> _visited = new(StringComparer.Ordinal);
 
     /// <summary>Repeats the visit that is under way soon. A node that has just joined is up before it answers.</summary>
-    public void RetrySoon(string node) => _visited[node] = _visited[node] with { At = time.GetUtcNow() - interval + (3 * Look) };
+    public void RetrySoon(string node) => _visited[node] = _visited[node] with { At = time.GetElapsedTime(0) - interval + (3 * Look) };
 
     /// <summary>Visits, one node at a time, until cancelled.</summary>
     public async Task RunAsync(Func<NodeStatus, Task> visitAsync, CancellationToken cancellationToken)
@@ -23,8 +23,8 @@ internal sealed class NodeRounds(ClusterFollower follower, TimeSpan interval, Ti
         {
             foreach (var node in (follower.Status?.Nodes ?? []).Where(node => node.State == "up"))
             {
-                var (now, present) = (time.GetUtcNow(), mark?.Invoke(node));
-                if (_visited.TryGetValue(node.Name, out var visited) && (now - visited.At).Duration() < interval && visited.Mark == present) continue;
+                var (now, present) = (time.GetElapsedTime(0), mark?.Invoke(node));
+                if (_visited.TryGetValue(node.Name, out var visited) && now - visited.At < interval && visited.Mark == present) continue;
                 _visited[node.Name] = (now, present);
                 await visitAsync(node);
             }

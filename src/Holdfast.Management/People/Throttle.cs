@@ -13,7 +13,7 @@ internal sealed class Throttle(TimeProvider time)
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly Dictionary<string, (int Failures, DateTimeOffset Until, DateTimeOffset Last)> _known = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Failures, TimeSpan Until, TimeSpan Last)> _known = new(StringComparer.Ordinal);
 
     /// <summary>Looks at one attempt after the other, whoever they are of: sent all at once they get no further than in turn, and guessing takes no more of this machine than one password at a time.</summary>
     /// <param name="keys">Whom the attempt is counted under.</param>
@@ -43,7 +43,7 @@ internal sealed class Throttle(TimeProvider time)
             var wait = TimeSpan.Zero;
             foreach (var key in keys)
             {
-                if (_known.TryGetValue(key, out var found) && found.Until - time.GetUtcNow() is var left && left > wait && left <= Longest) wait = left;
+                if (_known.TryGetValue(key, out var found) && found.Until - time.GetElapsedTime(0) is var left && left > wait) wait = left;
             }
 
             return wait;
@@ -54,10 +54,10 @@ internal sealed class Throttle(TimeProvider time)
     {
         lock (_gate)
         {
-            var now = time.GetUtcNow();
+            var now = time.GetElapsedTime(0);
             foreach (var key in keys)
             {
-                var failures = (_known.TryGetValue(key, out var found) && (now - found.Last).Duration() < Longest ? found.Failures : 0) + 1;
+                var failures = (_known.TryGetValue(key, out var found) && now - found.Last < Longest ? found.Failures : 0) + 1;
                 var pause = failures < Free ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(Longest.TotalSeconds, Math.Pow(2, failures - Free)));
                 _known[key] = (failures, now + pause, now);
             }

@@ -47,7 +47,12 @@ public sealed partial class Retention(RepositoryDatabase database, Func<HistoryS
     /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>.</exception>
     public async Task<long> TrimAsync(CancellationToken cancellationToken)
     {
-        if (Link.AgentClock.IsInDoubt(time)) return 0;
+        if (Link.AgentClock.IsInDoubt(time))
+        {
+            Log.NotNow(logger, "this node's clock may be wrong.");
+            return 0;
+        }
+
         var now = time.GetUtcNow();
         var kept = settings();
         var rows = 0L;

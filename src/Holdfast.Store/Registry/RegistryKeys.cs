@@ -100,9 +100,12 @@ public static class RegistryKeys
     /// <summary>The one key that every planner commit compares and advances (leases rule 13).</summary>
     public const string Planner = "settings/planner";
 
+    /// <summary>The names of the alert settings below <see cref="Management"/>.</summary>
+    public const string AlertRules = "alert-rules", AlertChannels = "alert-channels", AlertMutes = "alert-mutes";
+
     /// <summary>Whether an alert about a store outage needs a record, so that every node keeps it in memory.</summary>
     public static bool IsAlertSetting(string key) =>
-        key is Management + "alert-rules" or Management + "alert-channels" or Management + "alert-mutes" || key.StartsWith(Secrets + "management.channel-", StringComparison.Ordinal);
+        key is Management + AlertRules or Management + AlertChannels or Management + AlertMutes || key.StartsWith(Secrets + "management.channel-", StringComparison.Ordinal);
 
     public static string Node(NodeName node) => Nodes + node.Value;
 

@@ -100,6 +100,22 @@ public sealed class DeviceClaimTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_unreadable_claim_keeps_other_roles_off_until_its_owner_has_written_it_again()
+    {
+        await PlaceAsync("mail");
+        await PlaceAsync("web");
+        await _store.CommitAsync(new([], [new("devices/mail/disk", "{"u8.ToArray())]), default);
+
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(async () =>
+            await (await NodeAsync()).ClaimAsync(Claim("web"), First, default)
+        );
+        await (await NodeAsync()).ClaimAsync(Claim("mail"), First, default);
+
+        Assert.Contains("devices/mail/disk cannot be read", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty((await FeedAsync()).Current!.View.Unreadable);
+    }
+
+    [Fact]
     public async Task A_restart_and_a_failover_write_nothing()
     {
         await PlaceAsync("mail");

@@ -44,7 +44,9 @@ public sealed class ThrottleTests
 
         Assert.Equal(TimeSpan.Zero, (await throttle.TryAsync([Keys[0], "address 192.0.2.2"], () => true, CancellationToken.None)).Wait);
         Assert.NotEqual(TimeSpan.Zero, (await throttle.TryAsync(["name berta", Keys[1]], () => true, CancellationToken.None)).Wait);
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Now += TimeSpan.FromDays(365);
+        Assert.NotEqual(TimeSpan.Zero, (await throttle.TryAsync(["name berta", Keys[1]], () => true, CancellationToken.None)).Wait);
+        clock.Step = TimeSpan.FromSeconds(1);
         Assert.True((await throttle.TryAsync(["name berta", Keys[1]], () => true, CancellationToken.None)).Right);
     }
 }

@@ -47,6 +47,15 @@ internal sealed class DeviceClaims(IClusterStore store, ClusterFeed feed, TimePr
                 );
             }
 
+            if (FindUnreadable(view, claim) is { } unreadable)
+            {
+                throw ResourceFailure.Of(
+                    "disk-in-use",
+                    $"The record {unreadable} cannot be read, so {claim.Device} may be in use.",
+                    "Its owner writes it again. If this lasts, see 'holdfast doctor'."
+                );
+            }
+
             if (isStored)
             {
                 _granted[claim.Unit()] = (epoch, stored.Revision);
@@ -88,4 +97,12 @@ internal sealed class DeviceClaims(IClusterStore store, ClusterFeed feed, TimePr
             return false;
         }
     }
+
+    private static string? FindUnreadable(ClusterView view, DeviceClaim claim) =>
+        view.Unreadable.Keys.FirstOrDefault(key =>
+            key.StartsWith(RegistryKeys.DeviceClaims, StringComparison.Ordinal)
+            && key.Split('/')[1] is var role
+            && role != claim.Role.Value
+            && view.MayUseDevices(role)
+        );
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Devices;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -34,10 +35,10 @@ internal static partial class DeviceIdReader
     public static (string Wwid, string Part)? Locate(string sysfs)
     {
         var directory = BlockDevices.Resolve(sysfs);
-        if (Attribute(directory, "partition") is { } partition)
+        if (Sysfs.Attribute(directory, "partition") is { } partition)
             return Below(Locate(Path.GetDirectoryName(directory)!), $"/p{partition}");
-        if (Attribute(directory, "dm/uuid") is not { } mapping)
-            return (Attribute(directory, "wwid") ?? Attribute(directory, "device/wwid")) is { } wwid
+        if (Sysfs.Attribute(directory, "dm/uuid") is not { } mapping)
+            return (Sysfs.Attribute(directory, "wwid") ?? Sysfs.Attribute(directory, "device/wwid")) is { } wwid
                 ? (wwid, "")
                 : null;
 
@@ -51,19 +52,6 @@ internal static partial class DeviceIdReader
 
     private static (string Wwid, string Part)? Below((string Wwid, string Part)? disk, string part) =>
         disk is { } known ? (known.Wwid, known.Part + part) : null;
-
-    private static string? Attribute(string directory, string name)
-    {
-        try
-        {
-            var file = Path.Join(directory, name);
-            return File.Exists(file) && File.ReadAllText(file).Trim() is { Length: > 0 } text ? text : null;
-        }
-        catch (IOException)
-        {
-            return null; // The kernel refuses to read the WWID of a disk that has none.
-        }
-    }
 
     // As kpartx and parted name them.
     [GeneratedRegex(@"^part(\d+)-")]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
 
@@ -58,7 +59,7 @@ public static class DiskInspector
         DropCache(path);
         var tags = await ProbeAsync(path, cancellationToken);
         using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
-        var bytes = Attribute(sysfs, "size") is { } sectors
+        var bytes = Sysfs.Attribute(sysfs, "size") is { } sectors
             ? long.Parse(sectors, CultureInfo.InvariantCulture) * 512
             : RandomAccess.GetLength(file);
         var readError = FindReadError(file, bytes);
@@ -66,7 +67,7 @@ public static class DiskInspector
         {
             StablePath = number is null ? null : FindStablePath(number),
             IsEncrypted = sysfs is not null && DiskEncryption.IsEncrypted(sysfs),
-            Wwid = Attribute(sysfs, "dm/uuid") ?? Attribute(sysfs, "wwid") ?? Attribute(sysfs, "device/wwid"),
+            Wwid = Sysfs.Attribute(sysfs, "dm/uuid") ?? Sysfs.Attribute(sysfs, "wwid") ?? Sysfs.Attribute(sysfs, "device/wwid"),
             Content = tags.GetValueOrDefault("TYPE")
                 ?? (tags.TryGetValue("PTTYPE", out var table) ? $"a {table} partition table" : null),
             Uuid = tags.GetValueOrDefault("UUID") ?? tags.GetValueOrDefault("PTUUID"),
@@ -74,7 +75,7 @@ public static class DiskInspector
             ReadError = readError,
             SectorBytes = number is null ? null : BlockDevices.LogicalBlockSize(path),
             IsBlank = readError is null && IsZero(file, 0) && IsZero(file, Math.Max(0, bytes - EdgeBytes)),
-            IsReadOnly = Attribute(sysfs, "ro") == "1",
+            IsReadOnly = Sysfs.Attribute(sysfs, "ro") == "1",
             UsedBy = FindUser(path, number),
         };
     }
@@ -134,20 +135,6 @@ public static class DiskInspector
         LibC.statx(LibC.AtCurrentDirectory, path, 0, LibC.BasicStats, out var stat) == 0 && stat.IsBlockDevice
             ? $"{stat.DeviceNumberMajor}:{stat.DeviceNumberMinor}"
             : null;
-
-    private static string? Attribute(string? sysfs, string name)
-    {
-        try
-        {
-            return sysfs is not null && File.ReadAllText($"{sysfs}/{name}").Trim() is { Length: > 0 } text
-                ? text
-                : null;
-        }
-        catch (IOException)
-        {
-            return null; // Each kind of device has different attributes.
-        }
-    }
 
     private static string? FindReadError(SafeFileHandle file, long bytes)
     {
