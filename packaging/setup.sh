@@ -132,6 +132,16 @@ need_guest_agent() {
   mv "$folder.new" "$folder"
 }
 
+# A second major version of PostgreSQL, from conda-forge. It is outside the checkout, which 'postgres' may be unable to read.
+need_new_postgres() {
+  local folder=/usr/local/lib/holdfast-tests/postgresql-18
+  [[ ! -x $folder/bin/pg_upgrade ]] || return 0
+  command -v micromamba >/dev/null || { say "micromamba is not installed; the tests on PostgreSQL 18 are skipped."; return 0; }
+  say "Installing PostgreSQL 18 from conda-forge into $folder."
+  (umask 022 && micromamba create --yes --quiet --prefix "$folder" --channel conda-forge postgresql=18 >/dev/null) ||
+    fail "PostgreSQL 18 could not be installed into $folder."
+}
+
 # unpack_package PACKAGE FOLDER
 unpack_package() {
   local download=(apt-get download -qq -o APT::Sandbox::User=root "$1")

@@ -32,7 +32,7 @@ count.Validators.Add(result =>
     if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value < 1) result.AddError("--count must be at least 1");
 });
 var seed = new Option<int?>("--seed") { Description = "The seed that selects the faults of database-faults and mixed. The default is random." };
-var minutes = new Option<int>("--minutes") { Description = "How long mixed injects faults.", DefaultValueFactory = _ => 3 };
+var minutes = new Option<int>("--minutes") { Description = "How long mixed injects faults. For database-faults, it replaces --count.", DefaultValueFactory = _ => 3 };
 minutes.Validators.Add(result =>
 {
     if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value is < 1 or > 45) result.AddError("--minutes must be from 1 to 45"); // A job keeps 50 runs, and each is restored.
@@ -56,13 +56,15 @@ command.Validators.Add(result =>
     if (result.GetResult(scenario) is not null && forFaults.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } other)
         result.AddError($"--scenario cannot be combined with {other.Name}");
     var isMixed = result.GetResult(scenario)?.Tokens is [{ Value: MixedScenario.ScenarioName }];
-    if (!isMixed && result.GetResult(minutes) is { Implicit: false }) result.AddError($"--minutes needs --scenario {MixedScenario.ScenarioName}");
+    var isTimed = isMixed || result.GetResult(scenario)?.Tokens is [{ Value: DatabaseFaultsScenario.ScenarioName }];
+    if (!isTimed && result.GetResult(minutes) is { Implicit: false }) result.AddError($"--minutes needs --scenario {MixedScenario.ScenarioName} or {DatabaseFaultsScenario.ScenarioName}");
     Option[] forCampaign = isMixed ? [count, kinds] : [count, seed, kinds];
     if (result.GetResult(scenario)?.Tokens is not [{ Value: DatabaseFaultsScenario.ScenarioName }] && forCampaign.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } stray)
         result.AddError($"{stray.Name} needs --scenario {DatabaseFaultsScenario.ScenarioName}");
 });
 command.SetAction(async (parsed, cancellationToken) =>
 {
+    var isTimed = parsed.GetResult(minutes) is { Implicit: false };
     var options = new DemoOptions
     {
         Faults = Split(parsed.GetValue(faults)),
@@ -73,7 +75,7 @@ command.SetAction(async (parsed, cancellationToken) =>
         Profile = parsed.GetValue(profile),
         Store = parsed.GetValue(store),
         Leader = parsed.GetValue(leader),
-        Campaign = new(parsed.GetValue(seed) ?? Random.Shared.Next(), parsed.GetValue(count), parsed.GetValue(kinds) ?? []),
+        Campaign = new(parsed.GetValue(seed) ?? Random.Shared.Next(), isTimed ? int.MaxValue : parsed.GetValue(count), parsed.GetValue(kinds) ?? []) { Duration = isTimed ? TimeSpan.FromMinutes(parsed.GetValue(minutes)) : null },
         Duration = TimeSpan.FromMinutes(parsed.GetValue(minutes)),
         Root = Path.GetFullPath(parsed.GetValue(root)!),
     };

@@ -25,6 +25,28 @@ internal sealed class Comparison(string checkout, int runs)
             PrintAtMost("Switchover", standard.Switchover!, patroni.Switchover!, 0.6);
     }
 
+    public async Task PrintAwkwardClientsAsync()
+    {
+        await using var lab = await CreateLabAsync();
+        var database = await CreateHoldfastAsync(lab, TimingProfile.Standard, AwkwardClients.Options);
+        using var load = await WriteLoad.StartAsync(database, WritePace.Timing);
+        var outages = new Outages(database, load, "Holdfast", TimingProfile.Standard.RenewInterval, runs);
+        var stalled = await outages.SwitchOverWithStalledClientAsync(database);
+        var (plain, blocked) = (await outages.PowerOffAsync(), await outages.PowerOffWithBlockedReplayAsync());
+        Check((await load.FinishAsync()).Count == 0, "Holdfast lost acknowledged commits");
+
+        var isPrompt = blocked.Median - plain.Median <= 3;
+        PrintRow(
+            "Power-off while queries block replay",
+            blocked,
+            $"plain: {plain}",
+            blocked.Median / plain.Median,
+            "at most 3 s longer",
+            isPrompt
+        );
+        PrintRow("Switchover with a stalled logical client", stalled, "", null, "at most 5 s", stalled.Median <= 5);
+    }
+
     public async Task PrintThroughputAsync()
     {
         const double Target = 0.95;
@@ -63,11 +85,15 @@ internal sealed class Comparison(string checkout, int runs)
     private Task<LabNetwork> CreateLabAsync() =>
         LabNetwork.CreateAsync(DatabaseSite.Equip(new LabOptions { ProductFolder = Path.Combine(checkout, "dist") }));
 
-    private static async Task<HoldfastDatabase> CreateHoldfastAsync(LabNetwork lab, TimingProfile profile)
+    private static async Task<HoldfastDatabase> CreateHoldfastAsync(
+        LabNetwork lab,
+        TimingProfile profile,
+        params string[] options
+    )
     {
         LabHost[] hosts = [await lab.AddHostAsync("a"), await lab.AddHostAsync("b"), await lab.AddHostAsync("c")];
         var database = new HoldfastDatabase(await LabCluster.CreateAsync(lab, hosts, profile.Name));
-        await database.CreateAsync();
+        await database.CreateAsync(options);
         return database;
     }
 
@@ -77,7 +103,14 @@ internal sealed class Comparison(string checkout, int runs)
         PrintRow(name, holdfast, $"Patroni: {patroni}", ratio, $"at most {target}", ratio <= target);
     }
 
-    private static void PrintRow(string name, Samples holdfast, string peer, double ratio, string target, bool isMet) =>
+    private static void PrintRow(
+        string name,
+        Samples holdfast,
+        string peer,
+        double? ratio,
+        string target,
+        bool isMet
+    ) =>
         Console.WriteLine($"| {name} | {holdfast} | {peer} | {ratio:0.00} | {target}{(isMet ? "" : ": **missed**")} |");
 
     private sealed record Timings(Samples? PowerOff, Samples? Switchover);

@@ -17,6 +17,18 @@ internal sealed class Outages(DatabaseSite site, WriteLoad load, string name, Ti
             manager.SwitchOverAsync(topology.Standbys[0])
         );
 
+    public Task<Samples> PowerOffWithBlockedReplayAsync() =>
+        MeasureAsync("power-off with blocked replay", runs, cycle, async topology =>
+        {
+            await site.BlockReplayAsync(topology);
+            await topology.Primary.PowerOffAsync();
+        });
+
+    public Task<Samples> SwitchOverWithStalledClientAsync(IManagedDatabase manager) =>
+        MeasureAsync("switchover with a stalled logical client", runs, TimeSpan.FromSeconds(1), topology =>
+            site.WithStalledLogicalClientAsync(topology.Primary, () => manager.SwitchOverAsync(topology.Standbys[0]))
+        );
+
     private async Task<Samples> MeasureAsync(string what, int count, TimeSpan spread, Func<Topology, Task> fault)
     {
         List<double> seconds = [];

@@ -3,7 +3,9 @@ using Holdfast.Bench.Database;
 
 if (args is not [var checkout, var count, .. var parts] || !int.TryParse(count, out var runs) || runs < 1)
 {
-    await Console.Error.WriteLineAsync("usage: bench-database CHECKOUT RUNS [power-off] [switchover] [pgbench]");
+    await Console.Error.WriteLineAsync(
+        "usage: bench-database CHECKOUT RUNS [power-off] [switchover] [clients] [pgbench]"
+    );
     return 2;
 }
 
@@ -13,6 +15,8 @@ try
     var (powerOff, switchover) = (parts.Contains("power-off"), parts.Contains("switchover"));
     if (powerOff || switchover)
         await comparison.PrintOutagesAsync(powerOff, switchover);
+    if (parts.Contains("clients"))
+        await comparison.PrintAwkwardClientsAsync();
     if (parts.Contains("pgbench"))
         await comparison.PrintThroughputAsync();
     return 0;

@@ -74,12 +74,27 @@ internal static class DatabaseDeclarations
                 properties = properties.Add(PostgresKeys.PgHba, PropertyValue.Of(Enumerable.Empty<string>()));
         }
 
+        var removed = role.PossibleOwners.Except(members).Select(node => node.Value).ToList();
+        var changed = resource with { Properties = properties };
+        var delays = changed.Map(PostgresKeys.ApplyDelay).Where(delay => !IsRemoved(delay.Key));
+        properties = properties
+            .With(
+                PostgresKeys.NeverPromote,
+                [.. changed.List(PostgresKeys.NeverPromote).Where(node => !IsRemoved(node))]
+            )
+            .With(
+                PostgresKeys.NeverSynchronous,
+                [.. changed.List(PostgresKeys.NeverSynchronous).Where(node => !IsRemoved(node))]
+            )
+            .With(PostgresKeys.ApplyDelay, delays.ToDictionary());
         return role with
         {
             PossibleOwners = members,
             PreferredOwners = [.. role.PreferredOwners.Where(members.Contains)],
             Resources = role.Resources.Replace(resource, resource with { Properties = properties }),
         };
+
+        bool IsRemoved(string node) => removed.Contains(NodeName.Normalize(node));
     }
 
     private static Properties Apply(Properties properties, DatabaseSettings settings, IReadOnlyList<string> reset)
@@ -93,6 +108,10 @@ internal static class DatabaseDeclarations
             .With(PostgresKeys.MaxLag, settings.MaxLag)
             .With(PostgresKeys.MaxSlotWal, settings.MaxSlotWal)
             .With(PostgresKeys.DivergedWalRetention, settings.DivergedWalRetention)
+            .With(PostgresKeys.WriteTimeout, settings.WriteTimeout)
+            .With(PostgresKeys.NeverPromote, settings.NeverPromote)
+            .With(PostgresKeys.NeverSynchronous, settings.NeverSynchronous)
+            .With(PostgresKeys.ApplyDelay, settings.ApplyDelay)
             .With(PostgresKeys.HealthPort, settings.HealthPort)
             .With(PostgresKeys.Bin, settings.Bin)
             .With(PostgresKeys.CloneFrom, settings.CloneFrom);
@@ -143,6 +162,16 @@ internal static class DatabaseDeclarations
 
     private static Properties With(this Properties properties, string key, int? number) =>
         properties.With(key, number?.ToString(CultureInfo.InvariantCulture));
+
+    private static Properties With(this Properties properties, string key, IReadOnlyList<string>? items) =>
+        items is null ? properties
+        : items.Count == 0 ? properties.Remove(key)
+        : properties.SetItem(key, PropertyValue.Of(items.Select(item => item ?? "")));
+
+    private static Properties With(this Properties properties, string key, IReadOnlyDictionary<string, string>? map) =>
+        map is null ? properties
+        : map.Count == 0 ? properties.Remove(key)
+        : properties.SetItem(key, PropertyValue.Of(NoNulls(map, key)));
 
     private static HoldfastException Invalid(string problem) =>
         new(ErrorKind.Invalid, "request.invalid", problem, "Nothing was changed.");

@@ -44,6 +44,19 @@ internal sealed class DatabaseFeature(
             service.UpdateAsync(http.Role(), request, IsDryRun(http), http.RequestAborted)
         );
         routes.Map(ReplicatedDatabaseApi.Restart, http => service.RestartAsync(http.Role(), http.RequestAborted));
+        var rotation = new CredentialRotation(
+            () => operations.Cluster.Situation().View,
+            roles.DatabaseSecrets,
+            node.Journal,
+            node.Time
+        );
+        routes.Map(ReplicatedDatabaseApi.Rotate, (http, request) =>
+            rotation.RotateAsync(http.Role(), request.Step, http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.Upgrade, (http, request) =>
+            service.UpgradeAsync(http.Role(), request, http.RequestAborted)
+        );
+        routes.Map(ReplicatedDatabaseApi.RollBack, http => service.RollBackAsync(http.Role(), http.RequestAborted));
         routes.Map(ReplicatedDatabaseApi.Reinit, http =>
             service.ReinitAsync(http.Role(), http.Node(), http.RequestAborted)
         );
@@ -82,7 +95,10 @@ internal sealed class DatabaseFeature(
             DatabaseSecrets.AdminUser,
             secrets.AdminPassword,
             $"{database.ConnectionString} user={DatabaseSecrets.AdminUser}",
-            secrets.CaCertificate
-        );
+            secrets.TrustedCertificates()
+        )
+        {
+            IsRotating = secrets.NextCaCertificate is not null,
+        };
     }
 }

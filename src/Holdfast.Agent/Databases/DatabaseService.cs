@@ -1,9 +1,11 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
@@ -100,6 +102,53 @@ internal sealed class DatabaseService(ClusterOperations cluster, Declaring decla
             cancellationToken
         );
         return Announce("database.promotion-forced", name, message);
+    }
+
+    public async Task<MajorUpgrade> UpgradeAsync(
+        RoleName name,
+        DatabaseUpgradeRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request.Bin is null || !PostgresValidator.IsPlainPath(request.Bin))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                "bin: must be an absolute path, without '.', '..' or '//'."
+            );
+
+        request = request with { Bin = Path.TrimEndingDirectorySeparator(request.Bin) };
+        var role = PostgresSettings.WithBin(MemberRequests.Find(cluster.Situation().View, name), request.Bin);
+        var majors = await declaring.FindPostgresVersionsAsync(role, cancellationToken);
+        ReplicationRecord? begun = null;
+        await cluster.UpdateReplicationAsync(
+            name,
+            (view, seen) => begun = UpgradeRequests.Begin(view, seen, name, request, majors),
+            cancellationToken
+        );
+        if (!request.DryRun)
+            Announce(
+                "database.upgrade-asked",
+                name,
+                $"Database {name} will be upgraded to PostgreSQL {begun!.Upgrade!.To}."
+            );
+        return begun!.Upgrade!;
+    }
+
+    public async Task<string> RollBackAsync(RoleName name, CancellationToken cancellationToken)
+    {
+        var version = cluster.Situation().View.RollbackVersion(name);
+        await cluster.UpdateReplicationAsync(
+            name,
+            (view, _) => UpgradeRequests.RollBack(view, name),
+            cancellationToken,
+            view => PostgresSettings.WithBin(view.Roles[name].Value, view.ReplicationOf(name)!.Replaced!.Bin)
+        );
+        return Announce(
+            "database.rolled-back",
+            name,
+            $"Database {name} returns to PostgreSQL {version}, without the commits since its upgrade. Start it with: holdfast role start {name}"
+        );
     }
 
     private string Announce(string kind, RoleName name, string message)

@@ -9,9 +9,13 @@ namespace Holdfast.Agent.Databases;
 /// <param name="PrimaryLsn">The primary's last reported position; null if unknown.</param>
 internal sealed record MemberHealth(MemberReport? Report, bool IsSynchronous, long? PrimaryLsn)
 {
-    public bool IsPrimary => Report is { State: MemberState.Primary, AdmitsClients: true };
+    /// <summary>Gets whether it is a delayed standby, whose data is too old for a load balancer's readers.</summary>
+    public bool IsDelayed { get; init; }
 
-    public bool IsStandby => Report is { State: MemberState.Standby, AdmitsClients: true };
+    public bool IsPrimary => Report is { State: MemberState.Primary, AdmitsClients: true, DiskStalled: false };
+
+    public bool IsStandby =>
+        !IsDelayed && Report is { State: MemberState.Standby, AdmitsClients: true, DiskStalled: false };
 
     public long? ReplayLag => IsStandby && PrimaryLsn - Report!.ReplayLsn is { } lag ? Math.Max(lag, 0) : null;
 }
@@ -29,7 +33,8 @@ internal static class HealthChecks
         var isReplica = member.IsStandby && (lag is null || member.ReplayLag <= maxLag);
         bool? passes = path.TrimEnd('/') switch
         {
-            "" or "/primary" or "/master" or "/leader" or "/read-write" => member.IsPrimary,
+            "" or "/primary" or "/master" or "/leader" or "/read-write" => member.IsPrimary
+                && !member.Report!.WritesStalled,
             "/replica" => isReplica,
             "/read-only" => member.IsPrimary || isReplica,
             "/sync" or "/synchronous" => isReplica && member.IsSynchronous,

@@ -105,6 +105,9 @@ internal sealed class HealthPorts(
             report,
             report is { CopyId: { } copy, Upstream: not null } && record.Synchronous.Contains(new(self, copy)),
             primary?.Timeline == report?.Position?.Timeline ? primary?.Lsn : null
-        );
+        )
+        {
+            IsDelayed = view.Roles.GetValueOrDefault(role).Value?.Replication?.Delayed.Contains(self) == true,
+        };
     }
 }

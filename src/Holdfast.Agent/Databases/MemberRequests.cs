@@ -57,7 +57,9 @@ internal static class MemberRequests
 
         var blocks =
             role.Replication is { Mode: ReplicationMode.Synchronous, OnStandbyLoss: StandbyLossPolicy.Block }
-            && role.PossibleOwners.All(other => other == node || view.StreamingLag(name, other) is null);
+            && role.PossibleOwners.All(other =>
+                other == node || !role.Replication.MayBeSynchronous(other) || view.StreamingLag(name, other) is null
+            );
         var timeline = view.ReportOf(name, node)!.Position?.Timeline;
         return (
             record.Discard(new(node, id), timeline > record.Timeline ? timeline : null),
@@ -115,6 +117,6 @@ internal static class MemberRequests
         return role;
     }
 
-    private static HoldfastException Refuse(string code, string message, string hint) =>
+    public static HoldfastException Refuse(string code, string message, string hint) =>
         new(ErrorKind.Conflict, $"database.{code}", $"{message} Nothing was changed.", hint);
 }

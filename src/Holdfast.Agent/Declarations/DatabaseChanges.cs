@@ -23,6 +23,20 @@ internal static class DatabaseChanges
                 yield return new($"{root}.possible-owners", $"names {node}, a witness, which cannot run a database.");
         }
 
+        var first = view.ReplicationOf(after.Name)?.Primary.Node ?? next?.Adopt?.Node;
+        if (
+            first is { } needed
+            && next?.Replication.WhyNeverPromoted(needed) is not null
+            && old?.Replication.WhyNeverPromoted(needed) is null
+        )
+        {
+            var key = next.Replication.Delayed.Contains(needed) ? PostgresKeys.ApplyDelay : PostgresKeys.NeverPromote;
+            yield return new(
+                $"{root}.resources.{next.Replication.Resource}.{key}",
+                $"names {needed}, which is or becomes the primary. Move the role first: holdfast role move {after.Name}"
+            );
+        }
+
         if (before is not null && old?.Replication.Resource != next?.Replication.Resource)
         {
             yield return new(
@@ -44,12 +58,12 @@ internal static class DatabaseChanges
             );
         }
 
-        foreach (var (name, running) in LoweredLimits(old, next, view))
+        foreach (var (name, running) in ResumeRules.AreSupported(view) ? [] : LoweredLimits(old, next, view))
         {
             yield return new(
                 $"{root}.resources.{next.Replication.Resource}.{PostgresKeys.Parameters}.{name}",
-                $"cannot be lowered below {running}, which the primary runs with: every member starts as a hot standby, "
-                    + $"and PostgreSQL would refuse to start it. Set at least {running}."
+                $"cannot be lowered below {running}, which the primary runs with, until all nodes are upgraded. "
+                    + "Run 'holdfast cluster upgrade --finish' first."
             );
         }
 
@@ -87,8 +101,13 @@ internal static class DatabaseChanges
                 + "The members restart one at a time, which disconnects their clients.";
         }
 
-        foreach (var parameter in PostgresParameters.NotLowerable(old.Parameters, next.Parameters))
-            yield return $"{name}: {parameter} cannot be lowered, and keeps the highest value that a primary has run with.";
+        foreach (var parameter in PostgresParameters.LoweredLimits(old.Parameters, next.Parameters))
+        {
+            yield return next.Parameters.ContainsKey(parameter)
+                ? $"{name}: to lower {parameter}, the primary restarts in place before the standbys."
+                : $"{name}: {parameter} keeps its present value. To lower it, set the value.";
+        }
+
         if (old.Bin != next.Bin)
             yield return $"{name}: the new 'bin' applies after 'holdfast database restart {after.Name}'.";
         if (old.Replication.Mode != next.Replication.Mode && next.Replication.Mode == ReplicationMode.Asynchronous)

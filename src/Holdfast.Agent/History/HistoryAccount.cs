@@ -14,7 +14,8 @@ internal static class HistoryAccount
 
     /// <summary>Derives the password from the database's sealed secrets, so that it needs no record of its own.</summary>
     public static string PasswordOf(DatabaseSecrets secrets) =>
-        Convert.ToHexStringLower(
+        secrets.HistoryPassword
+        ?? Convert.ToHexStringLower(
             HMACSHA256.HashData(Encoding.UTF8.GetBytes(secrets.CaKey), Encoding.UTF8.GetBytes(Name))
         );
 

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Processes;
 using Npgsql;
 
 namespace Holdfast.Agent.History;
@@ -30,7 +31,7 @@ internal sealed class HistoryDatabases(Func<ClusterView> currentView, DatabaseSe
         var hasStandby = record.Synchronous.Any(copy =>
             view.Leases.TryGetValue(copy.Node, out var lease) && lease.Value.State == LeaseState.Live
         );
-        return new([.. hosts], HistoryAccount.PasswordOf(secret), secret.CaCertificate, hasStandby);
+        return new([.. hosts], HistoryAccount.PasswordOf(secret), secret.TrustedCertificates(), hasStandby);
     }
 
     /// <exception cref="HoldfastException">As <see cref="GetLoginAsync"/>, or <c>history.account-taken</c>.</exception>
@@ -51,6 +52,7 @@ internal sealed class HistoryDatabases(Func<ClusterView> currentView, DatabaseSe
             GssEncryptionMode = GssEncryptionMode.Disable,
             Pooling = false,
             Timeout = TimeoutSeconds,
+            Options = PostgresSessionSettings.ToOptions(PostgresSessionSettings.ForSuperuser(null)),
         };
         try
         {

@@ -40,15 +40,13 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         feed.Trouble is { } trouble ? throw new StoreUnavailableException($"The cluster store is unreachable: {trouble}") : Situation();
 
     /// <summary>Changes a database's replication record, on condition that the record and the role's placement are as judged.</summary>
-    public async Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken)
+    public async Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken, Func<ClusterView, RoleSpec>? declare = null)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var (view, seen) = CurrentSituation();
-            var next = RegistryJson.Encode(change(view, seen), RegistryJson.Default.ReplicationRecord);
-            StoreCondition record = new(RegistryKeys.Replication(role), view.Replications.GetValueOrDefault(role).Revision);
-            StoreCondition placement = new(RegistryKeys.Placement(role), view.Placements.GetValueOrDefault(role).Revision);
-            if (await TryAsync(await registry.Store.CommitAsync(new([record, placement], [new(record.Key, next)]), cancellationToken), cancellationToken)) return;
+            var transaction = ReplicationWrites.Replace(view, role, change(view, seen), declare?.Invoke(view));
+            if (await TryAsync(await registry.Store.CommitAsync(transaction, cancellationToken), cancellationToken)) return;
         }
 
         throw Contended($"database {role}");
@@ -58,6 +56,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     public async Task<string> MoveAsync(RoleName role, NodeName? to, CancellationToken cancellationToken)
     {
         PlanStep.Place? done = null;
+        var losses = string.Concat(Situation().View.LossesOfPromotion(role).Select(loss => $" {loss}"));
         await CommitAsync(
             (view, seen) => [done = Planner.PlanMove(view, seen, role, to)],
             cancellationToken);
@@ -65,7 +64,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         if (done!.Next.Migration is { } migration) return $"Role {role} is migrating live from {done.Next.Owner} to {migration.Target}.";
         var moving = Situation().View.Roles.GetValueOrDefault(role).Value?.Volume is not null ? $"Shared volume {role} is moving"
             : Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
-        return $"{moving} from {done.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.";
+        return $"{moving} from {done.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.{losses}";
     }
 
     /// <summary>Takes a role back to a more preferred owner, or says that it stays.</summary>

@@ -28,6 +28,10 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
 {
     private const string FileName = "declaration";
 
+    /// <summary>Asks each member of a database for the major version that it would run.</summary>
+    public Task<Dictionary<NodeName, int?>> FindPostgresVersionsAsync(RoleSpec role, CancellationToken cancellationToken) =>
+        new PostgresVersions(self, nodes, operations.Situation().View).AskAllAsync(role, cancellationToken);
+
     /// <summary>Applies a declaration, or only says what it would change.</summary>
     /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>, naming every mistake.</exception>
     /// <param name="basis">The view that the declaration was derived from, so that a change made since is not overwritten.</param>

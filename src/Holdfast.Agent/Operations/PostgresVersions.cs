@@ -41,11 +41,9 @@ internal sealed class PostgresVersions(NodeName self, PeerClient? peers, Cluster
             )
                 continue;
 
-            var members = await Task.WhenAll(
-                role.PossibleOwners.Select(async node =>
-                    (Node: node, Major: await AskAsync(node, settings, cancellationToken))
-                )
-            );
+            var members = (await AskAllAsync(role, cancellationToken))
+                .Select(one => (Node: one.Key, Major: one.Value))
+                .ToList();
             warnings.AddRange(
                 from member in members
                 where member.Major is null
@@ -66,6 +64,16 @@ internal sealed class PostgresVersions(NodeName self, PeerClient? peers, Cluster
         }
 
         return warnings;
+    }
+
+    /// <returns>Null for a member that has no such programs or does not answer.</returns>
+    public async Task<Dictionary<NodeName, int?>> AskAllAsync(RoleSpec role, CancellationToken cancellationToken)
+    {
+        var settings = PostgresSettings.Find(role)!;
+        var answers = role.PossibleOwners.Select(async node =>
+            (node, await AskAsync(node, settings, cancellationToken))
+        );
+        return (await Task.WhenAll(answers)).ToDictionary();
     }
 
     private static async Task<int?> HereAsync(

@@ -37,9 +37,15 @@ internal sealed class DatabaseStatus(
             Name = role.Name.Value,
             Health = health,
             Problems = problems,
+            Warnings = isViewCurrent ? [.. DatabaseWarnings.Of(view, role, members)] : [],
+            LostAtPromotion = [.. view.LossesOfPromotion(role.Name)],
+            WritesStalled = _primary is { WritesStalled: true },
+            WriteTimeout = Durations.Format(_settings.WriteTimeout),
+            Upgrade = _record?.Upgrade,
+            RollbackVersion = view.RollbackVersion(role.Name),
             Primary = _primary is null ? null : _record!.Primary.Node.Value,
             Timeline = _record?.Timeline,
-            AcceptsWrites = _primary is { AdmitsClients: true, WritesBlocked: false },
+            AcceptsWrites = _primary is { AdmitsClients: true, WritesBlocked: false, WritesStalled: false },
             WritesBlocked = _primary is { WritesBlocked: true },
             CanFailOver = _primary is not null && noFailover is null,
             Replication = _settings.Replication.Mode,
@@ -119,8 +125,15 @@ internal sealed class DatabaseStatus(
             ReplayLagSeconds = link?.ReplayLag?.TotalSeconds,
             IsSynchronous = last?.CopyId is { } id && _record?.Synchronous.Contains(new(node, id)) == true,
             CanTakeOver = current is { State: MemberState.Standby } && CanTakeOver(node),
+            Unfit = current is { State: MemberState.Standby } ? view.WhyUnfit(role.Name, node) : null,
+            NeverPromote = _settings.Replication.NeverPromote.Contains(node),
+            NeverSynchronous = _settings.Replication.NeverSynchronous.Contains(node),
+            ApplyDelay = _settings.ApplyDelays.TryGetValue(node, out var delay) ? Durations.Format(delay) : null,
+            IsDelaying = current is { IsDelaying: true },
             PendingRestart = current?.PendingRestart ?? [],
-            Problem = current is null ? InstanceFailure(node) : UnknownTimeline(node, current) ?? current.Problem,
+            Problem = current is null
+                ? InstanceFailure(node)
+                : UnknownTimeline(node, current) ?? current.Problem ?? MissingOn(node, current),
             DivergedWal = [.. (last?.Diverged ?? []).Select(Describe)],
         };
     }
@@ -130,6 +143,14 @@ internal sealed class DatabaseStatus(
             ? "It is on a later timeline than the primary. If the cluster store went back in time, it may hold the "
                 + $"newest commits. If it was promoted by hand, run: holdfast database reinit {role.Name} --node {node}"
             : null;
+
+    private string? MissingOn(NodeName node, MemberReport report) =>
+        view.MissingOnlyOn(role.Name, node).ToList() is [_, ..] missing
+            ? $"It is unfit, because it lacks {string.Join(", ", missing.Select(one => one.What))}. "
+                + $"Install that on {node}. A new locale also needs: holdfast database restart {role.Name}"
+        : report.Findings?.Missing.FirstOrDefault(one => one.RefusesLogins) is { } needed
+            ? $"Clients cannot log in, because it lacks {needed.What}"
+        : null;
 
     private static DatabaseMemberState StateOf(MemberState reported) =>
         reported switch
@@ -161,6 +182,7 @@ internal sealed class DatabaseStatus(
 
     private bool CanTakeOver(NodeName node) =>
         (_primary is null || !PromotionRules.IsStale(view, role.Name, _record!))
+        && view.WhyUnfit(role.Name, node) is null
         && PromotionRules.FailoverKind(view, seen, role.Name, node) is not null;
 
     private string? WhyNoFailover(List<DatabaseMember> members) =>
@@ -179,7 +201,9 @@ internal sealed class DatabaseStatus(
             return (DatabaseHealth.Stopped, []);
 
         List<string> problems = [];
-        if (_primary is { WritesBlocked: true })
+        if (_primary is { DiskStalled: true })
+            problems.Add($"Writes have stalled, because the disk of {_record!.Primary.Node} completes none.");
+        else if (_primary is { WritesBlocked: true })
             problems.Add("Writes are blocked until a synchronous standby is connected.");
         else if (_primary is not { AdmitsClients: true })
             problems.Add($"No primary admits clients{(roleProblem is null ? "" : $": {roleProblem.TrimEnd('.')}")}.");
@@ -191,7 +215,7 @@ internal sealed class DatabaseStatus(
 
         var health = _primary switch
         {
-            { WritesBlocked: true } => DatabaseHealth.Blocked,
+            { WritesBlocked: true } or { WritesStalled: true } => DatabaseHealth.Blocked,
             not { AdmitsClients: true } => DatabaseHealth.Unavailable,
             _ => problems.Count == 0 ? DatabaseHealth.Healthy : DatabaseHealth.Degraded,
         };
@@ -204,7 +228,7 @@ internal sealed class DatabaseStatus(
             { Problem: { } problem } => $"Member {member.Node}: {problem.TrimEnd('.')}.",
             { State: DatabaseMemberState.Failed } => $"Member {member.Node} has failed.",
             _ when !member.State.IsServing() => $"Member {member.Node} is {member.State.ToWord()}.",
-            { State: DatabaseMemberState.Standby, IsStreaming: false } when _primary is not null =>
+            { State: DatabaseMemberState.Standby, IsStreaming: false, IsDelaying: false } when _primary is not null =>
                 $"Member {member.Node} is not streaming from the primary.",
             { LagBytes: { } lag } when lag > _settings.Replication.MaxLagBytes =>
                 $"Member {member.Node} is {ByteSize.Describe(lag)} behind, more than max-lag.",

@@ -24,7 +24,9 @@ internal static class DeviceIdentity
             return null;
         var start = Sysfs.Attribute(device.FullName, "start");
         var disk = start is null ? device.FullName : Path.GetDirectoryName(device.FullName)!;
-        var serial = IdentityAttributes.Select(name => Sysfs.Attribute(disk, name)).FirstOrDefault(text => text is not null);
+        var serial = IdentityAttributes
+            .Select(name => Sysfs.Attribute(disk, name))
+            .FirstOrDefault(text => text is not null);
         return serial is null || start is null ? serial : $"{serial} from sector {start}";
     }
 }

@@ -59,7 +59,7 @@ internal static class CandidateRanking
         var replica = cause is { } kind ? ReplicaStanding.ForTakeover(view, role, contender.Node, kind) : ReplicaStanding.ForSwitchover(view, role.Name, contender.Node);
 
         // A paused or leaving member takes the role rather than leave the only safe copy unused.
-        var isLastResort = cause is not null && !contender.Eligible && replica is { WhyNot: null, Tier: ReplicaTier.Lossless or ReplicaTier.JustFailed } && view.Replications.ContainsKey(role.Name)
+        var isLastResort = cause is not null && !contender.Eligible && replica is { WhyNot: null, Tier: ReplicaTier.Lossless or ReplicaTier.Unfit or ReplicaTier.JustFailed } && view.Replications.ContainsKey(role.Name)
             && contender.Standing is { Standing: LeaseStanding.Live, IsFresh: true, Record: { ShuttingDown: false, Intent: not NodeIntent.Evicted } } && relations.WhyNot(role.Spec, contender.Node) is null;
         return isLastResort
             ? contender with { WhyNot = null, Replica = replica.Tier == ReplicaTier.Lossless ? replica with { Tier = ReplicaTier.Leaving } : replica }

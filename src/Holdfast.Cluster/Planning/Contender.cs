@@ -54,6 +54,7 @@ internal sealed record Contender : IComparable<Contender>
         if (order == 0) order = (Unreached ?? 0).CompareTo(other.Unreached ?? 0);
         if (order == 0) order = other.Standing.IsWell.CompareTo(Standing.IsWell);
         if (order == 0) order = Failures.CompareTo(other.Failures);
+        if (order == 0) order = Nullable.Compare(Replica?.Backlog, other.Replica?.Backlog);
         if (order == 0) order = Preference.CompareTo(other.Preference);
         if (order == 0) order = Unmet.CompareTo(other.Unmet);
         if (order == 0) order = Nullable.Compare(Replica?.Lag, other.Replica?.Lag);

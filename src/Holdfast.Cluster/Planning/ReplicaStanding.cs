@@ -10,12 +10,15 @@ namespace Holdfast.Cluster.Planning;
 /// <param name="Lag">The WAL that it is known to lack; -1 for the primary.</param>
 internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = default, long Lag = 0, string Note = "")
 {
+    /// <summary>Gets the WAL that it must replay first, if that is much; -1 if it can go on without recovery.</summary>
+    public long Backlog { get; init; }
+
     /// <summary>Judges a node as the target of a move from a running primary.</summary>
     public static ReplicaStanding ForSwitchover(ClusterView view, RoleName role, NodeName node)
     {
         if (view.LiveOwnerOf(role) == node)
             return new(null, Lag: -1, Note: "primary");
-        if (view.WhyNotStreaming(role, node) is { } why)
+        if (view.WhyNoSwitchover(role, node) is { } why)
             return new(why);
 
         var lag = view.StreamingLag(role, node)!.Value;
@@ -66,7 +69,22 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
             PromotionKind.Failover => (ReplicaTier.Lossless, "synchronous standby"),
             _ => (ReplicaTier.Lossless, "most advanced copy"),
         };
-        return new(null, node == failedOn ? ReplicaTier.JustFailed : tier, isPrimary ? -1 : loss.Bytes ?? 0, note);
+        if (tier != ReplicaTier.Forced && view.WhyUnfit(role.Name, node) is { } unfit)
+        {
+            if (tier == ReplicaTier.Lossy)
+                return new(unfit);
+            (tier, note) = (ReplicaTier.Unfit, $"{note}, {unfit}");
+        }
+
+        var backlog = view.ReplayBacklog(role.Name, node);
+        if (backlog > role.Spec.Replication!.MaxLagBytes)
+            note += $", {ByteSize.Describe(backlog)} to replay";
+        else
+            backlog = cause == ChangeKind.FirstStart && view.ReportOf(role.Name, node)!.IsResumable ? -1 : 0;
+        return new(null, node == failedOn ? ReplicaTier.JustFailed : tier, isPrimary ? -1 : loss.Bytes ?? 0, note)
+        {
+            Backlog = backlog,
+        };
     }
 
     /// <summary>Judges a node as the owner of a role that is <c>standby-of</c> a database.</summary>
@@ -78,6 +96,10 @@ internal sealed record ReplicaStanding(string? WhyNot, ReplicaTier Tier = defaul
             return new($"is not eligible until {database} has a primary");
         if (view.LiveOwnerOf(database) == node)
             return new(null, ReplicaTier.Primary, Note: $"primary of {database}");
+        if (spec.Delayed.Contains(node))
+            return new("is a delayed standby");
+        if (view.MissingOnlyOn(database, node).FirstOrDefault() is { } missing)
+            return new($"lacks {missing.What}");
         if (view.StreamingLag(database, node) is null)
             return new(view.DescribeMember(database, node));
 

@@ -7,6 +7,9 @@ internal enum ReplicaTier
 
     /// <summary>Lossless, on a node that is paused, drained or no longer a possible owner.</summary>
     Leaving,
+
+    /// <summary>Lossless, but it lacks something or its disk has stalled. It is still better than no primary.</summary>
+    Unfit,
     Forced,
     Lossy,
 

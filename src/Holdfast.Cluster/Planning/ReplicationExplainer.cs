@@ -32,7 +32,7 @@ internal static class ReplicationExplainer
             yield break;
 
         var replacement = role
-            .Spec.PossibleOwners.Where(node => node != only.Node && view.WhyNotStreaming(name, node) is null)
+            .Spec.PossibleOwners.Where(node => node != only.Node && view.CouldBeSynchronous(name, node))
             .Select(node => (NodeName?)node)
             .MinBy(node => view.StreamingLag(name, node!.Value));
         var lost = $"If the synchronous standby {only.Node} fails";

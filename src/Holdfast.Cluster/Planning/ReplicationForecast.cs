@@ -20,7 +20,9 @@ internal static class ReplicationForecast
         [
             .. from role in view.Replicated()
             where
-                role.Replication!.BlocksWithoutStandby && view.PrimaryReportOf(role.Name) is { Standbys.IsEmpty: true }
+                role.Replication!.BlocksWithoutStandby
+                && view.PrimaryReportOf(role.Name) is { } primary
+                && !primary.Standbys.Any(link => role.Replication.MayBeSynchronous(link.Node))
             select role.Name,
         ];
 

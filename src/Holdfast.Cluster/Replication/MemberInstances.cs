@@ -52,7 +52,10 @@ internal static class MemberInstances
                 : "it is still recorded as a synchronous standby";
         }
 
-        return record.Synchronous.IsEmpty && role.Replication!.BlocksWithoutStandby
+        return
+            record.Synchronous.IsEmpty
+            && role.Replication!.BlocksWithoutStandby
+            && role.Replication.MayBeSynchronous(node)
             ? "writes would block without it"
             : null;
     }

@@ -59,10 +59,37 @@ public sealed record MemberReport
     /// <summary>Gets whether a primary's commits wait for a standby that is not connected.</summary>
     public bool WritesBlocked { get; init; }
 
+    /// <summary>Gets whether a primary has completed no commit for <c>write-timeout</c>, whatever the cause.</summary>
+    public bool WritesStalled { get; init; }
+
+    /// <summary>Gets whether its disk completes no write: for <c>write-timeout</c>, or half of that on a standby.</summary>
+    public bool DiskStalled { get; init; }
+
+    /// <summary>Gets whether it is the last primary, which stays stopped at its shutdown record (replication rule 15).</summary>
+    public bool IsResumable { get; init; }
+
+    /// <summary>Gets whether a delayed standby does not stream, because it first applies the WAL that it holds.</summary>
+    public bool IsDelaying { get; init; }
+
+    /// <summary>Gets whether a primary's pending restart lowers one of its <see cref="Limits"/>.</summary>
+    public bool LowersLimits { get; init; }
+
+    /// <summary>Gets what the last look at its catalogs found; null before the first.</summary>
+    public CatalogFindings? Findings { get; init; }
+
+    /// <summary>Gets the logical slots that a client could use if it were the primary.</summary>
+    public ImmutableArray<LogicalSlot> Slots { get; init; } = [];
+
+    /// <summary>Gets the revision of the credentials that it has applied.</summary>
+    public long SecretsRevision { get; init; }
+
+    /// <summary>Gets the data directories that a major upgrade or its rollback set aside.</summary>
+    public ImmutableArray<KeptCopy> Kept { get; init; } = [];
+
     /// <summary>Gets the changed parameters that take effect at the next restart.</summary>
     public ImmutableArray<string> PendingRestart { get; init; } = [];
 
-    /// <summary>Gets the running values of <c>max_connections</c> and the other limits that cannot be lowered.</summary>
+    /// <summary>Gets the running values of <c>max_connections</c> and the other limits that no standby may have lower.</summary>
     public IReadOnlyDictionary<string, int>? Limits { get; init; }
 
     /// <summary>Gets the revision of the role's declaration that <see cref="PendingRestart"/> accounts for.</summary>

@@ -23,10 +23,10 @@ public static class PromotionRules
         {
             return record?.Forced == copy.Copy && record.ForcedInGeneration == view.Settings?.Generation
                 ? Allow(PromotionKind.Forced)
-                : MemberSurvey.Judge(view, role, copy);
+                : Permit(view, role, copy, MemberSurvey.Judge(view, role, copy));
         }
 
-        var verdict = ByRecord(view, role, record, copy, cause);
+        var verdict = Permit(view, role, copy, ByRecord(view, role, record, copy, cause));
         return verdict.Kind is null or PromotionKind.AsynchronousFailover && record.Forced == copy.Copy
             ? Allow(PromotionKind.Forced)
             : verdict;
@@ -45,7 +45,9 @@ public static class PromotionRules
     /// starts with its name; null when it may.
     /// </summary>
     public static string? WhyNotCreate(ClusterView view, RoleName role, NodeName node) =>
-        view.ReplicationOf(role) is null ? MemberSurvey.WhyNotCreate(view, role, node) : "has no copy of the database";
+        view.ReplicationOf(role) is not null
+            ? "has no copy of the database"
+            : view.Roles[role].Value.Replication!.WhyNeverPromoted(node) ?? MemberSurvey.WhyNotCreate(view, role, node);
 
     /// <summary>Whether the store went back in time since the record was written, so that it proves nothing.</summary>
     public static bool IsStale(ClusterView view, RoleName role, ReplicationRecord record) =>
@@ -110,6 +112,9 @@ public static class PromotionRules
             Discarded = record?.Discarded.Remove(copy.Copy) ?? [],
             Unclaimed = record?.Unclaimed.RemoveAll(one => one.Copy == copy.Copy) ?? [],
             Promotions = [promotion, .. (record?.Promotions ?? []).Take(ReplicationRecord.PromotionsKept - 1)],
+            Upgrade = MajorUpgradeRules.Interrupt(record?.Upgrade),
+            Replaced = record?.Replaced,
+            NeedsBackup = record?.NeedsBackup ?? false,
         };
     }
 
@@ -171,6 +176,13 @@ public static class PromotionRules
         return record with { Forced = copy.Copy, ForcedInGeneration = view.Settings?.Generation ?? 0 };
     }
 
+    // A member that was promoted by force may restart.
+    private static PromotionVerdict Permit(ClusterView view, RoleName role, CopyState copy, PromotionVerdict verdict) =>
+        verdict.Kind != PromotionKind.Restart
+        && view.Roles[role].Value.Replication!.WhyNeverPromoted(copy.Copy.Node) is { } why
+            ? Refuse(why)
+            : verdict;
+
     private static PromotionVerdict ByRecord(
         ClusterView view,
         RoleName role,
@@ -187,6 +199,9 @@ public static class PromotionRules
         if (record.Discarded.Contains(copy.Copy))
             return Refuse("is about to be cloned again");
 
+        // A resumable member reports where its shutdown record begins, and standbys have replayed to its end.
+        if (copy.Copy == record.Primary && copy.Position == record.CleanStop?.Position)
+            return Allow(PromotionKind.Restart);
         if (LosslessKind(record, copy) is { } kind)
         {
             var floor = kind == PromotionKind.Restart ? FloorOfPrimary(view, role, record) : record.FloorLsn;

@@ -35,15 +35,11 @@ public static class ReplicatedRoles
             : null;
     }
 
-    /// <summary>The copy that a member's running server reports.</summary>
+    /// <summary>The copy that a member's running or resumable server reports.</summary>
     public static CopyState? CopyOn(this ClusterView view, RoleName role, NodeName node) =>
         view.CurrentReportOf(role, node)
-            is {
-                State: MemberState.Standby or MemberState.Primary,
-                CopyId: { } id,
-                SystemId: { } system,
-                Position: { } position
-            }
+            is { CopyId: { } id, SystemId: { } system, Position: { } position }
+                and ({ State: MemberState.Standby or MemberState.Primary } or { IsResumable: true })
             ? new(new(node, id), system, position)
             : null;
 
@@ -93,7 +89,7 @@ public static class ReplicatedRoles
         if (view.CurrentReportOf(role, node) is { } report)
             return report
                 is { State: MemberState.Starting or MemberState.Initializing }
-                    or { State: MemberState.Stopped, CopyId: not null };
+                    or { State: MemberState.Stopped, CopyId: not null, IsResumable: false };
         return view.IsThere(node)
             && view.Roles[role].Value.PossibleOwners.Contains(node)
             && view.Nodes.GetValueOrDefault(node).Value is { Kind: NodeKind.Member, Intent: NodeIntent.Active }

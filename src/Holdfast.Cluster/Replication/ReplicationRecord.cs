@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Upgrades;
 
 namespace Holdfast.Cluster.Replication;
 
@@ -21,7 +22,7 @@ public sealed record ReplicationRecord
     /// <summary>Gets the epoch of the placement in which it did.</summary>
     public required Epoch Epoch { get; init; }
 
-    /// <summary>Gets the timeline of that claim. It grows with each claim, so that no timeline is used twice.</summary>
+    /// <summary>Gets the timeline of that claim. It grows with each promotion, so that no timeline is used twice.</summary>
     public required int Timeline { get; init; }
 
     /// <summary>Gets the standbys that hold every acknowledged commit. Each new commit waits for all of them.</summary>
@@ -47,6 +48,16 @@ public sealed record ReplicationRecord
 
     /// <summary>Gets the last changes of primary, newest first.</summary>
     public ImmutableArray<Promotion> Promotions { get; init; } = [];
+
+    [SinceFormat(ReplicationSpec.OperationsFormat)]
+    public MajorUpgrade? Upgrade { get; init; }
+
+    [SinceFormat(ReplicationSpec.OperationsFormat)]
+    public ReplacedDatabase? Replaced { get; init; }
+
+    /// <summary>Gets whether the primary has yet to start the base backups of a new backup chain.</summary>
+    [SinceFormat(ReplicationSpec.OperationsFormat)]
+    public bool NeedsBackup { get; init; }
 
     internal IEnumerable<DataCopy> LosslessCopies => Synchronous.Prepend(Primary).Union(CleanStop?.Holders ?? []);
 

@@ -15,7 +15,7 @@ public enum RestartAction
     /// <summary>The planner moves the role, which restarts the former primary.</summary>
     Switchover,
 
-    /// <summary>No standby can take over, so the planner releases the role and assigns it to the same node.</summary>
+    /// <summary>No standby can take over, or a limit is lowered. The planner releases the role and assigns it to the same node.</summary>
     RestartPrimary,
 }
 
@@ -24,7 +24,7 @@ public sealed record RestartTurn(NodeName Node, RestartAction Action);
 
 /// <summary>
 /// The order of a rolling restart: the standbys one at a time, then the primary. PostgreSQL requires that order when a
-/// limit such as <c>max_connections</c> is raised.
+/// limit such as <c>max_connections</c> is raised. A standby asks to restart for a lower limit only after the primary has.
 /// </summary>
 public static class RestartRules
 {
@@ -39,7 +39,7 @@ public static class RestartRules
             from node in spec.PossibleOwners
             where node != record.Primary.Node && view.LiveOwnerOf(role.On(node)) is not null
             let report = view.CurrentReportOf(role, node)
-            where report?.State is not (MemberState.Cloning or MemberState.Rewinding)
+            where report is not ({ State: MemberState.Cloning or MemberState.Rewinding } or { IsDelaying: true })
             let isRecorded = record.Synchronous.Any(copy => copy.Node == node)
             orderby isRecorded, node
             select (Node: node, Report: report, IsRecorded: isRecorded)
@@ -49,15 +49,15 @@ public static class RestartRules
         if (!standbys.TrueForAll(one => view.StreamingLag(role, one.Node) is not null))
             return null;
 
-        var fit = standbys.FindAll(one =>
-            view.WhyNotStreaming(role, one.Node) is null && !view.IsLeaving(spec, one.Node)
-        );
+        var staying = standbys.Select(one => one.Node).Where(node => !view.IsLeaving(spec, node)).ToList();
         foreach (var (node, report, isRecorded) in standbys)
         {
             if (report!.PendingRestart.IsEmpty)
                 continue;
-            var isReplaced =
-                isRecorded && (!spec.Replication!.BlocksWithoutStandby || fit.Exists(one => one.Node != node));
+            var hasReplacement = staying.Exists(other =>
+                other != node && view.CouldBeSynchronous(role, other) && view.WhyUnfit(role, other) is null
+            );
+            var isReplaced = isRecorded && (!spec.Replication!.BlocksWithoutStandby || hasReplacement);
             return new(node, isReplaced ? RestartAction.AwaitReplacement : RestartAction.RestartStandby);
         }
 
@@ -68,6 +68,7 @@ public static class RestartRules
         )
             return null;
 
-        return new(record.Primary.Node, fit.Count > 0 ? RestartAction.Switchover : RestartAction.RestartPrimary);
+        var canSwitch = !primary.LowersLimits && staying.Exists(node => view.WhyNoSwitchover(role, node) is null);
+        return new(record.Primary.Node, canSwitch ? RestartAction.Switchover : RestartAction.RestartPrimary);
     }
 }

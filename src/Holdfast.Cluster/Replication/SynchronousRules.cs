@@ -25,7 +25,7 @@ public static class SynchronousRules
             let report = view.CurrentReportOf(role, node)
             where node != primary && (report is not null || spec.PossibleOwners.Contains(node))
             let isLeaving = node == restarting || view.IsLeaving(spec, node) || view.IsDiscarded(role, node)
-            select new StandbyMember(node, report?.CopyId, isLeaving),
+            select new StandbyMember(node, report?.CopyId, isLeaving || view.WhyUnfit(role, node) is not null),
         ];
     }
 
@@ -41,7 +41,9 @@ public static class SynchronousRules
 
         // Any name makes commits wait, so choose the standby that will probably connect first.
         var former = claim.Promotions.FirstOrDefault()?.From;
-        var best = standbys.OrderBy(one => (one.CopyId is null, one.IsLeaving, one.Node == former, one.Node));
+        var best = standbys
+            .Where(one => spec.MayBeSynchronous(one.Node))
+            .OrderBy(one => (one.CopyId is null, one.IsLeaving, one.Node == former, one.Node));
         return [best.FirstOrDefault()?.Node ?? claim.Primary.Node];
     }
 
@@ -101,14 +103,14 @@ public static class SynchronousRules
         var connected = (
             from member in standbys
             let link = LinkOf(server, member.Node)
-            where member.CopyId is not null && link is not null
+            where member.CopyId is not null && link is not null && spec.MayBeSynchronous(member.Node)
             let copy = new DataCopy(member.Node, member.CopyId!)
             let isRecorded = record.Synchronous.Contains(copy)
             where isRecorded || link.IsStreaming
             let isFit = !member.IsLeaving && (isRecorded || server.FlushLsn - link.FlushLsn <= spec.MaxLagBytes)
-            orderby isRecorded descending, server.Names.Contains(
-                member.Node
-            ) descending, link.FlushLsn descending, member.Node
+            let isNamed = server.Names.Contains(member.Node)
+            let isReplaying = link.FlushLsn - link.ReplayLsn > spec.MaxLagBytes
+            orderby isRecorded descending, isNamed descending, isReplaying, link.FlushLsn descending, member.Node
             select (Copy: copy, IsFit: isFit)
         ).ToList();
         var chosen = connected.Where(one => one.IsFit).Take(spec.SynchronousStandbys).ToList();

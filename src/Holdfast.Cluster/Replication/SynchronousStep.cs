@@ -32,5 +32,5 @@ public sealed record PrimarySample(ImmutableArray<NodeName> Names, ImmutableArra
 
 /// <summary>A member other than the primary.</summary>
 /// <param name="CopyId">Its copy; null while it is down or has none.</param>
-/// <param name="IsLeaving">Whether it waits to be replaced, because it is drained, removed or about to restart.</param>
+/// <param name="IsLeaving">Whether it waits to be replaced, because it is drained, removed, unfit or about to restart.</param>
 public sealed record StandbyMember(NodeName Node, string? CopyId, bool IsLeaving = false);

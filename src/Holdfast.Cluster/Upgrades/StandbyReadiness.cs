@@ -16,6 +16,7 @@ public static class StandbyReadiness
         where primary is not null
         from node in role.PossibleOwners
         where node != next && node != primary && view.IsThere(node) && !view.IsLeaving(role, node)
+        where view.CurrentReportOf(role.Name, node) is not { IsDelaying: true }
         let reason = view.WhyNotStreaming(role.Name, node)
         where reason is not null
         select $"in database {role.Name}, {node} {reason}";

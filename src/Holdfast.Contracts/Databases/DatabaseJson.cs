@@ -11,6 +11,8 @@ namespace Holdfast.Contracts.Databases;
         typeof(CamelCaseEnum<ReplicationMode>),
         typeof(CamelCaseEnum<StandbyLossPolicy>),
         typeof(CamelCaseEnum<PromotionKind>),
+        typeof(CamelCaseEnum<MajorUpgradePhase>),
+        typeof(CamelCaseEnum<DatabaseRotation>),
     ]
 )]
 [JsonSerializable(typeof(ReplicatedDatabaseList))]
@@ -18,4 +20,6 @@ namespace Holdfast.Contracts.Databases;
 [JsonSerializable(typeof(DatabaseUpdateRequest))]
 [JsonSerializable(typeof(DatabaseCredentials))]
 [JsonSerializable(typeof(PromotionPreview))]
+[JsonSerializable(typeof(DatabaseRotateRequest))]
+[JsonSerializable(typeof(DatabaseUpgradeRequest))]
 public sealed partial class DatabaseJson : JsonSerializerContext;

@@ -39,6 +39,21 @@ public sealed record DatabaseMember
     /// <summary>Gets whether it could be promoted automatically if the primary failed now.</summary>
     public bool CanTakeOver { get; init; }
 
+    /// <summary>Gets why it would be a worse primary than the present one, such as a missing locale; null if it is fit.</summary>
+    public string? Unfit { get; init; }
+
+    /// <summary>Gets whether it is listed in <c>never-promote</c>.</summary>
+    public bool NeverPromote { get; init; }
+
+    /// <summary>Gets whether it is listed in <c>never-synchronous</c>.</summary>
+    public bool NeverSynchronous { get; init; }
+
+    /// <summary>Gets its <c>apply-delay</c>, such as 1h; null unless it is a delayed standby.</summary>
+    public string? ApplyDelay { get; init; }
+
+    /// <summary>Gets whether a delayed standby does not stream, because it first applies the WAL that it holds.</summary>
+    public bool IsDelaying { get; init; }
+
     /// <summary>Gets the changed parameters that take effect at its next restart.</summary>
     public required IReadOnlyList<string> PendingRestart { get; init; }
 

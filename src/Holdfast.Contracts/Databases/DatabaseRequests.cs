@@ -35,6 +35,10 @@ public sealed record DatabaseAdoption(string Node, string? Data = null, string? 
 /// <param name="Parameters">Server parameters to set. Others are kept.</param>
 /// <param name="PgHba">The pg_hba.conf lines, which replace the current ones.</param>
 /// <param name="DivergedWalRetention">A duration such as 30d, or forever.</param>
+/// <param name="WriteTimeout">A duration such as 30s.</param>
+/// <param name="NeverPromote">The members that only force promotes, which replace the current ones.</param>
+/// <param name="NeverSynchronous">The members that commits never wait for, which replace the current ones.</param>
+/// <param name="ApplyDelay">The delayed standbys with their delays, which replace the current ones.</param>
 public sealed record DatabaseSettings(
     ReplicationMode? Replication = null,
     StandbyLossPolicy? OnStandbyLoss = null,
@@ -46,7 +50,13 @@ public sealed record DatabaseSettings(
     string? CloneFrom = null,
     IReadOnlyDictionary<string, string>? Parameters = null,
     IReadOnlyList<string>? PgHba = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DivergedWalRetention = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DivergedWalRetention = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? WriteTimeout = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? NeverPromote = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        IReadOnlyList<string>? NeverSynchronous = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        IReadOnlyDictionary<string, string>? ApplyDelay = null
 );
 
 /// <summary>A change of a replicated database.</summary>
@@ -61,3 +71,22 @@ public sealed record DatabaseUpdateRequest(
 /// <summary>What was changed, or would be.</summary>
 /// <param name="Declaration">The resulting roles as YAML.</param>
 public sealed record DatabaseChange(string Declaration, ApplyResponse Applied);
+
+/// <summary>A step in the rotation of a database's credentials.</summary>
+public enum DatabaseRotation
+{
+    ReplicationPassword,
+
+    /// <summary>Adds a new certificate authority, which clients can then be given.</summary>
+    BeginCertificates,
+
+    /// <summary>Gives the members certificates of the new authority, and removes the old one.</summary>
+    FinishCertificates,
+}
+
+public sealed record DatabaseRotateRequest(DatabaseRotation? Step);
+
+/// <summary>An upgrade to a new major version.</summary>
+/// <param name="Bin">The directory of the new version's programs, on every member.</param>
+/// <param name="DryRun">Whether to only check it.</param>
+public sealed record DatabaseUpgradeRequest(string Bin, bool DryRun = false);

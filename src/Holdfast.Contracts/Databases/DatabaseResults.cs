@@ -2,10 +2,13 @@ namespace Holdfast.Contracts.Databases;
 
 /// <summary>How to connect as a database's administrator.</summary>
 /// <param name="ConnectionString">A libpq connection string that reaches the primary, without the password.</param>
-/// <param name="CaCertificate">The PEM certificate that signs the members' certificates.</param>
+/// <param name="CaCertificate">The PEM certificate that signs the members' certificates, and during a rotation the next one.</param>
 public sealed record DatabaseCredentials(string User, string Password, string ConnectionString, string CaCertificate)
 {
     public const string AdminUser = "holdfast_admin";
+
+    /// <summary>Gets whether a rotation of the certificates has begun and is not finished.</summary>
+    public bool IsRotating { get; init; }
 
     public override string ToString() => nameof(DatabaseCredentials);
 }

@@ -10,7 +10,7 @@ public enum DatabaseHealth
     /// <summary>It accepts writes, but a member has a problem or no standby can take over.</summary>
     Degraded,
 
-    /// <summary>Commits wait for a standby.</summary>
+    /// <summary>Commits wait for a standby or for the primary's disk.</summary>
     Blocked,
 
     /// <summary>No primary admits clients.</summary>
@@ -36,6 +36,20 @@ public sealed record ReplicatedDatabase
     /// <summary>Gets why it is not healthy, the most severe reason first.</summary>
     public required IReadOnlyList<string> Problems { get; init; }
 
+    /// <summary>Gets what an administrator should know, although it does not affect the health.</summary>
+    public IReadOnlyList<string> Warnings
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
+    /// <summary>Gets those warnings that say what any change of primary loses.</summary>
+    public IReadOnlyList<string> LostAtPromotion
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
     /// <summary>Gets the node whose server runs as the primary; null if none does.</summary>
     public required string? Primary { get; init; }
 
@@ -46,6 +60,18 @@ public sealed record ReplicatedDatabase
 
     /// <summary>Gets whether commits wait for a standby that is not connected.</summary>
     public required bool WritesBlocked { get; init; }
+
+    /// <summary>Gets whether the primary has completed no commit for <see cref="WriteTimeout"/>.</summary>
+    public bool WritesStalled { get; init; }
+
+    /// <summary>Gets its <c>write-timeout</c>, such as 30s.</summary>
+    public string? WriteTimeout { get; init; }
+
+    /// <summary>Gets the last request for a major upgrade.</summary>
+    public MajorUpgrade? Upgrade { get; init; }
+
+    /// <summary>Gets the major version that a rollback would return to; null if there is no way back.</summary>
+    public int? RollbackVersion { get; init; }
 
     /// <summary>Gets whether a standby would be promoted automatically if the primary failed now.</summary>
     public required bool CanFailOver { get; init; }

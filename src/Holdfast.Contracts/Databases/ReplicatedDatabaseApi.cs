@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
@@ -45,6 +46,33 @@ public static class ReplicatedDatabaseApi
 
     public static Contract<Done> Restart =>
         new(Group, "POST /replicated-databases/{role}/restart", Operator, [], "Restarts the members one at a time.");
+
+    public static Contract<DatabaseRotateRequest, Done> Rotate =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/rotation",
+            Admin,
+            [],
+            "Rotates the replication password or the certificates, without an outage."
+        );
+
+    public static Contract<DatabaseUpgradeRequest, MajorUpgrade> Upgrade =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/upgrade",
+            Admin,
+            [DeclarationChange],
+            "Begins an upgrade to a new major version, or its check. The database's status shows the outcome."
+        );
+
+    public static Contract<Done> RollBack =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/upgrade/rollback",
+            Admin,
+            [DatabasePromote],
+            "Returns a stopped database to its state before the last major upgrade."
+        );
 
     public static Contract<Done> Reinit =>
         new(

@@ -55,6 +55,10 @@ internal static class WriteHazard
             _ => "its disk did not respond",
         };
 
+    /// <summary>Whether a unit was killed and runs no code any more, although the kernel has not ended it yet.</summary>
+    public static bool IsKilled(UnitEntry unit) =>
+        unit is ProcessUnit { Phase: UnitPhase.Ending, InitFd: >= 0 } process && !CanRun(process);
+
     // A unit without an init either has exited or was never allowed to run its command.
     private static bool CanRun(ProcessUnit process) =>
         process.Entering > 0 || (process.InitFd >= 0 && !PidNamespace.IsKilled(process.InitPid, process.InitFd));

@@ -161,7 +161,11 @@ public enum UnitKind
 /// <param name="Epoch">The epoch it was made at.</param>
 /// <param name="Tag">The agent's text.</param>
 /// <param name="ProcessId">The main process, in the leash's PID namespace; 0 when there is none, or when it is being stopped and must not be taken for running.</param>
-public sealed record HeldUnit(string Unit, UnitKind Kind, string? Role, RoleEpoch Epoch, string Tag, int ProcessId);
+public sealed record HeldUnit(string Unit, UnitKind Kind, string? Role, RoleEpoch Epoch, string Tag, int ProcessId)
+{
+    /// <summary>Gets whether all its processes have been sent SIGKILL. One that waits for a disk outlasts that, but runs no code any more.</summary>
+    public bool IsKilled { get; init; }
+}
 
 /// <summary>What the leash holds now.</summary>
 public sealed record LeashState

@@ -48,7 +48,9 @@ internal static class WireMessages
     {
         writer.Text(state.BootId).Long(state.Incarnation).Flag(state.Expired).Flag(state.Clean).Instant(state.Deadline).Long(state.WorstSweep.Ticks).Int(state.Units.Length);
         foreach (var unit in state.Units) writer.Text(unit.Unit).Byte((byte)unit.Kind).Text(unit.Role).Epoch(unit.Epoch).Text(unit.Tag).Int(unit.ProcessId);
-        return writer.Flag(state.Silent).Flag(state.CanFreeze);
+        writer.Flag(state.Silent).Flag(state.CanFreeze);
+        foreach (var unit in state.Units) writer.Flag(unit.IsKilled);
+        return writer;
     }
 
     public static LeashState ReadState(ref WireReader reader)
@@ -63,6 +65,8 @@ internal static class WireMessages
             state.Units[i] = new(reader.Text(), (UnitKind)reader.Byte(), reader.OptionalText(), reader.Epoch(), reader.Text(), reader.Int());
         }
 
-        return reader.IsAtEnd ? state : state with { Silent = reader.Flag(), CanFreeze = reader.Flag() };
+        if (!reader.IsAtEnd) state = state with { Silent = reader.Flag(), CanFreeze = reader.Flag() };
+        for (var i = 0; i < state.Units.Length && !reader.IsAtEnd; i++) state.Units[i] = state.Units[i] with { IsKilled = reader.Flag() };
+        return state;
     }
 }

@@ -19,6 +19,9 @@ internal static class DatabaseMetrics
         var known = databases.Where(one => one.Health != DatabaseHealth.Unknown).ToList();
         PerDatabase("accepts_writes", "Whether a primary accepts writes.", one => Flag(one.AcceptsWrites));
         PerDatabase("writes_blocked", "Whether commits wait for a standby.", one => Flag(one.WritesBlocked));
+        PerDatabase("writes_stalled", "Whether no commit has completed for write-timeout.", one =>
+            Flag(one.WritesStalled)
+        );
         PerDatabase("can_fail_over", "Whether automatic failover is possible.", one => Flag(one.CanFailOver));
         PerDatabase("timeline", "The timeline of the last promotion.", one => one.Timeline);
         PerMember("primary", "Whether a member is the primary.", one => Flag(one.State == DatabaseMemberState.Primary));

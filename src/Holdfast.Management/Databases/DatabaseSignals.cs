@@ -61,14 +61,16 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
         if (database.Primary is null)
             return FindOpen(AlertTrigger.DatabaseWritesBlocked, SubjectOf(database));
 
-        return !database.WritesBlocked
+        return !database.WritesBlocked && !database.WritesStalled
             ? null
             : Signal(
                 database,
                 AlertTrigger.DatabaseWritesBlocked,
                 "blocks writes",
                 string.Join(' ', database.Problems),
-                "Bring a standby back. To accept commits without one, set 'on-standby-loss: continue'."
+                database.WritesBlocked
+                    ? "Bring a standby back. To accept commits without one, set 'on-standby-loss: continue'."
+                    : $"Check the disk of {database.Primary}. 'holdfast role explain {database.Name}' shows why it does not fail over."
             );
     }
 
@@ -101,7 +103,7 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
         {
             { State: DatabaseMemberState.Failed } => "has failed",
             _ when !member.State.IsServing() => $"is {member.State.ToWord()}",
-            { State: DatabaseMemberState.Standby, IsStreaming: false } => "is not streaming",
+            { State: DatabaseMemberState.Standby, IsStreaming: false, IsDelaying: false } => "is not streaming",
             { Problem: not null } => "has a problem",
             _ => null,
         };

@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Security.Cryptography.X509Certificates;
 using Dapper;
+using Holdfast.Linux.Processes;
 using Holdfast.Store.Postgres;
 using Npgsql;
 
@@ -22,7 +23,7 @@ internal sealed class PostgresDialect : ISqlDialect
         {
             ApplicationName = "holdfast-management", Timeout = 3, CommandTimeout = 30, KeepAlive = 5, MaxPoolSize = 24, MaxAutoPrepare = 64, HostRecheckSeconds = 1,
             // What is left behind by a lost connection must not hold the fence for long.
-            Options = $"-c search_path={PostgresDatabase.Quote(schema)} -c idle_in_transaction_session_timeout=20s -c lock_timeout=20s -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3",
+            Options = PostgresSessionSettings.ToOptions(PostgresSessionSettings.ForTools(null).Where(setting => setting != "role=none")) + $" -c search_path={PostgresDatabase.Quote(schema)} -c idle_in_transaction_session_timeout=20s -c lock_timeout=20s -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3",
         };
         _hosts = Connect(connection, caCertificate);
         _writable = _hosts.WithTargetSession(TargetSessionAttributes.ReadWrite);
@@ -41,7 +42,9 @@ internal sealed class PostgresDialect : ISqlDialect
         if (caCertificate is not null)
         {
             builder.ConnectionStringBuilder.GssEncryptionMode = GssEncryptionMode.Disable;
-            builder.UseRootCertificate(X509Certificate2.CreateFromPem(caCertificate));
+            var authorities = new X509Certificate2Collection();
+            authorities.ImportFromPem(caCertificate);
+            builder.UseRootCertificates(authorities);
         }
 
         return builder.BuildMultiHost();

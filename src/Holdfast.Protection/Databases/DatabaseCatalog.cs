@@ -6,6 +6,9 @@ namespace Holdfast.Protection.Databases;
 /// <summary>The snapshots of databases in a vault.</summary>
 public static class DatabaseCatalog
 {
+    /// <summary>The fact of a base backup that names a database which a major upgrade or its rollback replaced.</summary>
+    internal const string ReplacesFact = "replaces";
+
     /// <summary>All of them but the trash, the oldest first. Snapshots that cannot be read are left out: a check names them.</summary>
     public static async Task<IReadOnlyList<DatabaseSnapshot>> ListAsync(VaultRepository vault, CancellationToken cancellationToken) =>
         Of(await SnapshotFiles.ListAsync(vault, (_, _) => { }, cancellationToken));
@@ -17,11 +20,13 @@ public static class DatabaseCatalog
     /// <summary>The chain of one database, the oldest first.</summary>
     /// <param name="all">The databases' snapshots.</param>
     /// <param name="name">The database's name.</param>
-    /// <param name="id">Its identifier, needed when several had that name.</param>
+    /// <param name="id">Its identifier, needed when several had that name and the newest has not replaced the others.</param>
     /// <exception cref="HoldfastException"><c>database.not-found</c>, <c>database.ambiguous</c>.</exception>
     public static IReadOnlyList<DatabaseSnapshot> ChainOf(IReadOnlyList<DatabaseSnapshot> all, string name, string? id)
     {
         var named = all.Where(entry => entry.Facts.Name == name && (id is null || entry.Facts.Id == id)).ToList();
+        if (named.LastOrDefault(entry => entry.IsBase)?.Facts is { } newest && newest.Id == named[^1].Facts.Id)
+            named.RemoveAll(entry => newest.AllDetails(ReplacesFact).Contains(entry.Facts.Id));
         var ids = named.Select(entry => (entry.Facts.Engine, entry.Facts.Id)).Distinct().ToList();
         return ids.Count switch
         {

@@ -21,6 +21,8 @@ public static class DatabaseForget
         plan = Postgres.Replicated.MemberRetention.KeepBases(plan, databases);
         var gone = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet(StringComparer.Ordinal);
         var needed = databases.Where(entry => entry.IsBase && !gone.Contains(entry.Snapshot.Id)).GroupBy(ChainOf).ToDictionary(chain => chain.Key, OldestStart);
+        var replaced = databases.Where(entry => entry.IsBase).GroupBy(entry => entry.Facts.Name).Select(bases => bases.MaxBy(entry => entry.Snapshot.Time)!.Facts)
+            .SelectMany(newest => newest.AllDetails(DatabaseCatalog.ReplacesFact).Select(id => (newest.Engine, id, newest.Name))).Except(needed.Keys).ToHashSet();
         List<ForgetGroup> groups = [.. grouping.Group(logs.Values.Select(entry => entry.Snapshot).Where(filter.Matches)).Select(group => new ForgetGroup(group.Key, [.. group.Snapshots.Select(Decide)]))];
         return plan with
         {
@@ -35,7 +37,7 @@ public static class DatabaseForget
             if (snapshot.IsHeld()) reasons.Add("legal hold");
             if (snapshot.Pin is { } pin) reasons.Add($"in use by {pin.Holder}");
             reasons.AddRange(rules.Tags.Where(tags => SnapshotFilter.HasAll(snapshot, tags)).Select(tags => $"has tags [{string.Join(", ", tags)}]"));
-            if (WhyNeeded(logs[snapshot.Id], needed) is { } why) reasons.Add(why);
+            if (!replaced.Contains(ChainOf(logs[snapshot.Id])) && WhyNeeded(logs[snapshot.Id], needed) is { } why) reasons.Add(why);
             return new(snapshot, reasons);
         }
     }

@@ -100,6 +100,9 @@ public static class RegistryKeys
     /// <summary>The one key that every planner commit compares and advances (leases rule 13).</summary>
     public const string Planner = "settings/planner";
 
+    /// <summary>The credentials of replicated databases; the role's name follows.</summary>
+    public const string DatabaseSecrets = Secrets + "postgresql.";
+
     /// <summary>The names of the alert settings below <see cref="Management"/>.</summary>
     public const string AlertRules = "alert-rules", AlertChannels = "alert-channels", AlertMutes = "alert-mutes";
 

@@ -130,6 +130,7 @@ public static class ViewBuilder
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
+            _ when key.StartsWith(RegistryKeys.DatabaseSecrets, StringComparison.Ordinal) => view with { DatabaseSecrets = view.DatabaseSecrets.SetItem(key, revision) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
         };
     }

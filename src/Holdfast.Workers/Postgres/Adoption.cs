@@ -50,7 +50,7 @@ internal sealed class Adoption(MemberRequest request, MemberStorage directory)
         if (directory.ListUserSlots() is { Length: > 0 } slots)
         {
             directory.Notes.Add(
-                $"These replication slots are now limited by 'max-slot-wal' and do not follow a failover: {slots}."
+                $"These replication slots are now limited by 'max-slot-wal', and only failover slots follow a failover: {slots}."
             );
         }
 

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Helpers.Postgres;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Workers.Postgres;
 
@@ -94,7 +95,7 @@ internal sealed class Cloning(MemberRequest request, MemberStorage directory, Re
     {
         string[] arguments =
         [
-            $"--dbname={Source.Connection}",
+            $"--dbname={Source.Connection} {PostgresSessionSettings.ToConnectionString(PostgresSessionSettings.ForTools(Source.Major))}",
             $"--pgdata={directory.Staging}",
             $"--slot={Source.Slot}",
             "--wal-method=stream",

@@ -6,14 +6,6 @@ namespace Holdfast.Workers.Postgres;
 /// <summary>Creates the first copy of a database, by <c>initdb</c> or from what the caller has staged.</summary>
 internal sealed class Initialization(MemberRequest request, MemberStorage directory)
 {
-    private static readonly string[] RewindFunctions =
-    [
-        "pg_ls_dir(text, boolean, boolean)",
-        "pg_stat_file(text, boolean)",
-        "pg_read_binary_file(text)",
-        "pg_read_binary_file(text, bigint, bigint, boolean)",
-    ];
-
     /// <summary>Creates or resets the administrator and the replication account in a stopped database.</summary>
     public static Task CreateAccountsAsync(
         MemberPrograms programs,
@@ -27,7 +19,7 @@ internal sealed class Initialization(MemberRequest request, MemberStorage direct
             .. Account(credentials.Administrator, "SUPERUSER", credentials.AdministratorPassword),
             .. Account(credentials.ReplicationUser, "NOSUPERUSER REPLICATION", credentials.ReplicationPassword),
             $"GRANT CONNECT ON DATABASE postgres TO {Identifier(credentials.ReplicationUser)}",
-            $"GRANT EXECUTE ON FUNCTION {string.Join(", ", RewindFunctions)} TO {Identifier(credentials.ReplicationUser)}",
+            $"GRANT EXECUTE ON FUNCTION {string.Join(", ", MemberSource.RewindFunctions)} TO {Identifier(credentials.ReplicationUser)}",
         ];
         return programs.RunSqlAsync(data, "postgres", string.Join('\n', statements), cancellationToken);
     }

@@ -21,15 +21,21 @@ internal sealed class MemberPrograms(string bin)
         "synchronous_standby_names=",
         "wal_log_hints=on",
         "wal_keep_size=1TB",
-        "default_transaction_read_only=off",
+        "max_replication_slots=1024",
         "password_encryption=scram-sha-256",
-        "log_statement=none",
         "log_min_error_statement=panic",
-        "log_min_duration_statement=-1",
-        "search_path=pg_catalog",
     ];
 
     public string Bin => bin;
+
+    public static int MajorOf(string data) => int.Parse(PostgresPrograms.MajorOf(data), CultureInfo.InvariantCulture);
+
+    /// <summary>The settings that a server last ran with. It does not start with a logical slot and a lower WAL level.</summary>
+    public static IEnumerable<string> SettingsOf(ControlData control) =>
+        [
+            .. control.Limits.Select(limit => $"{limit.Key}={limit.Value}"),
+            .. control.HasLogicalWal ? ["wal_level=logical"] : (string[])[],
+        ];
 
     /// <summary>The programs for an existing data directory.</summary>
     public static MemberPrograms Of(string data, string? declared) =>
@@ -106,12 +112,26 @@ internal sealed class MemberPrograms(string bin)
         new(await RunAsync("pg_controldata", ["-D", data], cancellationToken));
 
     /// <summary>Runs statements, one a line, in single-user mode. That also completes crash recovery.</summary>
-    public async Task RunSqlAsync(string data, string database, string sql, CancellationToken cancellationToken)
+    /// <param name="like">The control data whose limits and WAL level apply; by default the directory's own.</param>
+    public async Task RunSqlAsync(
+        string data,
+        string database,
+        string sql,
+        CancellationToken cancellationToken,
+        ControlData? like = null
+    )
     {
-        var limits = (await ReadControlAsync(data, cancellationToken)).Limits.Select(limit =>
-            $"{limit.Key}={limit.Value}"
-        );
-        string[] settings = [.. SingleUserSettings, .. limits, $"data_directory={data}"];
+        // Neither can be set outside a session.
+        var session = PostgresSessionSettings
+            .ForSuperuser(MajorOf(data))
+            .Where(setting => setting.Split('=')[0] is not ("role" or "client_encoding"));
+        string[] settings =
+        [
+            .. session,
+            .. SingleUserSettings,
+            .. SettingsOf(like ?? await ReadControlAsync(data, cancellationToken)),
+            $"data_directory={data}",
+        ];
         await RunToolAsync(
             Path.Combine(bin, "postgres"),
             ["--single", "-D", data, .. settings.SelectMany(setting => new[] { "-c", setting }), database],
@@ -120,18 +140,26 @@ internal sealed class MemberPrograms(string bin)
         );
     }
 
-    private static async Task<ProcessResult> TryAsync(
+    /// <summary>Runs a program, however it exits.</summary>
+    /// <param name="sessionOptions">The value of <c>PGOPTIONS</c>.</param>
+    public static async Task<ProcessResult> TryAsync(
         string program,
         IEnumerable<string> arguments,
         RunOptions options,
         string directory,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        string? sessionOptions = null
     )
     {
         var spec = new ProcessSpec(program, arguments)
         {
             WorkingDirectory = directory,
-            Environment = new Dictionary<string, string?> { ["LC_ALL"] = "C", [MemberRequest.Variable] = null },
+            Environment = new Dictionary<string, string?>
+            {
+                ["LC_ALL"] = "C",
+                ["PGOPTIONS"] = sessionOptions,
+                [MemberRequest.Variable] = null,
+            },
         };
         try
         {

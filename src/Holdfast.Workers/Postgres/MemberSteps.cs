@@ -19,13 +19,26 @@ internal static class MemberSteps
         try
         {
             await directory.LockAsync(time, cancellationToken);
+            KeptCopies.FinishExchange(directory);
+            var upgraded =
+                request.Step is DirectoryStep.Upgrade
+                    ? await new PgUpgrade(request, directory).RunAsync(cancellationToken)
+                    : null;
             var lineage = await PerformAsync(request, directory, time, cancellationToken);
+
+            // The next request names the programs of the other version.
+            if (request.Step is DirectoryStep.Exchange)
+                return new()
+                {
+                    Directory = new() { State = directory.State, Notes = [.. directory.Notes] },
+                };
             var (state, bin) = await directory.InspectAsync(cancellationToken);
             return new()
             {
                 Directory = state,
                 Bin = bin,
                 Lineage = lineage,
+                Upgraded = upgraded,
             };
         }
         catch (HoldfastException failure)
@@ -74,6 +87,12 @@ internal static class MemberSteps
                 break;
             case DirectoryStep.Adopt:
                 await new Adoption(request, directory).RunAsync(cancellationToken);
+                break;
+            case DirectoryStep.CheckUpgrade:
+                await new PgUpgrade(request, directory).CheckAsync(cancellationToken);
+                break;
+            case DirectoryStep.Exchange:
+                KeptCopies.Exchange(directory, request.KeptCopyId);
                 break;
             case DirectoryStep.Expire:
                 DivergedWalStore.Expire(directory, request.ExpireBefore!.Value, time);

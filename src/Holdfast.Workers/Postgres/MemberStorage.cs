@@ -113,6 +113,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         {
             State = State,
             Diverged = DivergedWalStore.List(Side),
+            Kept = KeptCopies.List(Side),
             Notes = [.. Notes],
         };
         if (found.State is DataDirectoryState.Empty)
@@ -150,6 +151,7 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             {
                 SystemId = marker.SystemId,
                 CopyId = marker.CopyId,
+                Major = MemberPrograms.MajorOf(Data),
                 IsOriginal = marker.Step is DirectoryStep.Initialize or DirectoryStep.Adopt,
                 NewestTimeline = timelines.Append(1).Max(),
             },
@@ -180,6 +182,15 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
     /// <summary>Marks the directory as a new, complete copy.</summary>
     public void Finish(DirectoryStep step, string systemId) =>
         Replace(New(step) with { SystemId = systemId, CopyId = Guid.NewGuid().ToString("N") });
+
+    /// <summary>Marks a database beside this one as a new, complete copy of this member.</summary>
+    public MemberMarker Mark(string data, string systemId)
+    {
+        // Unlike a new database on timeline 1, an adopted one is never taken for unused.
+        var marker = New(DirectoryStep.Adopt) with { SystemId = systemId, CopyId = Guid.NewGuid().ToString("N") };
+        marker.Write(Path.Combine(data, MemberFiles.Marker));
+        return marker;
+    }
 
     public void RemoveStaging() => Delete(Staging);
 

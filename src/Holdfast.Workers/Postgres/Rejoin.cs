@@ -191,14 +191,13 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
         // The rewind replaces this file with the source's.
         var restore = $"\nrestore_command = 'cp {MemberFiles.Spool}/%f \"%p\"'\n";
         await File.AppendAllTextAsync(directory.PathOf("postgresql.auto.conf"), restore, cancellationToken);
+        var connection = await primary.ChooseRewindConnectionAsync(
+            request.Credentials.Administrator,
+            cancellationToken
+        );
         await MemberPrograms.RunToolAsync(
             $"{Programs.Bin}/pg_rewind",
-            [
-                "--target-pgdata=.",
-                $"--source-server={primary.Connection}",
-                "--no-ensure-shutdown",
-                "--restore-target-wal",
-            ],
+            ["--target-pgdata=.", $"--source-server={connection}", "--no-ensure-shutdown", "--restore-target-wal"],
             cancellationToken,
             directory: directory.Data
         );

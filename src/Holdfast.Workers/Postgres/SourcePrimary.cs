@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Holdfast.Contracts.Helpers.Postgres;
+using Holdfast.Linux.Processes;
 using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Workers.Postgres;
@@ -33,7 +34,9 @@ internal sealed class SourcePrimary
 
     private SourcePrimary(MemberSource source, MemberPrograms programs) => (_source, _programs) = (source, programs);
 
-    public string Connection => _source.Connection + " dbname=postgres";
+    private string Connection =>
+        $"{_source.Connection} dbname=postgres "
+        + PostgresSessionSettings.ToConnectionString(PostgresSessionSettings.ForQueries(_source.Major));
 
     public string Major => _facts.GetProperty("major").GetRawText();
 
@@ -91,7 +94,29 @@ internal sealed class SourcePrimary
     /// <summary>Makes the primary keep its WAL for this member from now on.</summary>
     public Task ReserveWalAsync(CancellationToken cancellationToken) => QueryAsync(Reserve, cancellationToken);
 
-    private async Task<string> QueryAsync(string sql, CancellationToken cancellationToken)
+    /// <summary>
+    /// The connection string for <c>pg_rewind</c>, which cannot use a WAL sender. The administrator has reserved
+    /// connections, but may log in only while clients are admitted.
+    /// </summary>
+    public async Task<string> ChooseRewindConnectionAsync(string administrator, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var reserved = $"{Connection} user={administrator}";
+            await QueryAsync("SELECT", reserved, cancellationToken);
+            return reserved;
+        }
+        catch (HoldfastException)
+        {
+            return Connection;
+        }
+    }
+
+    // A WAL sender runs SQL too, and does not count against max_connections.
+    private Task<string> QueryAsync(string sql, CancellationToken cancellationToken) =>
+        QueryAsync(sql, $"{Connection} replication=database", cancellationToken);
+
+    private async Task<string> QueryAsync(string sql, string connection, CancellationToken cancellationToken)
     {
         string[] arguments =
         [
@@ -99,9 +124,9 @@ internal sealed class SourcePrimary
             "--set=ON_ERROR_STOP=1",
             $"--set=slot={_source.Slot}",
             $"--set=history={WalFiles.HistoryName((uint)_source.Timeline)}",
-            $"--dbname={Connection}",
+            $"--dbname={connection}",
         ];
-        var input = Encoding.UTF8.GetBytes($"SET search_path = pg_catalog;\n{sql};\n");
+        var input = Encoding.UTF8.GetBytes($"{sql};\n");
         try
         {
             return await MemberPrograms.RunToolAsync(

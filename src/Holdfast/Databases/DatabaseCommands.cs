@@ -17,6 +17,8 @@ internal static class DatabaseCommands
         DatabaseCredentialsCommand.Create(),
         SetDatabaseCommand.Create(),
         MemberCommands.Restart(),
+        RotateDatabaseCommand.Create(),
+        UpgradeDatabaseCommand.Create(),
         MemberCommands.Reinit(),
         MemberCommands.Promote(),
         DatabaseBackupCommand.Create(),

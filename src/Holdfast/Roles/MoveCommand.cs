@@ -28,12 +28,14 @@ internal static class MoveCommand
     {
         var present = wait is not null ? (await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary : null;
         var before = present is null ? default : Epoch.Parse(present.Epoch);
+        var database = present?.Health is not null ? await SwitchoverNotes.FindDatabaseAsync(run, name, cancellationToken) : null;
         // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
         if (wait is not null) await StatusStream.FirstAsync(run, cancellationToken);
         var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
         RoleSummary? last = null;
         if (wait is { } limit) await RoleWait.UntilAsync(run, [name], done.Message, limit, r => HasMoved(last = r, before, target), before, cancellationToken, r => MigrationFailure(r, present!) ?? Missed(r, before, target));
-        run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}. Check its standbys with: holdfast database status {name}")
+        var notes = database is null ? "" : await SwitchoverNotes.DescribeAsync(run, database, cancellationToken);
+        run.Report.Done(last is { Health: not null } ? new Done($"The primary of database {name} is now {last.Owner}.{notes} Check its standbys with: holdfast database status {name}")
             : last is null ? done : new Done($"Role {name} is online on {last.Owner}."));
     }
 

@@ -23,6 +23,13 @@ internal static class CampaignFaults
             ["standby-then-primary"] = LoseStandbyThenPrimaryAsync,
             ["full-disk-primary"] = fault => FillDiskAsync(fault, fault.Primary),
             ["full-disk-standby"] = fault => FillDiskAsync(fault, fault.Pick([.. fault.Before.Standbys])),
+            ["frozen-disk"] = FreezeDiskAsync,
+            ["blocked-replay"] = BlockReplayAsync,
+            ["stalled-logical-client"] = fault =>
+                fault.Database.WithStalledLogicalClientAsync(fault.Primary, () =>
+                    fault.Database.SwitchOverAsync(fault.Note(fault.Synchronous))
+                ),
+            ["stop-and-start"] = fault => fault.Database.StopAndStartAsync(),
             ["kill-postmaster"] = fault => KillAsync(fault, Victim.Postmaster),
             ["kill-agent"] = fault => KillAsync(fault, Victim.Agent),
             ["kill-leash"] = fault => KillAsync(fault, Victim.Leash),
@@ -92,6 +99,28 @@ internal static class CampaignFaults
         );
         await fault.Load.WaitCommittingAsync();
         await ShellAsync(host, $"rm {Filler}");
+    }
+
+    private static async Task FreezeDiskAsync(FaultContext fault)
+    {
+        var host = fault.PickMember();
+        host.StallDataDisk();
+        try
+        {
+            await fault.Load.WaitCommittingAsync();
+            await fault.PauseAsync(5000);
+        }
+        finally
+        {
+            host.ResumeDataDisk();
+        }
+    }
+
+    private static async Task BlockReplayAsync(FaultContext fault)
+    {
+        await fault.Database.BlockReplayAsync(fault.Before);
+        await fault.Note(fault.Primary).PowerOffAsync();
+        await fault.Load.WaitCommittingAsync();
     }
 
     private static async Task KillAsync(FaultContext fault, Victim victim)

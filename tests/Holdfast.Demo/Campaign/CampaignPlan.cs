@@ -4,6 +4,9 @@ namespace Holdfast.Demo.Campaign;
 /// <param name="Kinds">The kinds to draw from; all if empty.</param>
 internal sealed record CampaignPlan(int Seed, int Count, IReadOnlyList<string> Kinds)
 {
+    /// <summary>Gets the time after which no further fault begins; null for no limit.</summary>
+    public TimeSpan? Duration { get; init; }
+
     /// <summary>Deals the kinds like a deck of cards, so that each occurs about equally often.</summary>
     /// <returns>Each fault with the source of its own choices.</returns>
     public IEnumerable<(string Kind, Random Random)> Deal()

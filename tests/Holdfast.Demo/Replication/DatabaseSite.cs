@@ -85,6 +85,7 @@ internal abstract class DatabaseSite(LabNetwork lab)
             {
                 var server = new IPEndPoint(IPAddress.Parse(host.Address), Port);
                 using var session = PostgresSession.Open(server, Administrator, ConnectLimit, QueryLimit);
+                session.Query("set default_transaction_isolation = 'read committed'", QueryLimit); // For standbys.
                 answer.SetResult(session.Query(sql, QueryLimit));
             }
             catch (Exception exception) when (exception is SocketException or PostgresException)

@@ -7,7 +7,7 @@ using Holdfast.Lab.Hosts;
 
 namespace Holdfast.Demo.Replication;
 
-/// <summary>A replicated role with default settings, operated through the command line.</summary>
+/// <summary>A replicated role, operated through the command line.</summary>
 internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluster.Lab), IManagedDatabase
 {
     public const string Role = "orders";
@@ -18,10 +18,11 @@ internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluste
 
     public override IPAddress FloatingAddress { get; } = IPAddress.Parse(Address);
 
-    public async Task CreateAsync()
+    /// <param name="options">Further options of <c>database create</c>.</param>
+    public async Task CreateAsync(params string[] options)
     {
         await RouteClientAsync();
-        await cluster.CommandAsync(Hosts[0], CreateCommand.Split(' '));
+        await cluster.CommandAsync(Hosts[0], [.. CreateCommand.Split(' '), .. options]);
         var credentials = await cluster.QueryAsync(Hosts[0], "database", "credentials", Role);
         Administrator = new PostgresLogin(
             credentials.GetProperty("user").GetString()!,
@@ -52,6 +53,12 @@ internal sealed class HoldfastDatabase(LabCluster cluster) : DatabaseSite(cluste
     public override Task BootAsync(LabHost host) => host.PowerOnAsync();
 
     public Task SwitchOverAsync(LabHost target) => cluster.MoveAsync(target, Role, target.Name);
+
+    public async Task StopAndStartAsync()
+    {
+        await cluster.CommandAsync(Hosts[0], "role", "stop", Role, "--wait");
+        await cluster.CommandAsync(Hosts[0], "role", "start", Role, "--wait");
+    }
 
     public Task BeginSwitchOverAsync(LabHost target) =>
         cluster.CommandAsync(target, "role", "move", Role, "--to", target.Name);

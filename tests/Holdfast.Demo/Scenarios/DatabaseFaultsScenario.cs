@@ -14,6 +14,17 @@ internal sealed class DatabaseFaultsScenario : IScenario
     /// <summary>A kind that misses its phase this often without a hit was not tested, which fails the run.</summary>
     private const int MissLimit = 3;
 
+    private static readonly string[] Options =
+    [
+        .. AwkwardClients.Options,
+        "--parameter=default_transaction_isolation=serializable",
+        "--parameter=idle_session_timeout=5s",
+        "--parameter=lock_timeout=5s",
+        "--parameter=datestyle=German",
+        "--parameter=max_connections=150",
+        "--write-timeout=8s",
+    ];
+
     public string Name => ScenarioName;
 
     public LabOptions Equip(LabOptions lab) => DatabaseSite.Equip(lab);
@@ -21,11 +32,13 @@ internal sealed class DatabaseFaultsScenario : IScenario
     public async Task<ScenarioResult> RunAsync(ScenarioSite site)
     {
         var plan = site.Options.Campaign;
-        site.Say($"{plan.Count} faults, seed {plan.Seed}");
+        site.Say(
+            $"{(plan.Duration is { } time ? $"{time.TotalMinutes} minutes" : $"{plan.Count} faults")}, seed {plan.Seed}"
+        );
         var database = new HoldfastDatabase(await site.CreateClusterAsync());
         try
         {
-            await database.CreateAsync();
+            await database.CreateAsync(Options);
             await database.RaiseFailureLimitsAsync();
             return await RunAsync(site, database, plan);
         }
@@ -42,7 +55,8 @@ internal sealed class DatabaseFaultsScenario : IScenario
         using var load = await WriteLoad.StartAsync(database, WritePace.Steady);
         var topology = await database.WaitHealthyAsync();
         List<Outcome> outcomes = [];
-        foreach (var (kind, random) in plan.Deal())
+        var end = BootClock.Now + plan.Duration;
+        foreach (var (kind, random) in plan.Deal().TakeWhile(_ => !(BootClock.Now > end)))
         {
             var fault = new FaultContext(database, load, topology, random);
             var begun = BootClock.Now;

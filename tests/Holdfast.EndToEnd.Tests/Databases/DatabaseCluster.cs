@@ -7,6 +7,13 @@ namespace Holdfast.EndToEnd.Tests.Databases;
 /// <summary>A test with PostgreSQL on real hosts.</summary>
 public sealed class DatabaseFactAttribute() : TypeFactAttribute([("/usr/bin/pg_ctlcluster", "postgresql")]);
 
+/// <summary>A test that also needs the newer PostgreSQL, which <c>./test --area postgres</c> installs.</summary>
+public sealed class NewPostgresFactAttribute()
+    : TypeFactAttribute([("/usr/bin/pg_ctlcluster", "postgresql"), (Bin, "postgresql 18 from conda-forge")])
+{
+    public const string Bin = "/usr/local/lib/holdfast-tests/postgresql-18/bin";
+}
+
 /// <summary>A cluster whose hosts have a disk for PostgreSQL that loses unflushed writes in a power cut.</summary>
 public abstract class DatabaseCluster(string[] nodes, bool lastIsWitness = false, bool standbyAgents = false)
     : ClusterFixture(nodes, lastIsWitness: lastIsWitness, profile: "standard", standbyAgents: standbyAgents)

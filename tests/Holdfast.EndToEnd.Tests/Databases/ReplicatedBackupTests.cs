@@ -43,7 +43,7 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
         await CheckNewRoleAsync(points[^2]);
     }
 
-    private static string Job(string name, string type, string role = "orders", string password = "/opt/beats/key") =>
+    internal static string Job(string name, string type, string role = "orders", string password = "/opt/beats/key") =>
         $"""
             kind: Job
             name: {name}

@@ -114,6 +114,58 @@ public sealed class ReplicatedDatabase(ClusterFixture lab, string name, string a
         return result.Output.Trim();
     }
 
+    /// <summary>Starts a client program in the background. It logs in as <c>postgres</c> unless told otherwise.</summary>
+    public HostProcess StartClient(LabHost? host, params string[] command) =>
+        lab.Lab.Client.Start(
+            command,
+            new Dictionary<string, string>
+            {
+                ["PGHOST"] = host?.Address ?? address,
+                ["PGUSER"] = "postgres",
+                ["PGDATABASE"] = "postgres",
+            }
+        );
+
+    /// <summary>Waits until a query has a result.</summary>
+    public Task UntilSqlAsync(string sql, string expected, LabHost? host = null) =>
+        lab.UntilAsync(
+            async () => (await TrySqlAsync(sql, host)).Output.Trim() == expected,
+            $"'{sql}' returns {expected}"
+        );
+
+    /// <summary>Waits until one of the status's warnings or problems contains a text.</summary>
+    public Task<JsonElement> UntilListedAsync(string list, string text) =>
+        UntilAsync(
+            status =>
+                status
+                    .GetProperty(list)
+                    .EnumerateArray()
+                    .Any(line => line.GetString()!.Contains(text, StringComparison.Ordinal)),
+            $"the {list} include '{text}'"
+        );
+
+    /// <summary>Runs a command of the product that must fail, and returns its output.</summary>
+    public async Task<string> RefusedAsync(params string[] arguments)
+    {
+        var result = await lab.Cluster.TryCommandAsync(Asked, arguments);
+        Assert.True(result.ExitCode != 0, result.Output);
+        return string.Join(' ', result.Output.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    /// <summary>The members other than these.</summary>
+    public LabHost[] Others(params LabHost[] hosts) =>
+        [.. members.Split(", ").Select(member => lab[member]).Except(hosts)];
+
+    /// <summary>Cuts the primary's power with a row that no standby has, and waits until another one commits.</summary>
+    public async Task PowerOffDivergedAsync(LabHost primary)
+    {
+        await Task.WhenAll(Others(primary).Select(CutReplicationAsync));
+        await SqlAsync("SET synchronous_commit = local; INSERT INTO orders VALUES (-1)");
+        await primary.PowerOffAsync();
+        await Task.WhenAll(Others(primary).Select(RestoreReplicationAsync));
+        await WriteAsync();
+    }
+
     /// <summary>Commits one more row, retrying until that is acknowledged.</summary>
     public Task WriteAsync()
     {
@@ -147,7 +199,10 @@ public sealed class ReplicatedDatabase(ClusterFixture lab, string name, string a
     /// <summary>Waits until a host has recorded an event with a text.</summary>
     public Task UntilEventAsync(LabHost host, string text) =>
         lab.UntilAsync(
-            async () => (await EventsAsync(host)).Contains(text, StringComparison.Ordinal),
+            async () =>
+                (
+                    await lab.Cluster.TryCommandAsync(host, "events", "--node", host.Name, "--limit", "200")
+                ).Output.Contains(text, StringComparison.Ordinal),
             $"{host.Name} records '{text}'"
         );
 

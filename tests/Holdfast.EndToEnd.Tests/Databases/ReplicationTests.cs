@@ -48,13 +48,7 @@ public sealed class ReplicationTests(ThreeDatabaseNodes lab) : IClassFixture<Thr
         var standby = await _database.SynchronousAsync();
         Assert.Equal("2", await _database.SqlAsync("SELECT count(*) FROM pg_replication_slots", standby));
 
-        // The primary writes a row that no standby receives.
-        LabHost[] standbys = [standby, Third(standby)];
-        await Task.WhenAll(standbys.Select(ReplicatedDatabase.CutReplicationAsync));
-        await _database.SqlAsync("SET synchronous_commit = local; INSERT INTO orders VALUES (-1)");
-        await _primary.PowerOffAsync();
-        await Task.WhenAll(standbys.Select(ReplicatedDatabase.RestoreReplicationAsync));
-        await _database.WriteAsync();
+        await _database.PowerOffDivergedAsync(_primary);
 
         Assert.Equal("failover", (await _database.StatusAsync()).LastPromotion().Text("kind"));
         await _primary.PowerOnAsync();

@@ -45,8 +45,8 @@ public sealed class DemoScenarioTests
     [ClusterFact]
     [Slow]
     [Area(Area.PostgresFaults)]
-    public Task A_replicated_database_keeps_every_commit_and_one_primary_through_100_random_faults() =>
-        AssertLosesNothingAsync("database-faults", profile: "standard");
+    public Task A_replicated_database_keeps_every_commit_and_one_primary_through_15_minutes_of_random_faults() =>
+        AssertLosesNothingAsync("database-faults", profile: "standard", "--minutes", "15");
 
     // A node that has a shared volume attached cannot suspend, so a stall restarts its roles (ADR 86).
     [ClusterFact]
@@ -59,9 +59,9 @@ public sealed class DemoScenarioTests
         Assert.True(failures == result.GetProperty("stallRestarts").GetInt32(), demo.Errors);
     }
 
-    private static async Task AssertLosesNothingAsync(string scenario, string profile = "wan")
+    private static async Task AssertLosesNothingAsync(string scenario, string profile = "wan", params string[] options)
     {
-        var (demo, _) = await RunAsync(scenario, profile);
+        var (demo, _) = await RunAsync(scenario, profile, options);
 
         Assert.True(demo.ExitCode == 0, demo.Output + demo.Errors);
     }

@@ -57,6 +57,16 @@ public sealed partial class LabHost
     /// <summary>Lets I/O to the state disk continue.</summary>
     public void ResumeStateDisk() => _doors[0].GoOn();
 
+    /// <summary>Makes all I/O to the data disk wait.</summary>
+    public void StallDataDisk()
+    {
+        _lab.HasFault = true;
+        _doors[^1].Halt();
+    }
+
+    /// <summary>Lets I/O to the data disk continue.</summary>
+    public void ResumeDataDisk() => _doors[^1].GoOn();
+
     /// <summary>Makes all I/O to the shared disks wait, until the host resets or loses power.</summary>
     public void StallSharedDisks()
     {

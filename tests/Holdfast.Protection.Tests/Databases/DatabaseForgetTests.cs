@@ -74,6 +74,28 @@ public sealed class DatabaseForgetTests
         Assert.Equal(["before"], Forgotten(all, new KeepRules { Last = 1 }, host: "orders"));
     }
 
+    [Fact]
+    public void After_a_major_upgrade_the_name_leads_to_the_new_chain_and_the_old_log_goes_with_its_last_base()
+    {
+        Snapshot[] old = [Base("old", 2, hour: 0), Log("old-log", 2, 4, hour: 1)];
+        Snapshot[] upgraded = [.. old, Successor(new KeyValuePair<string, string>("replaces", "7"))];
+
+        Assert.Equal("new", Assert.Single(ChainOf(upgraded)).Snapshot.Id);
+        Assert.Equal(2, ChainOf(upgraded, "7").Count);
+        Assert.Empty(Forgotten(upgraded, new KeepRules { Last = 2 }));
+        Assert.Equal(["old", "old-log"], Forgotten(upgraded, new KeepRules { Last = 1 }));
+        Assert.Equal(["old"], Forgotten([.. old, Successor()], new KeepRules { Last = 1 }));
+        Assert.Equal("database.ambiguous", Assert.Throws<HoldfastException>(() => ChainOf([.. old, Successor()])).Code);
+        Assert.Equal("database.ambiguous", Assert.Throws<HoldfastException>(() => ChainOf([.. upgraded, Log("rolled-back", 5, 5, hour: 3)])).Code);
+
+        static IReadOnlyList<DatabaseSnapshot> ChainOf(Snapshot[] all, string? id = null) => DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), "orders", id);
+
+        static Snapshot Successor(params KeyValuePair<string, string>[] details) => Base("new", 1, hour: 2) with
+        {
+            Facts = new() { Unknown = new DatabaseFacts { Engine = "postgresql", Id = "8", Name = "orders", Type = DatabaseBackupType.Full, Details = details }.Format() },
+        };
+    }
+
     private static IEnumerable<string> Forgotten(Snapshot[] all, KeepRules rules, string? host = null) =>
         DatabaseForget.ByRules(all, new SnapshotFilter { Hosts = host is null ? [] : [host] }, SnapshotGrouping.Default, rules, Noon.AddDays(1), TimeSpan.Zero).Forget.Select(snapshot => snapshot.Id);
 

@@ -32,6 +32,9 @@ public static class Area
     /// <summary>Replicated PostgreSQL.</summary>
     public const string Postgres = "postgres";
 
+    /// <summary>A replicated database with unusual settings, logical clients, failing disks and upgrades.</summary>
+    public const string PostgresOperations = "postgres-operations";
+
     /// <summary>A replicated database under random faults.</summary>
     public const string PostgresFaults = "postgres-faults";
 

@@ -67,7 +67,9 @@ public static class DiskInspector
         {
             StablePath = number is null ? null : FindStablePath(number),
             IsEncrypted = sysfs is not null && DiskEncryption.IsEncrypted(sysfs),
-            Wwid = Sysfs.Attribute(sysfs, "dm/uuid") ?? Sysfs.Attribute(sysfs, "wwid") ?? Sysfs.Attribute(sysfs, "device/wwid"),
+            Wwid = Sysfs.Attribute(sysfs, "dm/uuid")
+                ?? Sysfs.Attribute(sysfs, "wwid")
+                ?? Sysfs.Attribute(sysfs, "device/wwid"),
             Content = tags.GetValueOrDefault("TYPE")
                 ?? (tags.TryGetValue("PTTYPE", out var table) ? $"a {table} partition table" : null),
             Uuid = tags.GetValueOrDefault("UUID") ?? tags.GetValueOrDefault("PTUUID"),

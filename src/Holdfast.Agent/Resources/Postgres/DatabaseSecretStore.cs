@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
@@ -23,26 +24,39 @@ internal sealed class DatabaseSecretStore(
 
     /// <summary>Returns a database's secrets, and creates them if it has none. Concurrent callers get the same ones.</summary>
     /// <exception cref="StoreUnavailableException">The store is unreachable.</exception>
-    public async Task<DatabaseSecrets> GetOrCreateAsync(RoleName role, CancellationToken cancellationToken)
+    public async Task<DatabaseSecrets> GetOrCreateAsync(RoleName role, CancellationToken cancellationToken) =>
+        (await UpdateAsync(role, secrets => secrets, cancellationToken)).Value;
+
+    /// <summary>Changes a database's secrets, and returns them with their revision.</summary>
+    /// <exception cref="StoreUnavailableException">The store is unreachable.</exception>
+    public async Task<Versioned<DatabaseSecrets>> UpdateAsync(
+        RoleName role,
+        Func<DatabaseSecrets, DatabaseSecrets> change,
+        CancellationToken cancellationToken
+    )
     {
         var name = NameOf(role);
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await FindAsync(role, cancellationToken) is { } existing)
-                return existing;
+            var present = await ReadAsync(role, cancellationToken);
+            var secrets = change(present?.Value ?? DatabaseSecrets.Generate(role, time.GetUtcNow()));
+            if (secrets == present?.Value)
+                return present.Value;
 
             var (key, keyRevision) = await currentKey(cancellationToken);
-            var secrets = DatabaseSecrets.Generate(role, time.GetUtcNow());
             var plain = JsonSerializer.SerializeToUtf8Bytes(secrets, DatabaseSecretsJson.Default.DatabaseSecrets);
             var outcome = await registry.Store.CommitAsync(
                 new(
-                    [new(RegistryKeys.Secrets + name, 0), new(RegistryKeys.ClusterKey, keyRevision)],
+                    [
+                        new(RegistryKeys.Secrets + name, present?.Revision ?? 0),
+                        new(RegistryKeys.ClusterKey, keyRevision),
+                    ],
                     [new(RegistryKeys.Secrets + name, NodeKeys.SealedRecord(key, plain, name))]
                 ),
                 cancellationToken
             );
-            if (outcome is CommitOutcome.Committed)
-                return secrets;
+            if (outcome is CommitOutcome.Committed committed)
+                return new(secrets, committed.Revision);
         }
 
         throw new StoreUnavailableException($"The credentials of database {role.Role} could not be saved.");
@@ -51,7 +65,10 @@ internal sealed class DatabaseSecretStore(
     /// <summary>Returns a database's secrets; null if none were created.</summary>
     /// <exception cref="HoldfastException">Code <c>database.credentials-sealed</c>.</exception>
     /// <exception cref="StoreUnavailableException">The store is unreachable.</exception>
-    public async Task<DatabaseSecrets?> FindAsync(RoleName role, CancellationToken cancellationToken)
+    public async Task<DatabaseSecrets?> FindAsync(RoleName role, CancellationToken cancellationToken) =>
+        (await ReadAsync(role, cancellationToken))?.Value;
+
+    private async Task<Versioned<DatabaseSecrets>?> ReadAsync(RoleName role, CancellationToken cancellationToken)
     {
         var name = NameOf(role);
         for (var attempt = 1; ; attempt++)
@@ -67,7 +84,10 @@ internal sealed class DatabaseSecretStore(
             try
             {
                 var plain = NodeKeys.Open((await currentKey(cancellationToken)).Key, secret.Value, name);
-                return JsonSerializer.Deserialize(plain, DatabaseSecretsJson.Default.DatabaseSecrets);
+                return new(
+                    JsonSerializer.Deserialize(plain, DatabaseSecretsJson.Default.DatabaseSecrets)!,
+                    secret.Revision
+                );
             }
             catch (CryptographicException) when (attempt < Attempts)
             {
@@ -89,6 +109,9 @@ internal sealed class DatabaseSecretStore(
     private static string NameOf(RoleName role) => $"postgresql.{role.Role}";
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
+)]
 [JsonSerializable(typeof(DatabaseSecrets))]
 internal sealed partial class DatabaseSecretsJson : JsonSerializerContext;

@@ -15,6 +15,10 @@ public static class PostgresKeys
     public const string MaxLag = "max-lag";
     public const string MaxSlotWal = "max-slot-wal";
     public const string DivergedWalRetention = "diverged-wal-retention";
+    public const string WriteTimeout = "write-timeout";
+    public const string NeverPromote = "never-promote";
+    public const string NeverSynchronous = "never-synchronous";
+    public const string ApplyDelay = "apply-delay";
     public const string HealthPort = "health-port";
     public const string Adopt = "adopt";
     public const string AdoptData = "adopt-data";

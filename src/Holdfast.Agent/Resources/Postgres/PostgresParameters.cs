@@ -60,8 +60,8 @@ internal static partial class PostgresParameters
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <summary>The lowered parameters that stay as they are, because every member starts as a hot standby.</summary>
-    public static IEnumerable<string> NotLowerable(
+    /// <summary>The limits that were lowered or removed. No standby may have them lower than its primary.</summary>
+    public static IEnumerable<string> LoweredLimits(
         IReadOnlyDictionary<string, string> before,
         IReadOnlyDictionary<string, string> after
     ) =>
@@ -83,6 +83,7 @@ internal static partial class PostgresParameters
                 "archive WAL with a database backup job for this role",
             "config_file" or "include" or "include_dir" or "include_if_exists" =>
                 $"list each setting under '{PostgresKeys.Parameters}'",
+            "recovery_min_apply_delay" => $"use the key '{PostgresKeys.ApplyDelay}'",
             "restart_after_crash" => "use the role's key 'restarts'",
             _ when name.StartsWith("recovery_target", StringComparison.Ordinal) =>
                 $"use the key '{PostgresKeys.Restore}'",
@@ -93,7 +94,6 @@ internal static partial class PostgresParameters
             or "primary_conninfo"
             or "primary_slot_name"
             or "promote_trigger_file"
-            or "recovery_min_apply_delay"
             or "ssl"
             or "ssl_cert_file"
             or "ssl_key_file"

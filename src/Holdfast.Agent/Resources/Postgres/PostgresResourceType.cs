@@ -40,6 +40,25 @@ internal sealed class PostgresResourceType : IResourceType
             DivergedWalRetention,
             "How long each member keeps diverged WAL before it deletes it: at least 1h, or forever (the default)."
         ),
+        Rule(
+            WriteTimeout,
+            "How long the primary may complete no write before it counts as stalled: 5s to 1h. The default is 30s."
+        ),
+        Rule(
+            NeverPromote,
+            "Members that only a forced promotion makes the primary. They are never synchronous.",
+            PropertyShape.List
+        ),
+        Rule(
+            NeverSynchronous,
+            "Members that commits never wait for, such as those at a remote site.",
+            PropertyShape.List
+        ),
+        Rule(
+            ApplyDelay,
+            "For each delayed standby, how long it waits before it applies a commit: 1s to 7d. It counts as never-promote.",
+            PropertyShape.Map
+        ),
         Rule(HealthPort, "A TCP port on every member for load balancers' HTTP checks. The default is none."),
         Rule(Adopt, "The member whose existing database becomes the first primary."),
         Rule(AdoptData, "The data directory of that database, which stays in place. The default is 'data'."),
@@ -57,6 +76,11 @@ internal sealed class PostgresResourceType : IResourceType
             PropertyShape.Phrases
         ),
     ];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        ((string[])[WriteTimeout, NeverPromote, NeverSynchronous, ApplyDelay])
+            .Where(resource.Properties.ContainsKey)
+            .Select(key => (key, Cluster.Replication.ReplicationSpec.OperationsFormat));
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource) =>
         new PostgresValidator(role, resource).Validate();

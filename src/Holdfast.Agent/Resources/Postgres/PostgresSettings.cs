@@ -20,6 +20,8 @@ internal sealed record PostgresSettings
     public const string DefaultPgHba = "hostssl all all all scram-sha-256";
     public const long DefaultMaxSlotWalBytes = 4L << 30;
 
+    public static readonly TimeSpan DefaultWriteTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>Gets <c>postgres</c>, or the only usable account when the node does not run as root.</summary>
     public static string DefaultUser { get; } = Environment.IsPrivilegedProcess ? "postgres" : Environment.UserName;
 
@@ -43,6 +45,13 @@ internal sealed record PostgresSettings
 
     /// <summary>Gets how long diverged WAL is kept; null for ever.</summary>
     public TimeSpan? DivergedWalRetention { get; init; }
+
+    /// <summary>Gets how long a primary may complete no write before it counts as stalled.</summary>
+    public TimeSpan WriteTimeout { get; init; } = DefaultWriteTimeout;
+
+    /// <summary>Gets how long each delayed standby waits before it applies a commit.</summary>
+    public ImmutableSortedDictionary<NodeName, TimeSpan> ApplyDelays { get; init; } =
+        ImmutableSortedDictionary<NodeName, TimeSpan>.Empty;
 
     public int? HealthPort { get; init; }
 
@@ -85,6 +94,8 @@ internal sealed record PostgresSettings
             Replication = replication,
             MaxSlotWalBytes = SizeOf(resource, PostgresKeys.MaxSlotWal) ?? DefaultMaxSlotWalBytes,
             DivergedWalRetention = RetentionOf(resource),
+            WriteTimeout = resource.Duration(PostgresKeys.WriteTimeout, DefaultWriteTimeout),
+            ApplyDelays = DelaysOf(resource),
             HealthPort = NumberOf(resource, PostgresKeys.HealthPort),
             Adopt = replication.Adopt is { } node
                 ? new(
@@ -111,6 +122,16 @@ internal sealed record PostgresSettings
         };
     }
 
+    /// <summary>Returns the role with another <c>bin</c>, or with none.</summary>
+    public static RoleSpec WithBin(RoleSpec role, string? bin)
+    {
+        var resource = role.Resources.First(resource => resource.Type == PostgresKeys.Type);
+        var properties = bin is null
+            ? resource.Properties.Remove(PostgresKeys.Bin)
+            : resource.Properties.SetItem(PostgresKeys.Bin, PropertyValue.Of(bin));
+        return role with { Resources = role.Resources.Replace(resource, resource with { Properties = properties }) };
+    }
+
     /// <summary>The data directory of one member.</summary>
     public string DataOn(NodeName node) => Adopt is { } adopt && adopt.Node == node ? adopt.Data : Data;
 
@@ -132,6 +153,24 @@ internal sealed record PostgresSettings
     private static string? DirectoryOf(ResourceSpec resource, string key) =>
         resource.Text(key) is { } path ? Path.TrimEndingDirectorySeparator(path) : null;
 
+    private static NodeName? NodeOf(string? name) =>
+        name is not null && EntityName.IsValid(NodeName.Normalize(name)) ? new NodeName(name) : null;
+
+    private static ImmutableArray<NodeName> NodesOf(IEnumerable<string> names) =>
+        [.. names.Select(NodeOf).OfType<NodeName>().Distinct().Order()];
+
+    private static ImmutableSortedDictionary<NodeName, TimeSpan> DelaysOf(ResourceSpec resource)
+    {
+        var delays = ImmutableSortedDictionary.CreateBuilder<NodeName, TimeSpan>();
+        foreach (var (name, text) in resource.Map(PostgresKeys.ApplyDelay))
+        {
+            if (NodeOf(name) is { } node && Durations.TryParse(text, out var delay))
+                delays[node] = delay;
+        }
+
+        return delays.ToImmutable();
+    }
+
     private static ReplicationSpec ReplicationOf(ResourceSpec resource) =>
         new()
         {
@@ -146,10 +185,10 @@ internal sealed record PostgresSettings
                     : StandbyLossPolicy.Block,
             SynchronousStandbys = NumberOf(resource, PostgresKeys.SynchronousStandbys) ?? 1,
             MaxLagBytes = SizeOf(resource, PostgresKeys.MaxLag) ?? ReplicationSpec.DefaultMaxLagBytes,
-            Adopt =
-                resource.Text(PostgresKeys.Adopt) is { } node && EntityName.IsValid(NodeName.Normalize(node))
-                    ? new NodeName(node)
-                    : null,
+            Adopt = NodeOf(resource.Text(PostgresKeys.Adopt)),
+            NeverPromote = NodesOf(resource.List(PostgresKeys.NeverPromote)),
+            NeverSynchronous = NodesOf(resource.List(PostgresKeys.NeverSynchronous)),
+            Delayed = NodesOf(resource.Map(PostgresKeys.ApplyDelay).Keys),
             IsRestored = resource.Map(PostgresKeys.Restore).Count > 0,
         };
 }

@@ -15,10 +15,19 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
     private const long MinSlotWalBytes = 64 << 20;
     private const int FirstUnprivilegedPort = 1024;
 
+    private static readonly TimeSpan MaxApplyDelay = TimeSpan.FromDays(7);
+
     private readonly PostgresSettings _settings = PostgresSettings.Of(role, resource);
 
     public IEnumerable<SpecProblem> Validate() =>
-        [.. CheckRole(), .. CheckPlaces(), .. CheckReplication(), .. CheckOrigin(), .. CheckConfiguration()];
+        [
+            .. CheckRole(),
+            .. CheckPlaces(),
+            .. CheckMembers(),
+            .. CheckReplication(),
+            .. CheckOrigin(),
+            .. CheckConfiguration(),
+        ];
 
     private SpecProblem At(string key, string message) => new(ResourceProperties.PathOf(role, resource, key), message);
 
@@ -74,6 +83,40 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             yield return At(Data, $"defaults to {_settings.Data}, which is on a disk of the role; use local storage.");
     }
 
+    private IEnumerable<SpecProblem> CheckMembers()
+    {
+        var (spec, delays) = (_settings.Replication, resource.Map(ApplyDelay));
+        (string Key, IEnumerable<string> Names)[] lists =
+        [
+            (NeverPromote, resource.List(NeverPromote)),
+            (NeverSynchronous, resource.List(NeverSynchronous)),
+            (ApplyDelay, delays.Keys),
+        ];
+        foreach (var (key, names) in lists)
+        {
+            foreach (var name in names.Where(name => !IsMember(name)))
+                yield return At(key, $"names '{name}', which is not one of the possible-owners.");
+        }
+
+        foreach (var (name, text) in delays)
+        {
+            if (!Durations.TryParse(text, out var delay) || delay < TimeSpan.FromSeconds(1) || delay > MaxApplyDelay)
+                yield return At($"{ApplyDelay}.{name}", $"'{text}' is not a duration from 1s to 7d, such as 1h.");
+        }
+
+        if (lists.FirstOrDefault(list => list.Names.Any()).Key is not { } used)
+            yield break;
+        if (role.PossibleOwners.All(node => spec.WhyNeverPromoted(node) is not null))
+            yield return At(used, "leaves no member that can be the primary.");
+        else if (spec.Mode == ReplicationMode.Synchronous && role.PossibleOwners.Count(spec.MayBeSynchronous) < 2)
+            yield return At(
+                used,
+                "leaves fewer than two members that can be synchronous; add one, or set 'replication: asynchronous'."
+            );
+    }
+
+    private bool IsMember(string name) => role.PossibleOwners.Any(owner => owner.Value == NodeName.Normalize(name));
+
     private IEnumerable<SpecProblem> CheckReplication()
     {
         IEnumerable<SpecProblem> choices =
@@ -81,11 +124,18 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             .. ResourceProperties.CheckChoice(role, resource, PostgresKeys.Replication, "synchronous", "asynchronous"),
             .. ResourceProperties.CheckChoice(role, resource, OnStandbyLoss, "block", "continue"),
             .. ResourceProperties.CheckChoice(role, resource, CloneFrom, "primary", "vault"),
+            .. ResourceProperties.CheckDuration(
+                role,
+                resource,
+                WriteTimeout,
+                TimeSpan.FromSeconds(5),
+                TimeSpan.FromHours(1)
+            ),
         ];
         foreach (var problem in choices)
             yield return problem;
 
-        var members = role.PossibleOwners.Length;
+        var members = role.PossibleOwners.Count(_settings.Replication.MayBeSynchronous);
         if (_settings.Replication.Mode == ReplicationMode.Asynchronous)
         {
             foreach (var key in (string[])[OnStandbyLoss, SynchronousStandbys])
@@ -99,7 +149,7 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             // Replication rule 5.
             yield return At(
                 OnStandbyLoss,
-                "is required with two members. With block, writes wait while either member is down. With continue, "
+                $"is required with two members{(members < role.PossibleOwners.Length ? " that can be synchronous" : "")}. With block, writes wait while either member is down. With continue, "
                     + "the primary commits alone, and there is no automatic failover until the standby has caught up."
             );
         }
@@ -149,7 +199,7 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
             yield break;
         }
 
-        if (role.PossibleOwners.All(owner => owner.Value != NodeName.Normalize(node)))
+        if (!IsMember(node))
             yield return At(Adopt, $"is '{node}'; it must be one of the possible-owners.");
         if (resource.Properties.ContainsKey(Restore))
             yield return At(Restore, "cannot be used with adopt; remove one of them.");
@@ -192,7 +242,7 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
     private static bool IsOnDisk(string path, ResourceSpec disk) =>
         RoleDisks.FolderOf(disk) is { } mount && RoleDisks.IsWithin(path, mount);
 
-    private static bool IsPlainPath(string path) =>
+    public static bool IsPlainPath(string path) =>
         !path.Any(char.IsControl)
         && Path.TrimEndingDirectorySeparator(path).Split('/') is ["", .. { Length: > 0 } parts]
         && parts.All(part => part is not ("" or "." or ".."));

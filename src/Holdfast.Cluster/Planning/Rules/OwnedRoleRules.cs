@@ -23,6 +23,7 @@ internal static class OwnedRoleRules
 
         _ = TryStop(draft, role, placement)
             || TryGiveUp(draft, role, placement, owner)
+            || StalledPrimaryRule.TryApply(draft, role, placement, owner)
             || VolumeRule.TryLeave(draft, role, placement, owner)
             || TryKeepMember(draft, role, owner)
             || LiveMigrationRule.TryApply(draft, role, placement, owner)

@@ -7,6 +7,8 @@ namespace Holdfast.Cluster.Planning.Rules;
 /// <summary>When a free replicated role waits, and what the administrator is told.</summary>
 internal static class PromotionWait
 {
+    private static readonly TimeSpan LastPrimaryLimit = TimeSpan.FromSeconds(30);
+
     /// <summary>Returns whether the role waits.</summary>
     public static bool TryApply(
         PlanDraft draft,
@@ -21,7 +23,7 @@ internal static class PromotionWait
             role.Placement.Value is { Kind: ChangeKind.Restart, Target: { } target } placement
             && target == placement.Owner
             && view.IsStarting(name, target);
-        if (chosen is not null && !isRestarting)
+        if (chosen is not null && !isRestarting && !AwaitsLastPrimary(draft, role))
             return false;
 
         ImmutableArray<string> evidence = [.. facts, .. CandidateRanking.Evidence(candidates)];
@@ -50,6 +52,13 @@ internal static class PromotionWait
         );
         return true;
     }
+
+    /// <summary>After a stop, only the last primary still has the rows of unlogged tables.</summary>
+    private static bool AwaitsLastPrimary(PlanDraft draft, RoleState role) =>
+        role.Placement.Value.Kind == ChangeKind.Stop
+        && draft.View.ReplicationOf(role.Name) is { CleanStop: not null, Primary.Node: var node }
+        && draft.View.IsStarting(role.Name, node)
+        && draft.IsWithin(LastPrimaryLimit, draft.View.PlacementOf(role.Name.On(node))?.History.FirstOrDefault()?.At);
 
     private static string Cause(
         ClusterView view,

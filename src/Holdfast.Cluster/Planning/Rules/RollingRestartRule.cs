@@ -4,11 +4,26 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning.Rules;
 
-/// <summary>Restarts the primary of a replicated role when its turn in a rolling restart has come.</summary>
+/// <summary>Restarts the primary of a replicated role for its turn in a rolling restart, or for an upgrade.</summary>
 internal static class RollingRestartRule
 {
     public static bool TryApply(PlanDraft draft, RoleState role, Placement placement, NodeName owner) =>
-        role is { IsReplicated: true, IsOnline: true } && TryRestart(draft, role, placement, owner);
+        role is { IsReplicated: true, IsOnline: true }
+        && (TryStopForUpgrade(draft, role, placement, owner) || TryRestart(draft, role, placement, owner));
+
+    private static bool TryStopForUpgrade(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
+    {
+        if (
+            draft.View.ReplicationOf(role.Name)
+                is not { Upgrade: { Phase: MajorUpgradePhase.Upgrading } upgrade } record
+            || record.Epoch != placement.Epoch
+        )
+            return false;
+
+        var because = Because.Of("major-upgrade", $"{role.Name} stops for its upgrade to PostgreSQL {upgrade.To}.");
+        draft.Place(role, placement.Releasing(ChangeKind.Restart, owner), because);
+        return true;
+    }
 
     private static bool TryRestart(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
     {

@@ -47,6 +47,10 @@ public sealed class ControlData(string output)
 
     public long SegmentBytes => Number("Bytes per WAL segment");
 
+    public bool HasChecksums => Number("Data page checksum version") > 0;
+
+    public bool HasLogicalWal => Field("wal_level setting") == "logical";
+
     public Dictionary<string, int> Limits => LimitLabels.ToDictionary(limit => limit.Key, limit => Number(limit.Value));
 
     private int Number(string label) => int.Parse(Field(label), CultureInfo.InvariantCulture);

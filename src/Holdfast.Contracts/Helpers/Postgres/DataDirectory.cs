@@ -28,6 +28,12 @@ public sealed record DataDirectory
     /// <summary>Gets the <see cref="DataCopy.Id"/>, if it is ready.</summary>
     public string? CopyId { get; init; }
 
+    /// <summary>Gets its major version, if it is ready.</summary>
+    public int? Major { get; init; }
+
+    /// <summary>Gets the copies that an upgrade or a rollback set aside, newest first.</summary>
+    public ImmutableArray<KeptCopy> Kept { get; init; } = [];
+
     /// <summary>Gets whether it was initialized, adopted or restored here, and not copied from another member.</summary>
     public bool IsOriginal { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Helpers.Postgres;
@@ -42,7 +43,21 @@ public enum DirectoryStep
 
     /// <summary>Deletes the diverged WAL from before <see cref="MemberRequest.ExpireBefore"/>.</summary>
     Expire,
+
+    /// <summary>Creates a database of the new version beside the running one, and checks that it can be upgraded.</summary>
+    CheckUpgrade,
+
+    /// <summary>Fills that database from the stopped one, and keeps it aside.</summary>
+    Upgrade,
+
+    /// <summary>Sets the copy aside, and puts <see cref="MemberRequest.KeptCopyId"/> in its place, if that is given.</summary>
+    Exchange,
 }
+
+/// <param name="Bin">The directory of the new version's programs.</param>
+/// <param name="Parameters">The role's parameters, as lines of <c>postgresql.conf</c>.</param>
+/// <param name="Locale">The options that give <c>initdb</c> the present encoding and locale.</param>
+public sealed record UpgradeTarget(int Major, string Bin, string Parameters, string[] Locale, bool IsDryRun);
 
 public sealed record MemberRequest
 {
@@ -74,6 +89,10 @@ public sealed record MemberRequest
     public bool IsStaged { get; init; }
 
     public DateTimeOffset? ExpireBefore { get; init; }
+
+    public UpgradeTarget? Target { get; init; }
+
+    public string? KeptCopyId { get; init; }
 }
 
 /// <param name="Connection">A libpq connection string without a password.</param>
@@ -89,6 +108,18 @@ public sealed record MemberSource(
 )
 {
     public const string SlotPrefix = "holdfast_member_";
+
+    /// <summary>Gets the functions that <c>pg_rewind</c> calls on its source.</summary>
+    public static IReadOnlyList<string> RewindFunctions { get; } =
+    [
+        "pg_ls_dir(text, boolean, boolean)",
+        "pg_stat_file(text, boolean)",
+        "pg_read_binary_file(text)",
+        "pg_read_binary_file(text, bigint, bigint, boolean)",
+    ];
+
+    /// <summary>Gets the source's major version, if it is known.</summary>
+    public int? Major { get; init; }
 }
 
 public sealed record MemberAnswer
@@ -101,9 +132,15 @@ public sealed record MemberAnswer
     /// <summary>Gets how the directory relates to the source after the step.</summary>
     public Lineage? Lineage { get; init; }
 
+    /// <summary>Gets the copy that an upgrade made.</summary>
+    public UpgradedCopy? Upgraded { get; init; }
+
     /// <summary>Gets the error of <c>holdfast database member</c>. A helper sends its error apart.</summary>
     public MemberError? Error { get; init; }
 }
+
+/// <param name="Shutdown">Where its shutdown record begins.</param>
+public sealed record UpgradedCopy(string SystemId, string CopyId, WalPosition Shutdown);
 
 public sealed record MemberError(ErrorKind Kind, string Code, string Message, string? Hint)
 {

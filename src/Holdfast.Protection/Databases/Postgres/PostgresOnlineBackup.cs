@@ -86,6 +86,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
             .. facts.Format(), new(ArchiveHealth.DataFolderFact, Path.GetFullPath(_folder)),
             .. _server.ConfigFiles.Select(file => KeyValuePair.Create(ConfigBackup.Fact, file)),
         ];
+        details.AddRange(new MemberDirectory(_folder).ReadPredecessors().Select(id => KeyValuePair.Create(DatabaseCatalog.ReplacesFact, id)));
         if (MemberDirectory.IsMember(_folder)) details.Add(new(MemberDirectory.TimelineFact, facts.Timeline.ToString(CultureInfo.InvariantCulture)));
         if (CopyMarker.SourceOf(_folder) is { } original) details.Add(new(CopyMarker.Fact, original));
         if (archiver.Spool is { } spool) details.Add(new(ArchiveHealth.SpoolFact, spool));

@@ -26,14 +26,12 @@ internal sealed class PsqlSession : IAsyncDisposable
     public static async Task<PsqlSession> OpenAsync(string name, string programs, FileOwner owner, PostgresAddress address, string role, string database, CancellationToken cancellationToken)
     {
         var process = DatabaseProgram.Start(owner, Path.Combine(programs, "psql"), [
-            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database)]);
+            "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database, PostgresSessionSettings.ForQueries(null))]);
         var session = new PsqlSession(name, process);
         try
         {
             // Older servers do not know these two and would refuse them in the connection string.
-            await session.AskAsync(
-                "select set_config(name, '0', false) from pg_settings where name in ('idle_session_timeout', 'transaction_timeout'); "
-                + "set client_encoding = 'UTF8'; set standard_conforming_strings = on; set search_path = pg_catalog", cancellationToken);
+            await session.AskAsync("select set_config(name, '0', false) from pg_settings where name in ('idle_session_timeout', 'transaction_timeout')", cancellationToken);
             return session;
         }
         catch
@@ -75,10 +73,9 @@ internal sealed class PsqlSession : IAsyncDisposable
     }
 
     /// <summary>Names a database literally, and overrides the server's timeouts and default role for the session.</summary>
-    public static string ConnectionString(string database) =>
+    public static string ConnectionString(string database, IEnumerable<string>? settings = null) =>
         $"dbname='{database.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", @"\'", StringComparison.Ordinal)}' "
-        + "options='-c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0 "
-        + "-c default_transaction_read_only=off -c role=none'";
+        + PostgresSessionSettings.ToConnectionString(settings ?? PostgresSessionSettings.ForTools(null));
 
     /// <summary>A text as a literal of SQL.</summary>
     public static string Literal(string text) => "'" + text.Replace("'", "''", StringComparison.Ordinal) + "'";

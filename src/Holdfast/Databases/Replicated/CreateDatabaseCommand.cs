@@ -110,7 +110,13 @@ internal sealed class CreateDatabaseCommand
             return;
         }
 
-        var database = await DatabaseWait.UntilHealthyAsync(run, request.Name, run.Get(_timeout), cancellationToken);
+        var database = await DatabaseWait.UntilHealthyAsync(
+            run,
+            request.Name,
+            "created",
+            run.Get(_timeout),
+            cancellationToken
+        );
         string[] roles = [.. change.Applied.Changes.Select(role => role.Role)];
         if (request.ReadAddress is not null)
         {

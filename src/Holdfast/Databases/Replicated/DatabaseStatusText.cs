@@ -21,7 +21,12 @@ internal static class DatabaseStatusText
 
         report.Line();
         WriteMembers(database.Members, report);
-        string[] notes = [.. database.Problems, .. database.Members.SelectMany(Notes)];
+        string[] notes =
+        [
+            .. database.Problems,
+            .. database.Warnings.Select(warning => $"Warning: {warning}"),
+            .. database.Members.SelectMany(Notes),
+        ];
         if (notes.Length > 0)
             report.Line();
         foreach (var note in notes)
@@ -37,11 +42,15 @@ internal static class DatabaseStatusText
             table.Row(
                 member.Node,
                 member.State.ToWord(),
-                member.IsSynchronous ? "yes" : Phrases.Nothing,
+                member.IsSynchronous ? "yes"
+                    : member.NeverSynchronous || member.NeverPromote || member.ApplyDelay is not null ? "never"
+                    : Phrases.Nothing,
                 Phrases.OrNothing(member.Timeline?.ToString(CultureInfo.InvariantCulture)),
                 member is { IsStale: true, Lsn: { } last } ? $"{last} (stale)" : Phrases.OrNothing(member.Lsn),
                 SizeText.Format(member.LagBytes),
-                SizeText.Format(member.ReplayLagBytes),
+                member is { ReplayLagBytes: > 0, ReplayLagSeconds: >= 1 and var seconds }
+                    ? $"{SizeText.Format(member.ReplayLagBytes)}, {Durations.Format(TimeSpan.FromSeconds(Math.Round(seconds)))}"
+                    : SizeText.Format(member.ReplayLagBytes),
                 Phrases.OrNothing(member.Version)
             );
         }
@@ -57,6 +66,10 @@ internal static class DatabaseStatusText
 
     private static IEnumerable<string> Notes(DatabaseMember member)
     {
+        if (member.ApplyDelay is { } delay)
+            yield return $"Member {member.Node} applies commits after {delay}, and is promoted only by force.";
+        else if (member.NeverPromote)
+            yield return $"Member {member.Node} is promoted only by force.";
         if (member.PendingRestart.Count > 0)
             yield return $"Member {member.Node} has a restart pending for {string.Join(", ", member.PendingRestart)}.";
         foreach (var wal in member.DivergedWal)

@@ -10,10 +10,12 @@ internal static class DatabaseWait
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <param name="done">What has happened to it, such as <c>created</c>.</param>
     /// <exception cref="HoldfastException">Codes <c>wait.timed-out</c> and <c>database.member-failed</c>.</exception>
     public static async Task<ReplicatedDatabase> UntilHealthyAsync(
         Invocation run,
         string name,
+        string done,
         TimeSpan limit,
         CancellationToken cancellationToken
     )
@@ -23,7 +25,7 @@ internal static class DatabaseWait
         var (started, failures) = (time.GetTimestamp(), new MemberFailures());
         HashSet<string> shown = [];
         ReplicatedDatabase? database = null;
-        await ProgressView.RunAsync(run.Report, $"Creating database {name}…", async say =>
+        await ProgressView.RunAsync(run.Report, $"Waiting for the members of database {name}…", async say =>
         {
             while (true)
             {
@@ -39,7 +41,7 @@ internal static class DatabaseWait
                         throw new HoldfastException(
                             ErrorKind.Conflict,
                             "database.member-failed",
-                            $"Database {name} was created, but is not ready. Member {line}",
+                            $"Database {name} was {done}, but is not ready. Member {line}",
                             hint
                         );
                     }

@@ -39,6 +39,26 @@ internal sealed class SettingsOptions
         "How long each member keeps diverged WAL before it deletes it: at least 1h, or forever (the default).",
         "DURATION"
     );
+    private readonly Option<string?> _writeTimeout = Arguments.Text(
+        "--write-timeout",
+        "How long the primary may complete no write before it counts as stalled. The default is 30s.",
+        "DURATION"
+    );
+    private readonly Option<string?> _neverPromote = Arguments.Text(
+        "--never-promote",
+        "The members that only a forced promotion makes the primary, separated by commas; '' for none.",
+        "NODES"
+    );
+    private readonly Option<string?> _neverSynchronous = Arguments.Text(
+        "--never-synchronous",
+        "The members that commits never wait for, separated by commas; '' for none.",
+        "NODES"
+    );
+    private readonly Option<string?> _applyDelay = Arguments.Text(
+        "--apply-delay",
+        "The delayed standbys with their delays, separated by commas, such as c=1h; '' for none.",
+        "NODE=DURATION"
+    );
     private readonly Option<int?> _healthPort = new("--health-port")
     {
         Description = "The port of the HTTP health endpoints for load balancers; 0 for none.",
@@ -73,6 +93,10 @@ internal sealed class SettingsOptions
             _maxLag,
             _maxSlotWal,
             _retention,
+            _writeTimeout,
+            _neverPromote,
+            _neverSynchronous,
+            _applyDelay,
             _healthPort,
             _bin,
             _cloneFrom,
@@ -100,20 +124,27 @@ internal sealed class SettingsOptions
             run.Get(_healthPort),
             run.Get(_bin),
             run.Get(_cloneFrom),
-            ParseParameters(run.Get(_parameters)),
+            ParsePairs(_parameters, run.Get(_parameters)),
             run.Has(_pgHba) ? run.Get(_pgHba) : null,
-            run.Get(_retention)
+            run.Get(_retention),
+            run.Get(_writeTimeout),
+            Split(run.Get(_neverPromote)),
+            Split(run.Get(_neverSynchronous)),
+            Split(run.Get(_applyDelay)) is { } delays ? ParsePairs(_applyDelay, delays) : null
         );
 
-    private static Dictionary<string, string> ParseParameters(string[] assignments)
+    private static string[]? Split(string? list) =>
+        list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    private static Dictionary<string, string> ParsePairs(Option option, string[] assignments)
     {
         Dictionary<string, string> parameters = new(StringComparer.OrdinalIgnoreCase);
         foreach (var assignment in assignments)
         {
             if (assignment.Split('=', 2, StringSplitOptions.TrimEntries) is not [{ Length: > 0 } name, var value])
-                throw new UsageException("parameter", $"--parameter '{assignment}' is not NAME=VALUE.");
+                throw new UsageException("parameter", $"{option.Name} '{assignment}' is not {option.HelpName}.");
             if (!parameters.TryAdd(name, value))
-                throw new UsageException("parameter", $"--parameter sets {name} more than once.");
+                throw new UsageException("parameter", $"{option.Name} sets {name} more than once.");
         }
 
         return parameters;

@@ -4,7 +4,7 @@ import { useGet } from '../api/hooks';
 import { State } from '../parts/Badge';
 import { NodeLink, RoleLink } from '../parts/ConsoleLink';
 import { DatabaseActions } from '../parts/database/DatabaseActions';
-import { healthTones, lossOf, replicationOf } from '../parts/database/databaseText';
+import { healthTones, lossOf, replicationOf, upgradeOf } from '../parts/database/databaseText';
 import { MemberTable } from '../parts/database/MemberTable';
 import { formatParameters } from '../parts/database/settingsDraft';
 import { DataTable, type Column } from '../parts/DataTable';
@@ -47,18 +47,11 @@ export function Database({ role }: { role: string }) {
 
 function Details({ database }: { database: ReplicatedDatabase }) {
   const isKnown = database.health !== 'unknown';
-  const writes = database.acceptsWrites ? 'Accepted' : database.writesBlocked ? 'Blocked' : 'Not accepted';
+  const writes = database.acceptsWrites ? 'Accepted' : database.health === 'blocked' ? 'Blocked' : 'Not accepted';
   return (
     <>
-      {database.problems.length > 0 && (
-        <Panel title="Problems">
-          <List size="sm">
-            {database.problems.map((problem) => (
-              <List.Item key={problem}>{problem}</List.Item>
-            ))}
-          </List>
-        </Panel>
-      )}
+      <Notes title="Problems" lines={database.problems} />
+      <Notes title="Warnings" lines={database.warnings ?? []} />
       <Panel title="Members" flush>
         <MemberTable database={database} />
       </Panel>
@@ -72,6 +65,8 @@ function Details({ database }: { database: ReplicatedDatabase }) {
               ['Automatic failover', isKnown ? (database.canFailOver ? 'Possible' : 'Not possible') : null],
               ['Replication', replicationOf(database)],
               ['Maximum lag', bytes(database.maxLagBytes)],
+              ['Write timeout', database.writeTimeout],
+              ['Major upgrade', database.upgrade && upgradeOf(database.upgrade)],
               ['Role', <RoleLink key="role" name={database.name} />],
             ]}
           />
@@ -105,6 +100,19 @@ function Details({ database }: { database: ReplicatedDatabase }) {
         />
       </Panel>
     </>
+  );
+}
+
+function Notes({ title, lines }: { title: string; lines: string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <Panel title={title}>
+      <List size="sm">
+        {lines.map((line) => (
+          <List.Item key={line}>{line}</List.Item>
+        ))}
+      </List>
+    </Panel>
   );
 }
 

@@ -55,6 +55,44 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
         member.AddEvent("database.rejoined", $"{view.Node} can follow {view.Source!.Node} again.");
     }
 
+    public async Task<UpgradedCopy> UpgradeAsync(
+        MemberView view,
+        MajorUpgrade upgrade,
+        CancellationToken cancellationToken
+    )
+    {
+        UpgradedCopy? copy = null;
+        await RunAsync(view, MemberState.Initializing, UpgradeAsync, cancellationToken);
+        return copy!;
+
+        async Task<DataDirectory> UpgradeAsync()
+        {
+            (var directory, copy) = await member.Server.UpgradeAsync(
+                upgrade,
+                view.Settings.Parameters,
+                cancellationToken
+            );
+            return directory;
+        }
+    }
+
+    /// <summary>Sets a copy of the replaced database aside, in favour of a kept copy of the recorded one.</summary>
+    public async Task ExchangeAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        var record = view.Record!;
+        var kept = member
+            .Directory!.Kept.Where(copy => copy.SystemId == record.SystemId)
+            .OrderBy(copy => copy.CopyId != record.Primary.Id)
+            .FirstOrDefault();
+        await RunAsync(
+            view,
+            MemberState.Starting,
+            () => member.Server.ExchangeAsync(kept?.CopyId, cancellationToken),
+            cancellationToken
+        );
+        member.ForgetDirectory();
+    }
+
     /// <summary>Records the beginning of a step, but not each retry.</summary>
     private void Announce(string kind, string message)
     {

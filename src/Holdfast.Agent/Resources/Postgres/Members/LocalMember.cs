@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Helpers.Postgres;
@@ -17,10 +18,16 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     // A busy member's report is stored every second.
     private const int MostDiverged = 20;
 
-    private DatabaseSecrets? _secrets;
+    // Replay leaves its wait for a moment at each commit.
+    private static readonly TimeSpan DelayMemory = TimeSpan.FromSeconds(5);
+
+    private readonly CatalogMonitor _catalogs = new(context.Time);
     private IPostgresServer? _server;
     private string? _bin;
-    private (string[] Hosts, ServerCertificate Certificate)? _issued;
+    private ImmutableArray<LogicalSlot> _slots = [];
+    private (bool IsRead, WalPosition? Position) _shutdown;
+    private long? _delayingAt;
+    private ClockReading _observed;
     private IReadOnlyList<string> _rejected = [];
     private SpoolKeeper? _spool;
     private string? _restartTag = heldTag;
@@ -28,9 +35,31 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     private long _configuredRevision;
     private long _sampledRevision;
 
+    // Even looking at a file could hang.
+    private bool IsDiskSuspect => Disk.IsHanging || _server?.IsStuck == true;
+
     public IPostgresServer Server => _server ?? throw new InvalidOperationException("The member is not open.");
 
     public SpoolKeeper Spool => _spool ?? throw new InvalidOperationException("The member is not open.");
+
+    public MemberCredentials Credentials { get; } = new(services);
+
+    /// <summary>Gets or sets the revision of the credentials that the server has applied.</summary>
+    public long AppliedSecrets { get; set; }
+
+    public DiskMonitor Disk => field ??= new(() => Server.ProbeDiskAsync(context.Abandoned));
+
+    /// <summary>Gets whether the disk has completed no write for too long.</summary>
+    public bool IsDiskStalled { get; private set; }
+
+    public CatalogFindings? Findings => _catalogs.Findings;
+
+    /// <summary>Gets the shutdown record from which the stopped server may resume (replication rule 15).</summary>
+    public WalPosition? Resumable { get; private set; }
+
+    /// <summary>Gets whether a delayed standby first applies the WAL that it holds, and streams only afterwards.</summary>
+    public bool IsDelaying =>
+        Sample is { StreamingFrom: null } && _delayingAt is { } at && context.Time.GetElapsedTime(at) < DelayMemory;
 
     public bool IsOpen => _server is not null;
 
@@ -62,7 +91,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     /// <summary>Creates the server and inspects its directory, unless that is done.</summary>
     public async Task OpenAsync(MemberView view, CancellationToken cancellationToken)
     {
-        _secrets ??= await services.OpenSecrets(view.Role, cancellationToken);
+        if (await Credentials.RefreshAsync(view, cancellationToken))
+            _server?.UseCredentials(Credentials.ForServer);
         if (_server is null)
         {
             // A running postmaster keeps what the previous agent reported, so that its clients are not thrown out.
@@ -74,7 +104,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
         if (_server is null || (!IsRunning && _bin != view.Settings.Bin))
         {
             await DisposeAsync();
-            (_server, _bin) = (services.CreateServer(OptionsOf(view.Settings, _secrets)), view.Settings.Bin);
+            Directory = null;
+            (_server, _bin) = (services.CreateServer(OptionsOf(view.Settings)), view.Settings.Bin);
         }
 
         if (HasAbandonedStep)
@@ -84,25 +115,63 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     }
 
     /// <summary>Samples the server. Returns false if a postmaster that was running has exited.</summary>
-    public async Task<bool> ObserveAsync(CancellationToken cancellationToken)
+    public async Task<bool> ObserveAsync(MemberView view, CancellationToken cancellationToken)
     {
         var wasRunning = IsRunning;
         Sample = Directory?.State == DataDirectoryState.Ready ? await Server.SampleAsync(cancellationToken) : null;
         IsRunning = Sample is not null || await Server.IsRunningAsync(cancellationToken);
         _sampledRevision = _configuredRevision;
         _hasReachedEndOfWal |= Sample is { IsReplaying: false };
+        if (Sample is not null)
+            _slots = [.. Sample.Slots.Where(IsServable).Select(slot => new LogicalSlot(slot.Name, slot.IsFailover))];
+        _delayingAt = Sample is { IsDelaying: true } ? context.Time.GetTimestamp() : _delayingAt;
         if (IsRunning)
+        {
+            ObserveDisk(view);
             return true;
+        }
 
         ForgetServer();
+        await FindResumableAsync(view, cancellationToken);
         return !wasRunning;
     }
 
+    /// <summary>Looks at the catalogs if that is due. Call it only when no change of primary waits for this member.</summary>
+    public void Survey() => _catalogs.Observe(Server, Sample!, context.Abandoned);
+
     public async Task StartAsync(MemberView view, CancellationToken cancellationToken)
     {
-        (_restartTag, IsOwnStart) = (RestartTagOf(view), true);
-        await Server.StartAsync(ConfigurationOf(view, view.Upstream, StandbyNames(view)), cancellationToken);
+        BeginStart(view);
+        await Server.StartAsync(StandbyConfiguration(view, view.Upstream), cancellationToken);
         IsRunning = true;
+    }
+
+    /// <param name="role">The context of the role, whose unit must exist before the server is writable.</param>
+    public async Task ResumeAsync(
+        MemberView view,
+        WalPosition shutdown,
+        ImmutableArray<NodeName> names,
+        ResourceContext role,
+        string tag,
+        CancellationToken cancellationToken
+    )
+    {
+        BeginStart(view);
+        await Server.ResumeAsync(
+            PrimaryConfiguration(view, names),
+            shutdown,
+            role.Unit,
+            role.Warrant,
+            tag,
+            cancellationToken
+        );
+        IsRunning = true;
+    }
+
+    public Task KillAsync(CancellationToken cancellationToken)
+    {
+        ForgetServer();
+        return Server.KillAsync(cancellationToken);
     }
 
     public async Task<WalPosition?> StopAsync(CancellationToken cancellationToken)
@@ -115,7 +184,7 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     public void ForgetDirectory()
     {
         ForgetServer();
-        Directory = null;
+        (Directory, _shutdown) = (null, default);
     }
 
     public void SetDirectory(DataDirectory directory)
@@ -126,10 +195,10 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     }
 
     public Task FollowAsync(MemberView view, Upstream? upstream, CancellationToken cancellationToken) =>
-        ConfigureAsync(view, ConfigurationOf(view, upstream, StandbyNames(view)), cancellationToken);
+        ConfigureAsync(view, StandbyConfiguration(view, upstream), cancellationToken);
 
     public Task LeadAsync(MemberView view, ImmutableArray<NodeName> names, CancellationToken cancellationToken) =>
-        ConfigureAsync(view, ConfigurationOf(view, null, names), cancellationToken);
+        ConfigureAsync(view, PrimaryConfiguration(view, names), cancellationToken);
 
     public void AddEvent(string kind, string message) =>
         services.Journal.Add(kind, message, context.Role.Name.Role.Value, context.Resource.Name.Value);
@@ -142,7 +211,10 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             At = context.Time.GetUtcNow(),
             SystemId = Directory?.SystemId,
             CopyId = Directory?.CopyId,
-            Position = Sample?.Position,
+            Position = Sample?.Position ?? Resumable,
+            IsResumable = Resumable is not null,
+            IsDelaying = IsDelaying,
+            DiskStalled = IsDiskStalled || _server?.IsStuck == true,
             ReplayLsn = Sample?.ReplayLsn,
             Upstream = Sample?.StreamingFrom is { } host
                 ? view.Cluster.Nodes.Values.FirstOrDefault(node => node.Value.Address == host).Value?.Name
@@ -153,11 +225,26 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             SpecRevision = _sampledRevision,
             Version = Sample?.Version,
             Limits = Sample?.Limits,
+            LowersLimits =
+                Sample is { IsPrimary: true } primary
+                && ResumeRules.AreSupported(view.Cluster)
+                && LimitFloors
+                    .Lowered(view.Settings.Parameters, primary.Limits)
+                    .Intersect(primary.PendingRestart)
+                    .Any(),
+            Findings = Findings,
+            Slots = _slots,
+            SecretsRevision = AppliedSecrets,
+            Kept = [.. (Directory?.Kept ?? []).Where(copy => IsDiskSuspect || Path.Exists(copy.Path))],
             Problem =
-                Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
+                IsDiskStalled ? $"Its disk completes no writes{(Disk.Error is { } error ? $" ({error})" : "")}."
+                : Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
                 : _rejected.Count > 0 ? string.Join(" ", _rejected)
                 : _spool?.Problem ?? services.HealthPortProblems.GetValueOrDefault(view.Role),
-            Diverged = [.. (Directory?.Diverged ?? []).Where(wal => Path.Exists(wal.Path)).Take(MostDiverged)],
+            Diverged =
+            [
+                .. (Directory?.Diverged ?? []).Where(wal => IsDiskSuspect || Path.Exists(wal.Path)).Take(MostDiverged),
+            ],
         };
 
     public async ValueTask DisposeAsync()
@@ -166,7 +253,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             await _server.DisposeAsync();
     }
 
-    private static string RestartTagOf(MemberView view) => $"{view.Settings.RestartRequests}:{view.Settings.Bin}";
+    private static string RestartTagOf(MemberView view) =>
+        $"{view.Settings.RestartRequests}:{view.Settings.Bin}{(view.Replication.Delayed.Contains(view.Node) ? ":delayed" : "")}";
 
     /// <summary>
     /// A standby names itself, which no connection can satisfy. A server that is promoted by hand then confirms no
@@ -175,8 +263,53 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
     private static ImmutableArray<NodeName> StandbyNames(MemberView view) =>
         view.Replication.Mode == ReplicationMode.Synchronous ? [view.Node] : [];
 
-    private void ForgetServer() =>
+    private bool IsServable(SlotSample slot) => slot.IsUsable && (Sample!.IsPrimary || slot.IsSynchronized);
+
+    private void ForgetServer()
+    {
         (Sample, IsRunning, IsOwnStart, AdmitsClients, _hasReachedEndOfWal) = (null, false, false, false, false);
+        (Resumable, IsDiskStalled) = (null, false);
+        Disk.Reset();
+    }
+
+    private void BeginStart(MemberView view) =>
+        (_restartTag, IsOwnStart, Resumable, _shutdown) = (RestartTagOf(view), true, null, default);
+
+    private void ObserveDisk(MemberView view)
+    {
+        if (services.WasSuspendedSince(_observed))
+            Disk.Reset();
+        Disk.Observe(Sample, _observed = services.Clock.Now, view.Settings.WriteTimeout);
+
+        // When all disks hang, the standbys must have said so before the primary does.
+        var limit = view.Record?.Primary == Copy ? view.Settings.WriteTimeout : view.Settings.WriteTimeout / 2;
+        if (IsDiskStalled == Disk.Stall >= limit)
+            return;
+        IsDiskStalled = !IsDiskStalled;
+        if (IsDiskStalled)
+            AddEvent(
+                "database.disk-stalled",
+                $"The disk of {view.Role} on {view.Node} has completed no write for {Durations.Format(limit)}."
+            );
+        else
+            AddEvent("database.disk-resumed", $"The disk of {view.Role} on {view.Node} completes writes again.");
+    }
+
+    private async Task FindResumableAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        if (Server.IsStuck || ResumeRules.ExpectedShutdown(view.Cluster, view.Role, Copy) is not { } expected)
+            return;
+        try
+        {
+            if (!_shutdown.IsRead)
+                _shutdown = (true, await Server.ReadShutdownAsync(cancellationToken));
+            Resumable = _shutdown.Position == expected ? expected : null;
+        }
+        catch (HoldfastException)
+        {
+            _shutdown = (true, null); // An ordinary start reports the cause.
+        }
+    }
 
     private async Task ConfigureAsync(
         MemberView view,
@@ -190,30 +323,35 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
         (_rejected, _configuredRevision) = (rejected, view.SpecRevision);
     }
 
-    private ServerConfiguration ConfigurationOf(MemberView view, Upstream? upstream, ImmutableArray<NodeName> names)
-    {
-        string[] hosts = [.. view.Hosts];
-        if (_issued is not { } issued || !issued.Hosts.SequenceEqual(hosts))
+    private ServerConfiguration StandbyConfiguration(MemberView view, Upstream? upstream) =>
+        ConfigurationOf(view, StandbyNames(view), MemberOverrides.ForStandby(view, Sample)) with
         {
-            var (certificate, key) = _secrets!.IssueServerCertificate(context.Node, hosts);
-            _issued = issued = (hosts, new(certificate, key));
-        }
+            Upstream = upstream,
+        };
 
-        return new()
+    private ServerConfiguration PrimaryConfiguration(MemberView view, ImmutableArray<NodeName> names) =>
+        ConfigurationOf(view, names, MemberOverrides.ForPrimary(view, Sample, names));
+
+    private ServerConfiguration ConfigurationOf(
+        MemberView view,
+        ImmutableArray<NodeName> names,
+        Dictionary<string, string> overrides
+    ) =>
+        new()
         {
             Tag = RestartTagOf(view),
-            Upstream = upstream,
             SynchronousStandbys = names,
             AdmitsClients = AdmitsClients,
             Parameters = view.Settings.Parameters,
+            Overrides = overrides,
             HbaLines = view.Settings.PgHba,
             Managed = WalArchiving.Settings(view.Cluster, view.Role),
+            MayLowerLimits = ResumeRules.AreSupported(view.Cluster),
             MaxSlotWalBytes = view.Settings.MaxSlotWalBytes,
-            Certificate = issued.Certificate,
+            Certificate = Credentials.CertificateFor(view),
         };
-    }
 
-    private PostgresServerOptions OptionsOf(PostgresSettings settings, DatabaseSecrets secrets) =>
+    private PostgresServerOptions OptionsOf(PostgresSettings settings) =>
         new()
         {
             Cluster = services.ClusterId,
@@ -223,13 +361,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             Port = settings.Port,
             User = settings.User,
             BinDirectory = settings.Bin,
-            Credentials = new(
-                DatabaseSecrets.AdminUser,
-                secrets.AdminPassword,
-                DatabaseSecrets.ReplicationUser,
-                secrets.ReplicationPassword,
-                secrets.CaCertificate
-            ),
+            Credentials = Credentials.ForServer,
+            AddEvent = AddEvent,
             Leash = context.Leash,
             Unit = context.Unit,
             Warrant = context.Warrant,

@@ -21,10 +21,16 @@ internal sealed class MemberDriver(
     private readonly SlotKeeper _slots = new();
     private readonly RetrySchedule _retry = new(context.Time, TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private readonly RetrySchedule _comparison = new(context.Time, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
-    private (PrimaryTerm Term, Promoter Promoter, PrimaryKeeper Keeper, PasswordKeeper Passwords)? _primary;
+    private (
+        PrimaryTerm Term,
+        Promoter Promoter,
+        PrimaryKeeper Keeper,
+        PasswordKeeper Passwords,
+        Upgrader Upgrader
+    )? _primary;
     private SourceServer? _source;
     private Lineage? _lineage;
-    private long _restartedFor;
+    private (long SpecRevision, Epoch? Primary) _restartedFor;
     private ClockReading? _silentSince;
     private string? _problem;
     private string? _lastEvent;
@@ -35,7 +41,13 @@ internal sealed class MemberDriver(
     {
         if (term is not null && _primary?.Term != term)
         {
-            _primary = (term, new(member, term, services), new(member, term, services), new(member, context.Time));
+            _primary = (
+                term,
+                new(member, term, services),
+                new(member, term, services),
+                new(member, context.Time),
+                new(member, term, _copies, services)
+            );
             _retry.Reset();
         }
 
@@ -48,18 +60,33 @@ internal sealed class MemberDriver(
         if (await _manualPromotions.RecordAsync(view, cancellationToken))
             return false;
 
+        if (!member.IsRunning && member.Server.IsStuck)
+        {
+            OnFailure(view, term, "PostgreSQL was killed, and its processes still wait for the disk");
+            return false;
+        }
+
+        if (term is not null && _primary!.Value.Upgrader is { HasOutcome: true } upgrader)
+        {
+            await upgrader.CommitAsync(view, cancellationToken);
+            return true;
+        }
+
         var facts = new MemberFacts(member.Directory!)
         {
             IsRunning = member.IsRunning,
             Sample = member.Sample,
+            IsResumable = member.Resumable is not null,
             IsOwner = term is { IsActive: true },
             Lineage = _lineage,
-            IsComparisonDue = _comparison is { IsStarted: true, IsDue: true },
-            NeedsRestart = _restartedFor != view.SpecRevision && !member.PendingRestart(view).IsEmpty,
+            IsComparisonDue =
+                _comparison is { IsStarted: true, IsDue: true } && !member.IsDelaying && !member.IsDiskStalled,
+            NeedsRestart = _restartedFor != RestartCause(view) && !member.PendingRestart(view).IsEmpty,
         };
         if (await CarryOutAsync(view, MemberRules.Next(view, facts), term, cancellationToken))
             return true;
-        await _expiry.RunAsync(view.Settings.DivergedWalRetention, cancellationToken);
+        if (!member.Disk.IsHanging)
+            await _expiry.RunAsync(view.Settings.DivergedWalRetention, cancellationToken);
         return false;
     }
 
@@ -83,7 +110,7 @@ internal sealed class MemberDriver(
         var state = member switch
         {
             { Sample.IsPrimary: true } => MemberState.Primary,
-            { IsAtEndOfWal: true } => MemberState.Standby,
+            { IsAtEndOfWal: true } or { IsDelaying: true } => MemberState.Standby,
             { IsRunning: true } => MemberState.Starting,
             _ when _problem is not null => MemberState.Failed,
             _ => MemberState.Stopped,
@@ -93,6 +120,9 @@ internal sealed class MemberDriver(
         {
             Problem = _problem ?? report.Problem,
             WritesBlocked = state == MemberState.Primary && _primary?.Keeper.WritesBlocked == true,
+            WritesStalled =
+                state == MemberState.Primary
+                && (report.DiskStalled || _primary?.Keeper.BlockedFor >= view.Settings.WriteTimeout),
         };
 
         // Between two primaries, the former waits for its shutdown record to arrive and the next for final positions.
@@ -107,9 +137,12 @@ internal sealed class MemberDriver(
         reporter.Publish(report, isAwaited ? view.Placement.Revision : null);
     }
 
+    // A change that raises one limit and lowers another restarts a standby both before and after the primary.
+    private static (long, Epoch?) RestartCause(MemberView view) => (view.SpecRevision, view.Record?.Epoch);
+
     private async Task ObserveAsync(MemberView view, PrimaryTerm? term, CancellationToken cancellationToken)
     {
-        var hasExited = !await member.ObserveAsync(cancellationToken);
+        var hasExited = !await member.ObserveAsync(view, cancellationToken);
         if (term is { MayBeWritable: true } && !member.IsRunning)
             (term.MayBeWritable, hasExited) = (false, true);
         if (hasExited)
@@ -159,7 +192,10 @@ internal sealed class MemberDriver(
             case MemberAction.Wait:
                 if (step.Reason.Length > 0)
                     term?.ReportWaiting(step.Reason);
-                else if (member.Directory!.State == DataDirectoryState.Empty && view.Source is null)
+                else if (
+                    member.Resumable is not null
+                    || (member.Directory!.State == DataDirectoryState.Empty && view.Source is null)
+                )
                     _problem = null;
                 return false;
             case MemberAction.Refuse:
@@ -171,14 +207,14 @@ internal sealed class MemberDriver(
             case MemberAction.Promote:
                 await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
                 return await _primary!.Value.Promoter.AdvanceAsync(view, cancellationToken);
+            case MemberAction.Resume:
+                _slots.Reset();
+                return await _primary!.Value.Promoter.ResumeAsync(view, member.Resumable!.Value, cancellationToken);
+            case MemberAction.Upgrade:
+                await _primary!.Value.Upgrader.RunAsync(view, cancellationToken);
+                return true;
             case MemberAction.Serve:
-                var isBusy = await _primary!.Value.Keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
-                if (term!.IsActive)
-                    await _primary.Value.Passwords.KeepAsync(cancellationToken);
-                await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
-                member.Spool.Tend(view.Cluster);
-                ClearProblem();
-                return isBusy;
+                return await ServeAsync(view, term!, cancellationToken);
             case MemberAction.Fence:
                 member.AddEvent("database.fenced", $"PostgreSQL on {view.Node} is stopped, because {step.Reason}.");
                 await member.StopAsync(cancellationToken);
@@ -198,6 +234,32 @@ internal sealed class MemberDriver(
 
                 return true;
         }
+    }
+
+    private async Task<bool> ServeAsync(MemberView view, PrimaryTerm term, CancellationToken cancellationToken)
+    {
+        var (_, _, keeper, passwords, upgrader) = _primary!.Value;
+        var isBusy = await keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
+        if (term.IsActive)
+        {
+            await passwords.KeepAsync(cancellationToken);
+            await upgrader.ServeAsync(view, cancellationToken);
+        }
+
+        await MaintainAsync(view, isSettled: !isBusy, cancellationToken);
+        member.Spool.Tend(view.Cluster);
+        ClearProblem();
+        return isBusy;
+    }
+
+    /// <summary>The work that can wait. Slots are saved on the disk, so a disk that hangs would hold up the keeper.</summary>
+    private async Task MaintainAsync(MemberView view, bool isSettled, CancellationToken cancellationToken)
+    {
+        if (member.Disk.IsHanging)
+            return;
+        await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
+        if (isSettled)
+            member.Survey();
     }
 
     /// <summary>Inspects the directory again, which may have been deleted or replaced since the last time.</summary>
@@ -243,13 +305,16 @@ internal sealed class MemberDriver(
                 member.AddEvent("database.restarting", $"PostgreSQL on {view.Node} restarts, because {step.Reason}.");
                 reporter.Publish(member.Describe(view, MemberState.Starting));
                 await member.StopAsync(cancellationToken);
-                _restartedFor = lineage == Lineage.NeedsRestart ? _restartedFor : view.SpecRevision;
+                _restartedFor = lineage == Lineage.NeedsRestart ? _restartedFor : RestartCause(view);
                 break;
             case MemberAction.Initialize or MemberAction.Adopt:
                 await _copies.CreateAsync(view, term!, cancellationToken);
                 break;
             case MemberAction.Clone:
                 await _copies.CloneAsync(view, step.Reason, cancellationToken);
+                break;
+            case MemberAction.Exchange:
+                await _copies.ExchangeAsync(view, cancellationToken);
                 break;
             case MemberAction.Rejoin:
                 await _copies.RejoinAsync(view, step.Reason, lineage, cancellationToken);
@@ -267,12 +332,21 @@ internal sealed class MemberDriver(
 
         // A former primary may hold commits that no other member has, so it serves reads only once it follows.
         var follows = view.IsFollowedBy(member.Sample);
-        member.AdmitsClients |= follows;
+        member.AdmitsClients |= follows || member.IsDelaying;
         await member.FollowAsync(view, view.Upstream, cancellationToken);
-        await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
-        if (follows)
+        member.AppliedSecrets = member.Credentials.Revision;
+
+        // Only replay connects to a new primary, whose commits may be waiting for this standby.
+        if (!follows && view.Source is not null && member.Sample.IsReplayBlocked)
+            await member.Server.UnblockReplayAsync(cancellationToken);
+        await MaintainAsync(view, isSettled: follows, cancellationToken);
+        if (follows && !member.Disk.IsHanging)
+        {
+            await member.Server.DropLeftoverSlotsAsync(member.Sample, cancellationToken);
             member.Spool.Tend(view.Cluster);
-        if (follows || view.Source is null)
+        }
+
+        if (follows || member.IsDelaying || view.Source is null)
             ClearProblem();
     }
 

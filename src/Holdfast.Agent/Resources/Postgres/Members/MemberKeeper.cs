@@ -15,6 +15,7 @@ internal sealed class MemberKeeper : IAsyncDisposable
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RefusalPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LastReportLimit = TimeSpan.FromSeconds(1);
 
     private readonly ResourceContext _context;
@@ -57,11 +58,15 @@ internal sealed class MemberKeeper : IAsyncDisposable
         Wake();
     }
 
-    /// <summary>Shortens the shutdown checkpoint. A failure only makes that longer.</summary>
-    public Task CheckpointAsync(TimeSpan limit, CancellationToken cancellationToken) =>
-        QuietlyAsync(
+    /// <summary>Shortens the shutdown checkpoint. A failure only makes that longer, and a stalled disk ends the wait.</summary>
+    public async Task CheckpointAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var checkpoint = QuietlyAsync(
             _member.Server.CheckpointAsync(cancellationToken).WaitAsync(limit, _context.Time, cancellationToken)
         );
+        while (!checkpoint.IsCompleted && Report is not { DiskStalled: true })
+            await Task.WhenAny(checkpoint, Task.Delay(LongestPause, _context.Time, CancellationToken.None));
+    }
 
     /// <summary>Ends a term's server, if it may be writable. Returns what records a clean stop, if there was one.</summary>
     public async Task<CleanStopRecorder?> StepDownAsync(PrimaryTerm term, CancellationToken cancellationToken)
@@ -74,9 +79,15 @@ internal sealed class MemberKeeper : IAsyncDisposable
 
             ImmutableArray<NodeName> streaming = [.. (_member.Sample?.Standbys ?? []).Select(link => link.Node)];
             var wasServing = _member.Sample is { IsPrimary: true };
-            var stop = await StopServerAsync(cancellationToken);
+            var isStalled = _member.IsDiskStalled;
+            var stop = await EndPrimaryAsync(isStalled, cancellationToken);
             term.MayBeWritable = false;
-            if (stop is null && wasServing)
+            if (isStalled)
+                _member.AddEvent(
+                    "database.stop-unclean",
+                    $"The primary on {_context.Node} was killed, because its disk completes no writes."
+                );
+            else if (stop is null && wasServing)
             {
                 _member.AddEvent(
                     "database.stop-unclean",
@@ -152,6 +163,28 @@ internal sealed class MemberKeeper : IAsyncDisposable
         return null;
     }
 
+    /// <summary>On a disk that hangs, no stop ever completes. It is enough that the server can run no more code.</summary>
+    private async Task<WalPosition?> EndPrimaryAsync(bool isStalled, CancellationToken cancellationToken)
+    {
+        if (!_member.IsOpen)
+            return await StopServerAsync(cancellationToken);
+
+        using var timeout = new CancellationTokenSource(_context.Resource.StopTimeout + ExitLimit, _context.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            if (!isStalled)
+                return await _member.StopAsync(limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Killed below.
+        }
+
+        await _member.KillAsync(cancellationToken);
+        return null;
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.Yield();
@@ -168,7 +201,14 @@ internal sealed class MemberKeeper : IAsyncDisposable
                     state = _services.Feed.Current;
                     pause =
                         !_isStopped && !_services.IsSuspended && ViewOf(state) is { } view
-                            ? await RunPassAsync(view, interrupted, cancellationToken)
+                            ? await RunPassAsync(
+                                view with
+                                {
+                                    IsSteppingDown = _slot.Term is { IsEnding: true },
+                                },
+                                interrupted,
+                                cancellationToken
+                            )
                             : RefusalPause;
                 }
                 finally

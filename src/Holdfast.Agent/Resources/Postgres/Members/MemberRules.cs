@@ -19,6 +19,13 @@ internal enum MemberAction
     Clone,
     Compare,
     Rejoin,
+
+    /// <summary>Set the copy of a replaced database aside.</summary>
+    Exchange,
+    Upgrade,
+
+    /// <summary>Start as the primary, without recovery.</summary>
+    Resume,
     Start,
     Restart,
     Follow,
@@ -35,6 +42,9 @@ internal sealed record MemberFacts(DataDirectory Directory)
     public bool IsRunning { get; init; }
 
     public ServerSample? Sample { get; init; }
+
+    /// <summary>Gets whether the stopped server ends at the recorded shutdown record (replication rule 15).</summary>
+    public bool IsResumable { get; init; }
 
     /// <summary>Gets whether the role's resource asks for this member to be the primary.</summary>
     public bool IsOwner { get; init; }
@@ -65,10 +75,22 @@ internal static class MemberRules
 
         if (!facts.IsOwner && (view.InMaintenance || view.IsStopping))
             return new(MemberAction.Wait);
+        if (IsReplaced(view, facts.Directory))
+            return new(MemberAction.Exchange);
         if (facts.Directory.State != DataDirectoryState.Ready)
             return facts.IsOwner ? Create(view, facts.Directory) : Obtain(view, facts.Directory);
         if (!facts.IsOwner && view.Source is not null && Repair(view, facts, copy!) is { } repair)
             return repair;
+        if (facts.IsResumable)
+        {
+            var isUpgrading = view.Record!.Upgrade?.Phase == MajorUpgradePhase.Upgrading;
+            return new(
+                !facts.IsOwner ? MemberAction.Wait
+                : isUpgrading ? MemberAction.Upgrade
+                : MemberAction.Resume
+            );
+        }
+
         // Clients wait for the release, and a start would compete with it for the leash.
         if (!facts.IsRunning)
             return new(view.IsReleasing ? MemberAction.Wait : MemberAction.Start);
@@ -84,6 +106,15 @@ internal static class MemberRules
             ? new(MemberAction.Restart, "it is its turn in a rolling restart")
             : new(MemberAction.Follow);
     }
+
+    private static bool IsReplaced(MemberView view, DataDirectory directory) =>
+        view.Record is { Replaced: { } replaced } record
+        && !PromotionRules.IsStale(view.Cluster, view.Role, record)
+        && (
+            directory.State == DataDirectoryState.Empty
+                ? directory.Kept.Any(copy => copy.SystemId == record.SystemId)
+                : directory.SystemId == replaced.Record.SystemId
+        );
 
     private static MemberStep Create(MemberView view, DataDirectory directory)
     {
@@ -143,7 +174,9 @@ internal static class MemberRules
         view.Record!.Synchronous.Contains(copy)
         && (
             view.Replication.OnStandbyLoss == StandbyLossPolicy.Continue
-            || view.Others.Any(node => view.Cluster.StreamingLag(view.Role, node) is not null)
+            || view.Others.Any(node =>
+                view.Replication.MayBeSynchronous(node) && view.Cluster.StreamingLag(view.Role, node) is not null
+            )
         );
 
     private static MemberStep Refuse(DataDirectory directory) =>

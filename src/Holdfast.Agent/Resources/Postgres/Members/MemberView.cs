@@ -36,10 +36,11 @@ internal sealed record MemberView(
     /// <summary>Gets the primary to clone or rewind from: it must be running, and its record must not be stale.</summary>
     public SourceServer? Source =>
         Upstream is { } primary
-        && Cluster.PrimaryReportOf(Role) is not null
+        && Cluster.PrimaryReportOf(Role) is { } running
         && !PromotionRules.IsStale(Cluster, Role, Record!)
             ? new(primary.Node, primary.Host, Record!.SystemId, Record.Timeline)
             {
+                Major = running.Version is { } version ? ServerSample.MajorOf(version) : null,
                 DiscardedCopy = Record.Discarded.FirstOrDefault(copy => copy.Node == Node)?.Id,
             }
             : null;
@@ -49,9 +50,12 @@ internal sealed record MemberView(
         Spec is { Desired: DesiredState.Offline } or { Deleting: true }
         || Cluster.Placements.GetValueOrDefault(Role.On(Node)).Value?.Phase != PlacementPhase.Assigned;
 
+    /// <summary>Gets whether the role's resource is stopping the server and recording that.</summary>
+    public bool IsSteppingDown { get; init; }
+
     /// <summary>Gets whether this node is giving up the role.</summary>
     public bool IsReleasing =>
-        Placement.Value is { Phase: PlacementPhase.Releasing } placement && placement.Owner == Node;
+        IsSteppingDown || (Placement.Value is { Phase: PlacementPhase.Releasing } placement && placement.Owner == Node);
 
     /// <summary>Gets the names and addresses under which clients and other members reach this member.</summary>
     public IEnumerable<string> Hosts =>

@@ -7,16 +7,20 @@ internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
 
     private readonly RetrySchedule _schedule = new(time, Interval, Interval);
     private bool _isFailing;
+    private long _tried;
 
     public async Task KeepAsync(CancellationToken cancellationToken)
     {
-        if (!_schedule.IsDue)
+        var revision = member.Credentials.Revision;
+        if (!_schedule.IsDue && revision == _tried)
             return;
+        _tried = revision;
         _schedule.Postpone();
         try
         {
-            await member.Server.RestorePasswordsAsync(OnRestored, cancellationToken);
-            _isFailing = false;
+            var isRotation = member.AppliedSecrets is not 0 && member.AppliedSecrets != revision;
+            await member.Server.RestorePasswordsAsync(isRotation ? OnRotated : OnRestored, cancellationToken);
+            (_isFailing, member.AppliedSecrets) = (false, revision);
         }
         catch (HoldfastException failure)
         {
@@ -26,6 +30,8 @@ internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
             _isFailing = true;
         }
     }
+
+    private void OnRotated(string account) => member.AddEvent("database.note", $"{account} has its new password.");
 
     private void OnRestored(string account) =>
         member.AddEvent(

@@ -13,8 +13,10 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
     private static readonly TimeSpan SwitchInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BlockedAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CheckpointRetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SnapshotInterval = TimeSpan.FromSeconds(2);
 
     private readonly StallDetector _stalls = new();
+    private readonly RetrySchedule _snapshots = new(term.Context.Time, SnapshotInterval, SnapshotInterval * 8);
     private ImmutableArray<NodeName> _names;
     private SynchronousStep? _previous;
     private long _endOfRecovery;
@@ -27,6 +29,9 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
     private (int Count, ClockReading Last) _switches;
 
     public bool WritesBlocked { get; private set; }
+
+    /// <summary>Gets for how long commits have waited for a missing standby.</summary>
+    public TimeSpan BlockedFor => _blockedSince is { } since ? _sampled.ObservedSince(since) : TimeSpan.Zero;
 
     /// <summary>Takes the next step. Returns whether the keeper should continue at once.</summary>
     public async Task<bool> AdvanceAsync(MemberView view, ServerSample sample, CancellationToken cancellationToken)
@@ -48,7 +53,7 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
             _isSettingUnproven = term.IsAdopted && record.Synchronous.IsEmpty;
         }
 
-        var links = WorkingLinks(sample);
+        var links = WorkingLinks(view, sample);
         member.AdmitsClients |= SynchronousRules.MayAdmitClients(record, links, _endOfRecovery);
         await member.LeadAsync(view, _names, cancellationToken);
         if (member.AdmitsClients)
@@ -59,9 +64,10 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
         NoteBlockedWrites(view, links);
         KeepCheckpoint();
         await PassTornRecordAsync(view, cancellationToken);
+        await HastenSlotCopiesAsync(view, cancellationToken);
 
-        // The sample predates the configuration that was just applied.
-        if (!sample.SynchronousStandbys.Order().SequenceEqual(_names))
+        // The sample may predate the configuration. A disk that hangs here makes good standbys look stalled.
+        if (!sample.SynchronousStandbys.Order().SequenceEqual(_names) || member.Disk.IsHanging)
             return false;
         ImmutableArray<StandbyLink> usable = [.. links.Where(link => MayBeRequired(view, link.Node))];
         return await KeepStandbysAsync(view, new(_names, usable, sample.Position.Lsn), cancellationToken);
@@ -85,12 +91,15 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
         return $"clients are admitted once synchronous standby {string.Join(", ", late)} has caught up or is replaced";
     }
 
-    private ImmutableArray<StandbyLink> WorkingLinks(ServerSample sample)
+    private ImmutableArray<StandbyLink> WorkingLinks(MemberView view, ServerSample sample)
     {
         if (services.WasSuspendedSince(_sampled))
             _stalls.Reset();
         _sampled = services.Clock.Now;
-        return _stalls.Working(sample.Standbys, sample.Position.Lsn, _sampled.Raw);
+        var relevant = sample.Standbys.RemoveAll(link =>
+            !view.Replication.MayBeSynchronous(link.Node) && !_names.Contains(link.Node)
+        );
+        return _stalls.Working(relevant, sample.Position.Lsn, _sampled.Raw);
     }
 
     private async Task<bool> KeepStandbysAsync(
@@ -146,6 +155,25 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
         await member.Server.SwitchWalAsync(cancellationToken);
     }
 
+    /// <summary>A standby copies a failover slot once its client has passed a snapshot, which is otherwise logged rarely.</summary>
+    private async Task HastenSlotCopiesAsync(MemberView view, CancellationToken cancellationToken)
+    {
+        var isAwaited = view.Others.Any(node =>
+            view.Replication.WhyNeverPromoted(node) is null
+            && view.Cluster.MissingSlotsOn(view.Role, node).Any()
+            && view.Cluster.StreamingLag(view.Role, node) is not null
+        );
+        if (!isAwaited)
+        {
+            _snapshots.Reset();
+        }
+        else if (_snapshots.IsDue && !member.Disk.IsHanging)
+        {
+            _snapshots.Postpone();
+            await member.Server.LogSnapshotAsync(cancellationToken);
+        }
+    }
+
     private void KeepCheckpoint()
     {
         if (_checkpoint is { IsCompleted: false })
@@ -171,7 +199,7 @@ internal sealed class PrimaryKeeper(LocalMember member, PrimaryTerm term, Member
     {
         var missing = _names.Except(links.Where(link => link.IsStreaming).Select(link => link.Node)).ToList();
         _blockedSince = missing.Count == 0 ? null : _blockedSince ?? _sampled;
-        var isBlocked = _blockedSince is { } since && _sampled.ObservedSince(since) >= BlockedAfter;
+        var isBlocked = BlockedFor >= BlockedAfter;
         if (isBlocked == WritesBlocked)
             return;
 

@@ -93,5 +93,6 @@ internal sealed class PrimaryResource(ResourceContext context, MemberSlot slot) 
         if (stopped is not null)
             await stopped.RecordAsync(cancellationToken);
         term.End();
+        slot.Keeper?.Wake();
     }
 }

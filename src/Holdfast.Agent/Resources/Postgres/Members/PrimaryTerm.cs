@@ -27,6 +27,8 @@ internal sealed class PrimaryTerm(ResourceContext context, bool isAdopted)
 
     public bool IsActive => !_isEnding && _failure is null;
 
+    public bool IsEnding => _isEnding && !Ended.IsCompleted;
+
     public string? Failure => _failure;
 
     public Task Admitted => _admitted.Task;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
@@ -40,6 +41,8 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
         if (!member.IsAtEndOfWal)
         {
             term.ReportWaiting("PostgreSQL is replaying its WAL");
+            if (member.IsDelaying)
+                await member.FollowAsync(view, view.Upstream, cancellationToken); // The owner has no delay.
             return false;
         }
 
@@ -87,7 +90,33 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
         return await services.TryWriteAsync(view, term.Epoch, claim, cancellationToken);
     }
 
-    private static string Describe(MemberView view, Promotion promotion, PromotionLoss? loss)
+    /// <summary>Claims the role for the stopped last primary, and starts it on its timeline (replication rule 15).</summary>
+    public async Task<bool> ResumeAsync(MemberView view, WalPosition shutdown, CancellationToken cancellationToken)
+    {
+        var claim = ResumeRules.Claim(view.Record!, term.Epoch);
+        if (
+            view.Placement.Value?.Phase != PlacementPhase.Assigned
+            || !await services.TryWriteAsync(view, term.Epoch, claim, cancellationToken)
+        )
+            return false;
+
+        term.MayBeWritable = true;
+        await member.ResumeAsync(view, shutdown, NamesAt(view, claim), term.Context, Tag, cancellationToken);
+        member.AddEvent(
+            "database.resumed",
+            $"{view.Node} is the primary of {view.Role} again, from its clean stop at {shutdown}."
+        );
+        return true;
+    }
+
+    private static ImmutableArray<NodeName> NamesAt(MemberView view, ReplicationRecord claim) =>
+        SynchronousRules.NamesAtPromotion(
+            view.Replication,
+            claim,
+            SynchronousRules.Standbys(view.Cluster, view.Role, view.Node)
+        );
+
+    private string Describe(MemberView view, Promotion promotion, PromotionLoss? loss)
     {
         var why = promotion.Kind switch
         {
@@ -100,6 +129,8 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
             _ => "because no member has more WAL",
         };
         var lost = loss is null ? "" : $" This loses {loss.Description}.";
+        if (member.Findings?.UnloggedTables is [var table, ..])
+            lost += $" Unlogged tables, such as {table}, are now empty.";
         return $"{view.Node} became the primary of {view.Role} {why}. Timeline {promotion.Timeline} begins at "
             + $"{Lsn.Of(promotion.Fork.Lsn)}.{lost}";
     }
@@ -134,10 +165,8 @@ internal sealed class Promoter(LocalMember member, PrimaryTerm term, MemberServi
     private async Task PromoteAsync(MemberView view, ReplicationRecord claim, CancellationToken cancellationToken)
     {
         term.ReportWaiting($"promoting to timeline {claim.Timeline}");
-        var standbys = SynchronousRules.Standbys(view.Cluster, view.Role, view.Node);
-        var names = SynchronousRules.NamesAtPromotion(view.Replication, claim, standbys);
         member.AdmitsClients = claim.Synchronous.IsEmpty; // Replication rule 8.
-        await member.LeadAsync(view, names, cancellationToken); // Replication rule 6.
+        await member.LeadAsync(view, NamesAt(view, claim), cancellationToken); // Replication rule 6.
 
         term.MayBeWritable = true;
         await member.Server.PromoteAsync(

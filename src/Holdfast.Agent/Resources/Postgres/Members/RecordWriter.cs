@@ -26,20 +26,12 @@ internal static class RecordWriter
         this MemberServices services,
         MemberView view,
         ReplicationRecord next,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        RoleSpec? declaration = null
     )
     {
-        var key = RegistryKeys.Replication(view.Role);
-        var outcome = await services.Registry.Store.CommitAsync(
-            new(
-                [
-                    new(key, view.Cluster.Replications.GetValueOrDefault(view.Role).Revision),
-                    new(RegistryKeys.Placement(view.Role), view.Placement.Revision),
-                ],
-                [new(key, RegistryJson.Encode(next, RegistryJson.Default.ReplicationRecord))]
-            ),
-            cancellationToken
-        );
+        var transaction = ReplicationWrites.Replace(view.Cluster, view.Role, next, declaration);
+        var outcome = await services.Registry.Store.CommitAsync(transaction, cancellationToken);
         await services.Feed.SeeAsync(outcome, view.Cluster, cancellationToken);
         return outcome is CommitOutcome.Committed;
     }

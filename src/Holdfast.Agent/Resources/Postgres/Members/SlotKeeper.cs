@@ -30,7 +30,8 @@ internal sealed class SlotKeeper
 
             var report = view.Cluster.ReportOf(view.Role, node);
             var isComparable = !isPrimary && report?.Position is { } at && at.Timeline == view.Record?.Timeline;
-            slots[node] = isComparable ? report!.ReplayLsn ?? report.Position!.Value.Lsn : null;
+            var replayed = view.Replication.Delayed.Contains(node) ? null : report?.ReplayLsn;
+            slots[node] = isComparable ? replayed ?? report!.Position!.Value.Lsn : null;
         }
 
         return slots;

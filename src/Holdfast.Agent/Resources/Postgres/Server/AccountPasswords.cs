@@ -1,14 +1,13 @@
-using Holdfast.Contracts.Helpers.Postgres;
-
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Compares the passwords of Holdfast's accounts with the sealed ones, and sets those that differ.</summary>
-internal sealed class AccountPasswords(ServerCredentials credentials, LocalConnection connection)
+internal sealed class AccountPasswords(PostgresServerOptions options, LocalConnection connection)
 {
-    private readonly Dictionary<string, string> _verified = [];
+    private readonly Dictionary<string, (string Verifier, string Password)> _verified = [];
 
     public async Task RestoreAsync(Action<string> restored, CancellationToken cancellationToken)
     {
+        var credentials = options.Credentials;
         (string, string)[] accounts =
         [
             (credentials.ReplicationUser, credentials.ReplicationPassword),
@@ -18,16 +17,17 @@ internal sealed class AccountPasswords(ServerCredentials credentials, LocalConne
         {
             const string Stored = "SELECT coalesce((SELECT rolpassword FROM pg_authid WHERE rolname = $1), '')";
             var verifier = await connection.ScalarAsync<string>(Stored, [account], cancellationToken);
-            if (verifier == _verified.GetValueOrDefault(account) || ScramVerifier.Matches(verifier, password))
+            if (
+                (verifier, password) == _verified.GetValueOrDefault(account)
+                || ScramVerifier.Matches(verifier, password)
+            )
             {
-                _verified[account] = verifier;
+                _verified[account] = (verifier, password);
                 continue;
             }
 
-            // The commit must not wait for a standby, which may need this password to connect.
             var alter = $"""
                 DO $$ BEGIN
-                    SET LOCAL synchronous_commit = local;
                     SET LOCAL lock_timeout = '100ms';
                     ALTER ROLE "{account}" PASSWORD '{ScramVerifier.Of(password)}';
                 END $$

@@ -7,7 +7,7 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>
 /// One member's data directory and postmaster, without policy. Call one method at a time, except that
-/// <see cref="CheckpointAsync"/> may run beside the others. Failures are <see cref="HoldfastException"/>s; a refusal by
+/// those marked as concurrent may run beside the others. Failures are <see cref="HoldfastException"/>s; a refusal by
 /// the leash passes through. Cancelling a call ends only the wait: <see cref="StopAsync"/> ends the work.
 /// </summary>
 public interface IPostgresServer : IAsyncDisposable
@@ -47,6 +47,25 @@ public interface IPostgresServer : IAsyncDisposable
     /// </summary>
     Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken);
 
+    /// <summary>Where the shutdown record of a stopped primary begins; null if it did not stop cleanly as a primary.</summary>
+    Task<WalPosition?> ReadShutdownAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Starts the postmaster as a primary, without recovery and with the gate closed, if it still ends at that shutdown
+    /// record. The leash first holds <paramref name="unit"/> as for <see cref="PromoteAsync"/>.
+    /// </summary>
+    Task ResumeAsync(
+        ServerConfiguration configuration,
+        WalPosition shutdown,
+        string unit,
+        Warrant warrant,
+        string tag,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Gets whether <see cref="IsRunningAsync"/> last found killed processes that still wait for the disk.</summary>
+    bool IsStuck { get; }
+
     /// <summary>Whether the leash holds this member's postmaster, whichever agent started it.</summary>
     Task<bool> IsRunningAsync(CancellationToken cancellationToken);
 
@@ -60,7 +79,7 @@ public interface IPostgresServer : IAsyncDisposable
     /// <returns>The user's parameters and <c>pg_hba</c> lines that were not applied, each with its cause.</returns>
     Task<IReadOnlyList<string>> ConfigureAsync(ServerConfiguration configuration, CancellationToken cancellationToken);
 
-    /// <summary>On a primary, undoes changes to the passwords of Holdfast's accounts. It waits for no standby.</summary>
+    /// <summary>On a primary, restores the passwords and privileges of Holdfast's accounts. It waits for no standby.</summary>
     /// <param name="restored">Is told each account whose password was set.</param>
     Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken);
 
@@ -84,7 +103,47 @@ public interface IPostgresServer : IAsyncDisposable
         CancellationToken cancellationToken
     );
 
-    /// <summary>Runs a checkpoint on a connection of its own.</summary>
+    /// <summary>Replaces the passwords and trusted certificates of later connections.</summary>
+    void UseCredentials(ServerCredentials credentials);
+
+    /// <summary>Writes and syncs a file beside the data and the WAL of a running server. Concurrent.</summary>
+    /// <returns>Why that failed, or null.</returns>
+    Task<string?> ProbeDiskAsync(CancellationToken cancellationToken);
+
+    /// <summary>Compares the databases with this node. Concurrent.</summary>
+    /// <returns>The findings, and how many databases it visited.</returns>
+    Task<(CatalogFindings Findings, int Databases)> SurveyAsync(CancellationToken cancellationToken);
+
+    /// <summary>Ends the sessions for which a standby's replay waits.</summary>
+    Task UnblockReplayAsync(CancellationToken cancellationToken);
+
+    /// <summary>On a standby that follows another primary, drops the logical slots that it had as the primary.</summary>
+    Task DropLeftoverSlotsAsync(ServerSample sample, CancellationToken cancellationToken);
+
+    /// <summary>Logs the running transactions, past which logical slots must advance before standbys can copy them.</summary>
+    Task LogSnapshotAsync(CancellationToken cancellationToken);
+
+    /// <summary>Prepares a major upgrade of the running primary, and runs <c>pg_upgrade --check</c>. Concurrent.</summary>
+    Task CheckUpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Makes a copy of the new version beside the stopped primary, whose shutdown record moves on.</summary>
+    Task<(DataDirectory Directory, UpgradedCopy Copy)> UpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Stops the server, sets its copy aside and puts a kept one, if any, in its place. Inspect it afterwards.</summary>
+    Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken);
+
+    /// <summary>Kills the server, and returns when it can run no code any more, even if its disk hangs.</summary>
+    Task KillAsync(CancellationToken cancellationToken);
+
+    /// <summary>Runs a checkpoint on a connection of its own. Concurrent.</summary>
     Task CheckpointAsync(CancellationToken cancellationToken);
 
     /// <summary>Makes a primary continue in the next WAL segment.</summary>

@@ -5,47 +5,39 @@ using Npgsql.Replication;
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>The agent's session on the server's Unix socket. It connects when needed.</summary>
-internal sealed class LocalConnection(PostgresServerOptions options, string socketDirectory) : IAsyncDisposable
+internal sealed class LocalConnection(LocalSessions sessions, TimeProvider time) : IAsyncDisposable
 {
-    private const int TimeoutSeconds = 10;
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
-
-    private readonly string _connectionString = new NpgsqlConnectionStringBuilder
-    {
-        Host = socketDirectory,
-        Port = options.Port,
-        Username = options.Credentials.Administrator,
-        Database = "postgres",
-        ApplicationName = "holdfast",
-        Pooling = false,
-        SslMode = SslMode.Disable,
-        GssEncryptionMode = GssEncryptionMode.Disable,
-        Timeout = TimeoutSeconds,
-        CommandTimeout = TimeoutSeconds,
-        CancellationTimeout = -1,
-        // Planning the keeper's queries takes longer than running them.
-        MaxAutoPrepare = 32,
-        AutoPrepareMinUsages = 2,
-        Options =
-            "-c search_path=pg_catalog -c statement_timeout=0 -c log_statement=none -c jit=off"
-            + " -c default_transaction_read_only=off -c plan_cache_mode=force_generic_plan",
-    }.ConnectionString;
 
     private NpgsqlConnection? _session;
     private PhysicalReplicationConnection? _replication;
     private Task _probe = Task.CompletedTask;
-    private long _probed = options.Time.GetTimestamp();
+    private long _probed = time.GetTimestamp();
     private volatile string? _fault;
 
-    private NpgsqlDataSource Source =>
-        field ??= new NpgsqlSlimDataSourceBuilder(_connectionString)
-            .EnableArrays()
-            .ConfigureTypeLoading(types => types.EnableTypeLoading(false))
-            .Build();
+    public bool IsOpen => _session is { State: ConnectionState.Open };
 
     /// <summary>Whether the server cannot use its own files: an I/O error (class 58) or corruption (class XX).</summary>
     public static bool IsServerFault(Exception failure) =>
         failure is PostgresException { SqlState: ['5', '8', ..] or ['X', 'X', ..] };
+
+    public static async Task<List<T>> ReadAsync<T>(
+        NpgsqlConnection session,
+        string sql,
+        object[] arguments,
+        Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var command = new NpgsqlCommand(sql, session);
+        foreach (var argument in arguments)
+            command.Parameters.Add(new() { Value = argument });
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        List<T> rows = [];
+        while (await reader.ReadAsync(cancellationToken))
+            rows.Add(read(reader));
+        return rows;
+    }
 
     /// <summary>Runs a statement that may be repeated, with the arguments <c>$1</c>, <c>$2</c> and so on.</summary>
     /// <exception cref="NpgsqlException">The server refused it or cannot be reached.</exception>
@@ -56,11 +48,11 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         CancellationToken cancellationToken
     )
     {
-        if (_session is { State: ConnectionState.Open })
+        if (_session is { State: ConnectionState.Open } && sessions.Database == LocalSessions.Home)
         {
             try
             {
-                return await ReadAsync(_session);
+                return await RunAsync(_session);
             }
             catch (NpgsqlException) when (_session.State != ConnectionState.Open)
             {
@@ -69,19 +61,15 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         }
 
         await CloseAsync();
-        return await ReadAsync(_session = await Source.OpenConnectionAsync(cancellationToken));
+        var opened = await sessions.OpenAsync(mayEvict: true, cancellationToken);
+        if (opened.Database == LocalSessions.Home)
+            return await RunAsync(_session = opened);
 
-        async Task<List<T>> ReadAsync(NpgsqlConnection session)
-        {
-            await using var command = new NpgsqlCommand(sql, session);
-            foreach (var argument in arguments)
-                command.Parameters.Add(new() { Value = argument });
-            await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-            List<T> rows = [];
-            while (await reader.ReadAsync(cancellationToken))
-                rows.Add(read(reader));
-            return rows;
-        }
+        // A session that stays in a template would keep CREATE DATABASE from copying it.
+        await using (opened)
+            return await RunAsync(opened);
+
+        Task<List<T>> RunAsync(NpgsqlConnection session) => ReadAsync(session, sql, arguments, read, cancellationToken);
     }
 
     public async Task<T> ScalarAsync<T>(string sql, object[] arguments, CancellationToken cancellationToken) =>
@@ -96,15 +84,15 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
     /// </summary>
     public string? Probe()
     {
-        if (_probe.IsCompleted && (_fault is not null || options.Time.GetElapsedTime(_probed) >= ProbeInterval))
-            (_probed, _probe) = (options.Time.GetTimestamp(), ProbeAsync());
+        if (_probe.IsCompleted && (_fault is not null || time.GetElapsedTime(_probed) >= ProbeInterval))
+            (_probed, _probe) = (time.GetTimestamp(), ProbeAsync());
         return _fault;
 
         async Task ProbeAsync()
         {
             try
             {
-                await using var session = await Source.OpenConnectionAsync();
+                await using var session = await sessions.OpenAsync(mayEvict: false, CancellationToken.None);
                 _fault = null;
             }
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException)
@@ -121,8 +109,8 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
     /// <summary>Runs a checkpoint in a session of its own, without a time limit.</summary>
     public async Task CheckpointAsync(CancellationToken cancellationToken)
     {
-        await using var command = Source.CreateCommand("CHECKPOINT");
-        command.CommandTimeout = 0;
+        await using var session = await sessions.OpenAsync(mayEvict: true, cancellationToken);
+        await using var command = new NpgsqlCommand("CHECKPOINT", session) { CommandTimeout = 0 };
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
@@ -133,7 +121,7 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
         {
             if (_replication is null)
             {
-                var opened = new PhysicalReplicationConnection(_connectionString);
+                var opened = new PhysicalReplicationConnection(sessions.ConnectionString(LocalSessions.Home));
                 await opened.Open(cancellationToken);
                 _replication = opened;
             }
@@ -163,6 +151,6 @@ internal sealed class LocalConnection(PostgresServerOptions options, string sock
     public async ValueTask DisposeAsync()
     {
         await CloseAsync();
-        await Source.DisposeAsync();
+        await sessions.DisposeAsync();
     }
 }

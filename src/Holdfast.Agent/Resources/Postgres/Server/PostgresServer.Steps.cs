@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Linux.Files;
 
@@ -71,6 +72,62 @@ public sealed partial class PostgresServer
         }
     }
 
+    public async Task CheckUpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Locale = """
+            SELECT ARRAY['--encoding=' || pg_encoding_to_char(encoding), '--lc-collate=' || datcollate, '--lc-ctype=' || datctype]
+            FROM pg_database WHERE datname = 'template0'
+            """;
+        var locale = ReadLocaleAsync();
+        await AskAsync("be queried", locale);
+        var target = TargetOf(upgrade, parameters) with { Locale = await locale };
+        await _unit.StepAsync(Request(DirectoryStep.CheckUpgrade) with { Target = target }, cancellationToken);
+
+        async Task<string[]> ReadLocaleAsync()
+        {
+            await using var session = await _sessions.OpenAsync(mayEvict: false, cancellationToken);
+            return (
+                await LocalConnection.ReadAsync(
+                    session,
+                    Locale,
+                    [],
+                    row => row.GetFieldValue<string[]>(0),
+                    cancellationToken
+                )
+            )[0];
+        }
+    }
+
+    public async Task<(DataDirectory Directory, UpgradedCopy Copy)> UpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = Request(DirectoryStep.Upgrade) with { Target = TargetOf(upgrade, parameters) };
+        return (await ChangeAsync(request, cancellationToken), _inspected!.Upgraded!);
+    }
+
+    public async Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken)
+    {
+        var moved = await ChangeAsync(
+            Request(DirectoryStep.Exchange) with
+            {
+                KeptCopyId = keptCopyId,
+            },
+            cancellationToken
+        );
+        _inspected = null;
+        return moved;
+    }
+
+    private static UpgradeTarget TargetOf(MajorUpgrade upgrade, IReadOnlyDictionary<string, string> parameters) =>
+        new(upgrade.To, upgrade.Bin, ServerSettings.Lines(parameters), [], upgrade.IsDryRun);
+
     private static DataDirectory WithEarlierNotes(DataDirectory directory, ImmutableArray<string> notes) =>
         directory with
         {
@@ -116,6 +173,7 @@ public sealed partial class PostgresServer
             _files.Prepare();
         var answer = await _unit.StepAsync(request, cancellationToken);
         _saved.Observe(answer.Directory!.State);
+        (_sessions.Major, _unit.Bin) = (answer.Directory.Major, answer.Bin);
         return answer;
     }
 
@@ -139,6 +197,9 @@ public sealed partial class PostgresServer
                     source.SystemId,
                     source.Timeline,
                     source.DiscardedCopy
-                ),
+                )
+                {
+                    Major = source.Major,
+                },
         };
 }

@@ -10,93 +10,78 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 /// <inheritdoc/>
 public sealed partial class PostgresServer : IPostgresServer
 {
-    private const int FastShutdown = 2; // SIGINT
-    private const int ImmediateShutdown = 3; // SIGQUIT
-
     private static readonly TimeSpan PromotionPoll = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan ShutdownPoll = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>How long standbys and the archiver may hold up a shutdown after its checkpoint.</summary>
-    private static readonly TimeSpan ShutdownLinger = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConflictPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly PostgresServerOptions _options;
     private readonly RuntimeFiles _files;
     private readonly SavedState _saved;
     private readonly ServerSettings _settings;
     private readonly ServerUnit _unit;
+    private readonly LocalSessions _sessions;
     private readonly LocalConnection _connection;
     private readonly ServerSampler _sampler;
     private readonly ServerConfigurator _configurator;
     private readonly ParameterCheck _parameters;
     private readonly AccountPasswords _passwords;
+    private readonly HomeDatabase _home;
+    private readonly LeftoverSlots _leftovers;
     private readonly CloneLoopGuard _clones = new();
 
     private ControlData? _control; // As the last stop left it.
     private bool _isStarting;
     private long _logOffset;
+    private ServerCredentials? _written;
 
     public PostgresServer(PostgresServerOptions options)
     {
         _options = options;
         _files = new(options);
         _saved = new(options);
-        _settings = new(options, _files);
         _unit = new(options, _files);
-        _connection = new(options, _files.SocketDirectory);
-        _sampler = new(_connection, options.Credentials.ReplicationUser);
-        _configurator = new(options, _files, _saved, _settings, _connection);
+        _sessions = new(options, _files, _unit);
+        _settings = new(options, _files, _sessions);
+        _connection = new(_sessions, options.Time);
+        _sampler = new(_connection, _sessions, options.Credentials.ReplicationUser);
+        _configurator = new(options, _files, _saved, _settings, _connection, new(ReadControlAsync, options.Time));
         _parameters = new(options, _files, _saved, _unit);
-        _passwords = new(options.Credentials, _connection);
+        _passwords = new(options, _connection);
+        _home = new(options, _connection);
+        _leftovers = new(options, _saved, _connection);
     }
 
     public string? Fault { get; private set; }
 
-    public async Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
+    public async Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken)
     {
-        var (bin, copy) = await ReadyAsync(cancellationToken);
-        var held = await _unit.FindAsync(cancellationToken);
-        if (held?.ProcessId > 0)
-            return;
-        if (held is not null)
-            await _unit.StopAsync(0, TimeSpan.Zero, cancellationToken);
-
-        _files.Prepare();
-        if (_isStarting)
-            _parameters.StartFailed(LastError());
-        var parameters = await AcceptParametersAsync(configuration, [], cancellationToken);
-        var control = await TakeControlAsync(bin, cancellationToken);
-        _configurator.WriteForStart(configuration, parameters, control.Limits);
-
-        _logOffset = File.Exists(_options.LogFile) ? new FileInfo(_options.LogFile).Length : 0;
-        var request = new StartRequest
-        {
-            Unit = _options.Unit,
-            Warrant = _options.Warrant,
-            User = _options.User,
-            LogFile = _options.LogFile,
-            Tag = configuration.Tag,
-            Command =
-            [
-                .. Script(ServerScripts.Start, copy, _files.SocketDirectory, _options.ClientSocketDirectory ?? ""),
-                bin,
-                control.IsShutDown ? "" : control.RedoLocation,
-                $"{control.Checkpoint.Timeline}",
-                "-D",
-                _options.DataDirectory,
-                .. _settings.Fixed.SelectMany(setting => new[] { "-c", $"{setting.Key}={setting.Value}" }),
-            ],
-        };
-        await _options
-            .Leash.StartAsync(request, cancellationToken)
-            .AsEffectOf("start-failed", $"{_options.Unit} could not be started");
-        _isStarting = true;
+        await AskAsync("check or restore Holdfast's passwords", _passwords.RestoreAsync(restored, cancellationToken));
+        await AskAsync("restore the database 'postgres'", _home.RestoreAsync(cancellationToken));
     }
 
-    public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
-        (await _unit.FindAsync(cancellationToken))?.ProcessId > 0;
+    public void UseCredentials(ServerCredentials credentials) => _options.Credentials = credentials;
 
-    public Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken) =>
-        AskAsync("check or restore Holdfast's passwords", _passwords.RestoreAsync(restored, cancellationToken));
+    public async Task<(CatalogFindings Findings, int Databases)> SurveyAsync(CancellationToken cancellationToken)
+    {
+        var survey = new CatalogSurvey(_sessions);
+        var findings = survey.RunAsync(cancellationToken);
+        await AskAsync("list what its databases need", findings);
+        return (await findings, survey.DatabaseCount);
+    }
+
+    public Task UnblockReplayAsync(CancellationToken cancellationToken) =>
+        AskAsync(
+            "end the queries that block replay",
+            ReplayConflicts.EndAsync(_connection, _options, cancellationToken)
+        );
+
+    public Task DropLeftoverSlotsAsync(ServerSample sample, CancellationToken cancellationToken) =>
+        AskAsync("drop a logical slot", _leftovers.DropAsync(sample, cancellationToken));
+
+    public Task LogSnapshotAsync(CancellationToken cancellationToken) =>
+        AskAsync(
+            "log a snapshot",
+            _connection.ExecuteAsync("SELECT pg_log_standby_snapshot()::text", [], cancellationToken)
+        );
 
     public string LastError() => ServerLog.LastError(_options.LogFile, _logOffset);
 
@@ -105,6 +90,9 @@ public sealed partial class PostgresServer : IPostgresServer
         CancellationToken cancellationToken
     )
     {
+        if (_written != _options.Credentials)
+            _files.Prepare();
+        _written = _options.Credentials;
         List<string> problems = [];
         var parameters = await AcceptParametersAsync(configuration, problems, cancellationToken);
         await AskAsync(
@@ -131,11 +119,12 @@ public sealed partial class PostgresServer : IPostgresServer
                 _parameters.ConfirmStart();
             _isStarting = false;
             _clones.Observe(sample);
+            _leftovers.Observe(sample);
             if (!sample.IsReplayPaused)
                 return sample;
 
             // The control file has the primary's limits before replay pauses for them.
-            var control = await ReadControlAsync((await ReadyAsync(cancellationToken)).Bin, cancellationToken);
+            var control = await ReadControlAsync(cancellationToken);
             return sample with
             {
                 NeedsHigherLimits = control.Limits.Any(limit => limit.Value > sample.Limits[limit.Key]),
@@ -174,12 +163,7 @@ public sealed partial class PostgresServer : IPostgresServer
             :
             [
                 .. Script(ServerScripts.Promote, timeline.ToString(CultureInfo.InvariantCulture)),
-                $"{bin}/psql",
-                "-XAtqw",
-                $"--host={_files.SocketDirectory}",
-                $"--port={_options.Port}",
-                $"--username={_options.Credentials.Administrator}",
-                "--dbname=postgres",
+                .. _sessions.Psql(bin),
             ];
         var request = _unit.Request(command) with { Unit = unit, Warrant = warrant, Tag = tag };
         if (await _unit.RunAsync(request, cancellationToken) is { ExitCode: not 0 } failed)
@@ -187,8 +171,7 @@ public sealed partial class PostgresServer : IPostgresServer
 
         try
         {
-            while (await _connection.ScalarAsync<bool>("SELECT pg_is_in_recovery()", [], cancellationToken))
-                await Task.Delay(PromotionPoll, _options.Time, cancellationToken);
+            await AwaitEndOfRecoveryAsync(before.IsReplayBlocked, cancellationToken);
             const string Current = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)";
             var started = await _connection.ScalarAsync<string>(Current, [], cancellationToken);
             if (Convert.ToInt32(started, 16) is var actual && actual != timeline)
@@ -229,66 +212,21 @@ public sealed partial class PostgresServer : IPostgresServer
     public Task KeepSlotsAsync(IReadOnlyDictionary<NodeName, long?> members, CancellationToken cancellationToken) =>
         AskAsync("update its replication slots", ReplicationSlots.KeepAsync(_connection, members, cancellationToken));
 
-    public async Task<WalPosition?> StopAsync(TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        await _connection.CloseAsync();
-        var isRunning = await IsRunningAsync(cancellationToken);
-        _isStarting &= !isRunning;
-        var stop = _unit.StopAsync(FastShutdown, timeout, cancellationToken);
-        try
-        {
-            if (isRunning && _inspected?.Bin is { } bin)
-                return await WatchShutdownAsync(stop, bin, cancellationToken);
-        }
-        catch (Exception failure) when (failure is LeashRefusedException or HoldfastException)
-        {
-            // Without a lease or a readable control file the position is unknown. The stop itself still counts.
-            _control = null;
-        }
-        finally
-        {
-            await stop;
-            await _unit.EndControlAsync();
-            _files.RemoveSecrets();
-        }
-
-        return null;
-    }
-
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
-    /// <summary>The control data for one start. After a stop it is known already, which shortens a switchover.</summary>
-    private async Task<ControlData> TakeControlAsync(string bin, CancellationToken cancellationToken) =>
-        Interlocked.Exchange(ref _control, null) ?? await ReadControlAsync(bin, cancellationToken);
-
-    private async Task<ControlData> ReadControlAsync(string bin, CancellationToken cancellationToken)
+    private async Task AwaitEndOfRecoveryAsync(bool isBlocked, CancellationToken cancellationToken)
     {
-        try
+        var looked = _options.Time.GetTimestamp();
+        while (await _connection.ScalarAsync<bool>("SELECT pg_is_in_recovery()", [], cancellationToken))
         {
-            return await _unit.ReadControlAsync(bin, cancellationToken);
-        }
-        finally
-        {
-            await _unit.EndControlAsync();
-        }
-    }
+            if (isBlocked || _options.Time.GetElapsedTime(looked) >= ConflictPoll)
+            {
+                await ReplayConflicts.EndAsync(_connection, _options, cancellationToken);
+                (looked, isBlocked) = (_options.Time.GetTimestamp(), false);
+            }
 
-    private async Task<WalPosition?> WatchShutdownAsync(Task stop, string bin, CancellationToken cancellationToken)
-    {
-        while (!stop.IsCompleted)
-        {
-            // The first reading also creates the control unit while the server is still busy.
-            var control = await _unit.ReadControlAsync(bin, cancellationToken);
-            var isDone = control.IsShutDown || control.IsShutDownInRecovery;
-            var pause = Task.Delay(isDone ? ShutdownLinger : ShutdownPoll, _options.Time, cancellationToken);
-            await await Task.WhenAny(stop, pause);
-            if (isDone && !stop.IsCompleted)
-                await _unit.StopAsync(ImmediateShutdown, ShutdownLinger, cancellationToken);
+            await Task.Delay(PromotionPoll, _options.Time, cancellationToken);
         }
-
-        await stop;
-        _control = await _unit.ReadControlAsync(bin, cancellationToken);
-        return _control.IsShutDown ? _control.Checkpoint : null;
     }
 
     private Task<IReadOnlyDictionary<string, string>> AcceptParametersAsync(

@@ -31,7 +31,8 @@ public sealed record PostgresServerOptions
     /// <summary>Gets the directory of PostgreSQL's programs; null for the data's version, or else the newest.</summary>
     public string? BinDirectory { get; init; }
 
-    public required ServerCredentials Credentials { get; init; }
+    /// <summary>Gets or sets the credentials, which a rotation replaces.</summary>
+    public required ServerCredentials Credentials { get; set; }
 
     public required ILeash Leash { get; init; }
 
@@ -53,4 +54,7 @@ public sealed record PostgresServerOptions
     public required IReadOnlyList<string> Holdfast { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>Gets what records an event from its kind and message.</summary>
+    public Action<string, string> AddEvent { get; init; } = (_, _) => { };
 }

@@ -58,9 +58,15 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
         Directory.CreateDirectory(SocketDirectory).UnixFileMode = Searchable;
         GiveToOwner(SocketDirectory);
         var credentials = options.Credentials;
-        var password = credentials.ReplicationPassword.Replace(@"\", @"\\").Replace(":", @"\:");
         Write(Authority, credentials.AuthorityPem);
-        Write(Passwords, $"*:*:*:{credentials.ReplicationUser}:{password}\n");
+        Write(
+            Passwords,
+            Entry(credentials.ReplicationUser, credentials.ReplicationPassword)
+                + Entry(credentials.Administrator, credentials.AdministratorPassword)
+        );
+
+        static string Entry(string user, string password) =>
+            $"*:*:*:{user}:{password.Replace(@"\", @"\\").Replace(":", @"\:")}\n";
     }
 
     public void RemoveSecrets()

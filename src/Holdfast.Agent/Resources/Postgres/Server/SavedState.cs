@@ -10,6 +10,7 @@ internal sealed class SavedState(PostgresServerOptions options)
     public const string AcceptedParameters = "parameters.accepted.json";
     public const string StartedParameters = "parameters.started.json";
     public const string ValidRules = "clients.valid";
+    public const string PrimarySlots = "slots.primary";
 
     private const string Mount = "mount";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;

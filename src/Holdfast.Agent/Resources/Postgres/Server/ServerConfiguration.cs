@@ -26,6 +26,12 @@ public sealed record ServerConfiguration
     /// <summary>Gets further managed settings, such as those for archiving. They override the user's.</summary>
     public IReadOnlyDictionary<string, string> Managed { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>Gets settings that follow the user's. Unlike managed ones, a user's value for them is no problem.</summary>
+    public IReadOnlyDictionary<string, string> Overrides { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>Gets whether the primary can restart with lower limits, which needs replication rule 15.</summary>
+    public bool MayLowerLimits { get; init; }
+
     /// <summary>Gets <c>max_slot_wal_keep_size</c>.</summary>
     public long MaxSlotWalBytes { get; init; } = 4L << 30;
 

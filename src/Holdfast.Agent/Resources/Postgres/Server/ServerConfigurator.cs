@@ -6,7 +6,8 @@ internal sealed class ServerConfigurator(
     RuntimeFiles files,
     SavedState saved,
     ServerSettings settings,
-    LocalConnection connection
+    LocalConnection connection,
+    LimitFloors limits
 )
 {
     private const string IsLoaded = """
@@ -34,19 +35,21 @@ internal sealed class ServerConfigurator(
     public void WriteForStart(
         ServerConfiguration configuration,
         IReadOnlyDictionary<string, string> parameters,
-        IReadOnlyDictionary<string, int> floors
+        IReadOnlyDictionary<string, int> present,
+        bool isStandby
     )
     {
+        var floors = isStandby ? present : LimitFloors.ForPrimary(parameters, present);
         _waiting = null;
         Write(
             configuration,
-            ServerSettings.Defaults(isStandby: true, isIdle: false, configuration.Upstream),
+            ServerSettings.Defaults(isStandby, isIdle: false, configuration.Upstream),
             parameters,
-            settings.Managed(configuration, isStandby: true, parameters, floors, []),
+            settings.Managed(configuration, isStandby, parameters, floors, []),
             [],
             ""
         );
-        _checkpointerHasList = true;
+        _checkpointerHasList = isStandby || !configuration.SynchronousStandbys.IsEmpty;
     }
 
     public async Task ApplyAsync(
@@ -58,7 +61,11 @@ internal sealed class ServerConfigurator(
     {
         var state = await _reader.ReadAsync(cancellationToken);
         _checkpointerHasList &= state.SynchronousSetting.Length > 0;
-        var managed = settings.Managed(configuration, state.IsStandby, parameters, state.Limits, problems);
+        var floors =
+            !configuration.MayLowerLimits ? state.Limits
+            : state.IsStandby ? await limits.ForStandbyAsync(parameters, state.Limits, cancellationToken)
+            : LimitFloors.ForPrimary(parameters, state.Limits);
+        var managed = settings.Managed(configuration, state.IsStandby, parameters, floors, problems);
         string[] owned = [.. managed.Keys, .. ServerSettings.Forbidden, ServerSettings.DigestSetting];
         foreach (var name in state.Altered.Intersect(owned))
         {
@@ -125,7 +132,7 @@ internal sealed class ServerConfigurator(
     )
     {
         var (text, hba, ident) = (
-            settings.Render(defaults, parameters, managed),
+            settings.Render(defaults, parameters, configuration.Overrides, managed),
             Hba(clientRules),
             AccessRules.Ident(options, ownIdent)
         );

@@ -6,7 +6,7 @@ using Npgsql;
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Queries a running server's replication state.</summary>
-internal sealed class ServerSampler(LocalConnection connection, string replicationUser)
+internal sealed class ServerSampler(LocalConnection connection, LocalSessions sessions, string replicationUser)
 {
     // A member that has just reconnected may appear twice; the newer connection counts.
     private const string Standbys = """
@@ -17,22 +17,36 @@ internal sealed class ServerSampler(LocalConnection connection, string replicati
         """;
 
     // The WAL receiver starts only after the local WAL is replayed, and so does the wait for a retry.
-    private const string Server = """
+    // Reading pg_locks stops all locking for a moment, so it is done only during a statement about a database.
+    private const string Server = $"""
+        WITH activity AS MATERIALIZED (SELECT pid, backend_type, state, query, wait_event_type, wait_event FROM pg_stat_get_activity(NULL)),
+            startup AS (SELECT * FROM activity WHERE backend_type = 'startup')
         SELECT pg_is_in_recovery(),
             (SELECT system_identifier FROM pg_control_system()),
             split_part(current_setting('server_version'), ' ', 1),
             CASE WHEN pg_is_in_recovery() THEN 0
                 ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int4 END,
             (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0')::int8,
-            pg_last_wal_receive_lsn() IS NULL AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-                AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')),
+            pg_last_wal_receive_lsn() IS NULL
+                AND NOT EXISTS (SELECT FROM startup WHERE wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')),
             (SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'),
             current_setting('synchronous_standby_names'),
-            (SELECT count(*)::int4 FROM pg_stat_activity WHERE wait_event_type = 'IPC' AND wait_event = 'SyncRep'),
+            (SELECT count(*)::int4 FROM activity WHERE wait_event_type = 'IPC' AND wait_event = 'SyncRep'),
             CASE WHEN pg_conf_load_time() <> $2 THEN ARRAY(SELECT name FROM pg_settings WHERE pending_restart ORDER BY name) END,
-            EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryPause'),
+            EXISTS (SELECT FROM startup WHERE wait_event = 'RecoveryPause'),
             ARRAY(SELECT current_setting(name)::int4 FROM unnest($1) name),
-            pg_conf_load_time()
+            pg_conf_load_time(),
+            EXISTS (SELECT FROM startup WHERE {ReplayConflicts.IsWaiting}),
+            EXISTS (SELECT FROM startup WHERE wait_event = 'RecoveryApplyDelay'),
+            EXISTS (SELECT FROM activity WHERE lower(wait_event COLLATE "C") IN ('walwrite', 'walsync')),
+            ARRAY(SELECT concat_ws(' ', slot_name, slot->>'failover' IS NOT DISTINCT FROM 'true', slot->>'synced' IS NOT DISTINCT FROM 'true',
+                    NOT temporary AND wal_status IS DISTINCT FROM 'lost' AND slot->>'invalidation_reason' IS NULL, active)
+                FROM pg_replication_slots listed, to_jsonb(listed) slot WHERE slot_type = 'logical' ORDER BY slot_name),
+            CASE WHEN EXISTS (SELECT FROM activity WHERE state = 'active' AND pid <> pg_backend_pid() AND query COLLATE "C" ILIKE '%database%')
+                THEN EXISTS (SELECT FROM pg_locks JOIN pg_database home ON objid = home.oid AND datname = '{LocalSessions.Home}'
+                    WHERE classid = 'pg_database'::regclass AND mode IN ('AccessExclusiveLock', 'ShareLock'))
+                ELSE false END,
+            current_setting('wal_level') = 'logical'
         """;
 
     // Reading pg_settings costs more than the rest of a sample, and only a reload changes this.
@@ -57,10 +71,28 @@ internal sealed class ServerSampler(LocalConnection connection, string replicati
             cancellationToken
         );
         string[] limits = [.. ControlData.LimitLabels.Keys];
+        var isHomeLocked = false;
         var samples = await connection.QueryAsync(
             Server,
             [limits, _pendingRestart.LoadedAt],
-            row => new ServerSample
+            ReadSample,
+            cancellationToken
+        );
+        if (isHomeLocked)
+            sessions.LeaveHome();
+        if (samples[0].IsPrimary)
+        {
+            await connection.CloseReplicationAsync();
+            return samples[0];
+        }
+
+        var identity = await connection.IdentifyAsync(cancellationToken);
+        return samples[0] with { Position = new((int)identity.Timeline, (long)(ulong)identity.XLogPos) };
+
+        ServerSample ReadSample(NpgsqlDataReader row)
+        {
+            isHomeLocked = row.GetBoolean(17);
+            return new()
             {
                 IsPrimary = !row.GetBoolean(0),
                 SystemId = $"{(ulong)row.GetInt64(1)}",
@@ -75,17 +107,13 @@ internal sealed class ServerSampler(LocalConnection connection, string replicati
                 IsReplayPaused = row.GetBoolean(10),
                 Limits = limits.Zip(row.GetFieldValue<int[]>(11)).ToDictionary(),
                 Standbys = links.OfType<StandbyLink>().ToImmutableArray(),
-            },
-            cancellationToken
-        );
-        if (samples[0].IsPrimary)
-        {
-            await connection.CloseReplicationAsync();
-            return samples[0];
+                IsReplayBlocked = row.GetBoolean(13),
+                IsDelaying = row.GetBoolean(14),
+                HasLogicalWal = row.GetBoolean(18),
+                IsWritingWal = row.GetBoolean(15),
+                Slots = [.. row.GetFieldValue<string[]>(16).Select(ParseSlot)],
+            };
         }
-
-        var identity = await connection.IdentifyAsync(cancellationToken);
-        return samples[0] with { Position = new((int)identity.Timeline, (long)(ulong)identity.XLogPos) };
 
         ImmutableArray<string> PendingRestartIn(NpgsqlDataReader row)
         {
@@ -93,5 +121,11 @@ internal sealed class ServerSampler(LocalConnection connection, string replicati
                 _pendingRestart = (row.GetDateTime(12), [.. row.GetFieldValue<string[]>(9)]);
             return _pendingRestart.Names;
         }
+    }
+
+    private static SlotSample ParseSlot(string text)
+    {
+        var words = text.Split(' ');
+        return new(words[0], words[1] == "t", words[2] == "t", words[3] == "t", words[4] == "t");
     }
 }

@@ -7,7 +7,7 @@ internal static class ServerScripts
 {
     /// <summary>
     /// Arguments: data directory, copy ID, two socket directories, program directory, the checkpoint's redo position and
-    /// timeline, and the server's options.
+    /// timeline, <c>primary</c> or <c>standby</c>, and the server's options.
     /// </summary>
     /// <remarks>
     /// A power failure can leave an empty lock file, which PostgreSQL refuses; it judges any other by its shared memory.
@@ -19,17 +19,23 @@ internal static class ServerScripts
         umask 077; cd -- "$1" || exit
         grep -qsF -- "$2" {{MemberFiles.Marker}} || { echo "FATAL:  $1 no longer holds this member's copy"; exit 1; }
         sockets="\"$3\""; [ -w "$4" ] && sockets="$sockets,\"$4\""
-        bin=$5 redo=$6 timeline=$7; shift 7
+        bin=$5 redo=$6 timeline=$7 mode=$8; shift 8
         [ -s postmaster.pid ] || rm -f postmaster.pid
         for file in $(ls -r pg_wal/*.history 2>/dev/null); do [ -s "$file" ] && break; rm "$file"; done
         if [ ! -e standby.signal ] && [ -n "$redo" ] &&
             "$bin/pg_waldump" -p pg_wal -r Standby -s "$redo" -t "$timeline" 2>/dev/null |
             awk '/RUNNING_XACTS/ { stuck = /subxid ov/; if (!stuck) exit } END { exit !stuck }'
         then
-            "$bin/postgres" --single "$@" postgres </dev/null || exit
+            "$bin/postgres" --single "$@" template1 </dev/null || exit
         fi
-        : >standby.signal || exit
+        if [ "$mode" = primary ]; then rm -f standby.signal; else : >standby.signal; fi || exit
         exec "$bin/postgres" "$@" -c "unix_socket_directories=$sockets"
+        """;
+
+    /// <summary>Argument: data directory. It overwrites a byte in place, which needs no free space.</summary>
+    public const string ProbeDisk = $"""
+        umask 077; cd -- "$1" && echo 1<>{MemberFiles.DiskProbe} && echo 1<>pg_wal/{MemberFiles.DiskProbe} &&
+            exec sync {MemberFiles.DiskProbe} pg_wal/{MemberFiles.DiskProbe}
         """;
 
     /// <summary>

@@ -1,14 +1,15 @@
 using System.Globalization;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
 
 /// <summary>Renders a server's command line and <c>postgresql.conf</c>.</summary>
-internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles files)
+internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles files, LocalSessions sessions)
 {
     /// <summary>The setting that tells which version of the files a server has loaded.</summary>
     public const string DigestSetting = "holdfast.configuration";
 
-    private const int LeastWalSenders = 10;
+    public const string ApplyDelay = "recovery_min_apply_delay";
 
     // Commits wait only once the checkpointer has seen some list, and a busy one looks late. A standby therefore always
     // has a list, so that the first commit after its promotion waits (replication rule 6). This one matches nobody.
@@ -47,8 +48,14 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
             ["wal_log_hints"] = "on",
             ["recovery_target_timeline"] = "latest",
             ["recovery_target_action"] = "pause",
-            ["recovery_min_apply_delay"] = "0",
+            [ApplyDelay] = "0",
         };
+
+    public static string Lines(IReadOnlyDictionary<string, string> settings) =>
+        string.Join(
+            '\n',
+            settings.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => Line(pair.Key, pair.Value))
+        );
 
     public static string Line(string name, string value) =>
         $"{name} = '{value.Replace(@"\", @"\\").Replace("'", "''").Replace("\n", @"\n").Replace("\r", @"\r")}'";
@@ -72,8 +79,14 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
         return string.Join('\n', (isStandby ? receiver : []).Prepend(Line("wal_keep_size", "256MB")));
     }
 
+    /// <summary>The server's options. A delayed standby takes its delay from the file, so that a reload can change it.</summary>
+    public IEnumerable<string> CommandLine(ServerConfiguration configuration) =>
+        Fixed
+            .Where(setting => !configuration.Overrides.ContainsKey(setting.Key))
+            .SelectMany(setting => new[] { "-c", $"{setting.Key}={setting.Value}" });
+
     /// <summary>The libpq connection string for another member. Only members have certificates of this CA.</summary>
-    public string ConnectionTo(string host, string applicationName, string senderTimeout = "")
+    public string ConnectionTo(string host, string applicationName, string sessionOptions = "")
     {
         (string Key, string Value)[] parts =
         [
@@ -89,7 +102,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
             ("keepalives_idle", "5"),
             ("keepalives_interval", "2"),
             ("tcp_user_timeout", "15000"),
-            ("options", senderTimeout.Length == 0 ? "" : $"-c wal_sender_timeout={senderTimeout.Replace(" ", "")}"),
+            ("options", sessionOptions),
         ];
         return string.Join(
             ' ',
@@ -110,6 +123,10 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     )
     {
         var upstream = configuration.Upstream;
+        var senderTimeout = parameters.GetValueOrDefault("wal_sender_timeout", MemberTimeout).Replace(" ", "");
+        var session = PostgresSessionSettings.ForTools(sessions.Major).Append($"wal_sender_timeout={senderTimeout}");
+
+        // The synchronization of slots logs in to a database with the same string.
         var managed = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             ["primary_conninfo"] = upstream is null
@@ -117,8 +134,8 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
                 : ConnectionTo(
                     upstream.Host,
                     MemberNames.Standby(options.Node),
-                    parameters.GetValueOrDefault("wal_sender_timeout", MemberTimeout)
-                ),
+                    PostgresSessionSettings.ToOptions(session)
+                ) + $" dbname='{LocalSessions.Home}'",
             ["primary_slot_name"] = MemberNames.Slot(options.Node),
             ["synchronous_standby_names"] =
                 isStandby && configuration.SynchronousStandbys.IsEmpty
@@ -130,12 +147,10 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
         };
         foreach (var (name, floor) in floors)
         {
-            var least = name == "max_wal_senders" ? Math.Max(floor, LeastWalSenders) : floor;
+            var least = Math.Max(floor, LimitFloors.Least(name));
             var isSet = int.TryParse(parameters.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var wanted);
-            if (isSet && wanted < least)
-                problems.Add(
-                    $"The parameter {name} stays at {least}: a standby cannot lower it. Set at least {least}."
-                );
+            if (isSet && wanted < (configuration.MayLowerLimits ? LimitFloors.Least(name) : least))
+                problems.Add($"The parameter {name} stays at {least}: it cannot be lower. Set at least {least}.");
             managed[name] = Math.Max(wanted, least).ToString(CultureInfo.InvariantCulture);
         }
 
@@ -148,6 +163,7 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
     public string Render(
         string defaults,
         IReadOnlyDictionary<string, string> parameters,
+        IReadOnlyDictionary<string, string> overrides,
         IReadOnlyDictionary<string, string> managed
     ) =>
         string.Join(
@@ -156,10 +172,9 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
                 "# Written by Holdfast. Change the role's 'parameters' instead.",
                 defaults,
                 Line("include_if_exists", Path.Combine(options.DataDirectory, "postgresql.conf")),
-                .. parameters
-                    .OrderBy(pair => pair.Key, StringComparer.Ordinal)
-                    .Select(pair => Line(pair.Key, pair.Value)),
-                .. managed.Select(pair => Line(pair.Key, pair.Value)),
+                Lines(parameters),
+                Lines(overrides),
+                Lines(managed),
                 "",
             ]
         );

@@ -11,7 +11,10 @@ internal sealed class ServerUnit(PostgresServerOptions options, RuntimeFiles fil
 {
     public static readonly TimeSpan ShortLimit = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan StepLimit = TimeSpan.FromDays(20);
+    public static readonly TimeSpan StepLimit = TimeSpan.FromDays(20);
+
+    private static readonly TimeSpan KillPoll = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ExitGrace = TimeSpan.FromMilliseconds(500);
 
     // Root gives away only an empty directory that it reached without a symbolic link.
     private const string CreateDirectories = """
@@ -24,6 +27,9 @@ internal sealed class ServerUnit(PostgresServerOptions options, RuntimeFiles fil
 
     /// <summary>Gets the unit for short commands, which must not end with the postmaster.</summary>
     private string ControlUnit => options.Unit + ".control";
+
+    /// <summary>Gets or sets the programs that fit the data directory, once it is known to be ready.</summary>
+    public string? Bin { get; set; }
 
     public RunRequest Request(params string[] command) =>
         new()
@@ -54,6 +60,18 @@ internal sealed class ServerUnit(PostgresServerOptions options, RuntimeFiles fil
         options
             .Leash.StopAsync(options.Unit, signal, grace, cancellationToken)
             .AsEffectOf("stop-failed", $"{options.Unit} could not be stopped");
+
+    /// <summary>Returns when the unit is gone, or when its processes only wait for a disk and can run no code any more.</summary>
+    public async Task KillAsync(CancellationToken cancellationToken)
+    {
+        var stop = StopAsync(0, TimeSpan.Zero, cancellationToken);
+        for (var pause = ExitGrace; ; pause = KillPoll)
+        {
+            await await Task.WhenAny(stop, Task.Delay(pause, options.Time, cancellationToken));
+            if (stop.IsCompleted || await FindAsync(cancellationToken) is null or { IsKilled: true })
+                return;
+        }
+    }
 
     public async Task<HeldUnit?> FindAsync(CancellationToken cancellationToken) =>
         (await options.Leash.GetStateAsync(cancellationToken)).Units.FirstOrDefault(held => held.Unit == options.Unit);

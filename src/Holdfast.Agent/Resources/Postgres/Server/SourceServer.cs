@@ -5,6 +5,9 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 /// <summary>The primary to copy from, as the cluster store records it. A server that differs is not used.</summary>
 public sealed record SourceServer(NodeName Node, string Host, string SystemId, int Timeline)
 {
+    /// <summary>Gets its major version, if it is known.</summary>
+    public int? Major { get; init; }
+
     /// <summary>Gets what fills an empty directory with a base backup, in place of <c>pg_basebackup</c>.</summary>
     public Func<string, CancellationToken, Task>? Fill { get; init; }
 

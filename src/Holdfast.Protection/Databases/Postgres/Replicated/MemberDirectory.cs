@@ -40,6 +40,12 @@ public sealed class MemberDirectory(string path)
             ? timeline
             : 0;
 
+    /// <summary>The system identifiers of the databases that this one has replaced.</summary>
+    public string[] ReadPredecessors() =>
+        System.IO.Path.Combine(Path, MemberFiles.Predecessors) is var file && File.Exists(file)
+            ? [.. File.ReadLines(file).Where(line => ulong.TryParse(line, out _))]
+            : [];
+
     /// <summary>The history of the member's newest timeline.</summary>
     internal TimelineHistory ReadHistory() =>
         Wal.List()

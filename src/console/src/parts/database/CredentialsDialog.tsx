@@ -1,9 +1,13 @@
 import { Button, Code, CopyButton, Group, Modal, Stack, Text } from '@mantine/core';
 import { useEffect } from 'react';
 import { path } from '../../api/client';
+import { touches } from '../../api/databases';
 import { queries, useGet } from '../../api/hooks';
+import { Act } from '../Act';
 import { Facts } from '../Facts';
 import { ProblemNote } from '../ProblemNote';
+
+const rotates = 'POST /replicated-databases/{role}/rotation';
 
 export function CredentialsDialog({ role, onClose }: { role: string; onClose: () => void }) {
   const { data, error } = useGet('/replicated-databases/{role}/credentials', { role });
@@ -32,6 +36,24 @@ export function CredentialsDialog({ role, onClose }: { role: string; onClose: ()
             <Copy what="password" value={data.password} />
             <Copy what="connection string" value={data.connectionString} />
             <Copy what="CA certificate" value={data.caCertificate} />
+          </Group>
+          {data.isRotating && (
+            <Text size="sm">
+              The CA certificate now holds the old and the new CA. Give it to all clients, then finish the rotation.
+            </Text>
+          )}
+          <Group gap="xs">
+            <Act needs={rotates} params={{ role }} body={{ step: 'replicationPassword' }} touches={touches}>
+              Rotate replication password
+            </Act>
+            <Act
+              needs={rotates}
+              params={{ role }}
+              body={{ step: data.isRotating ? 'finishCertificates' : 'beginCertificates' }}
+              touches={touches}
+            >
+              {data.isRotating ? 'Finish certificate rotation' : 'Begin certificate rotation'}
+            </Act>
           </Group>
         </Stack>
       )}

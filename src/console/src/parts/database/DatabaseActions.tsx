@@ -7,11 +7,12 @@ import { MoveDialog } from '../MoveDialog';
 import { useCluster } from '../useCluster';
 import { CredentialsDialog } from './CredentialsDialog';
 import { SettingsDialog, updates } from './SettingsDialog';
+import { UpgradeDialog, upgrades } from './UpgradeDialog';
 
 export function DatabaseActions({ database }: { database: ReplicatedDatabase }) {
   const can = useCan();
   const role = useCluster().data?.roles.find((one) => one.name === database.name);
-  const [dialog, setDialog] = useState<'move' | 'settings' | 'credentials' | null>(null);
+  const [dialog, setDialog] = useState<'move' | 'settings' | 'credentials' | 'upgrade' | null>(null);
   const close = () => setDialog(null);
   return (
     <>
@@ -44,6 +45,28 @@ export function DatabaseActions({ database }: { database: ReplicatedDatabase }) 
           Show credentials
         </Button>
       )}
+      {database.primary && can(upgrades) && (
+        <Button variant="default" onClick={() => setDialog('upgrade')}>
+          Upgrade…
+        </Button>
+      )}
+      {database.health === 'stopped' && !!database.rollbackVersion && (
+        <Act
+          needs="POST /replicated-databases/{role}/upgrade/rollback"
+          params={{ role: database.name }}
+          touches={touches}
+          confirm={{
+            title: `Roll ${database.name} back to PostgreSQL ${database.rollbackVersion}?`,
+            verb: 'Roll back',
+            typed: database.name,
+            danger: true,
+            children: <Text size="sm">It returns to its state before the upgrade, without any later commit.</Text>,
+          }}
+        >
+          Roll back upgrade…
+        </Act>
+      )}
+      {dialog === 'upgrade' && <UpgradeDialog role={database.name} onClose={close} />}
       {dialog === 'move' && role && <MoveDialog role={role} onClose={close} />}
       {dialog === 'settings' && <SettingsDialog database={database} onClose={close} />}
       {dialog === 'credentials' && <CredentialsDialog role={database.name} onClose={close} />}

@@ -4,7 +4,7 @@ import { State } from '../Badge';
 import { NodeLink } from '../ConsoleLink';
 import { DataTable } from '../DataTable';
 import { bytes, duration } from '../format';
-import { memberTone } from './databaseText';
+import { memberTone, restrictionOf } from './databaseText';
 import { MemberActions } from './MemberActions';
 
 const note = (text: string | false | null) =>
@@ -17,7 +17,11 @@ const note = (text: string | false | null) =>
 function problemsOf(member: DatabaseMember, database: ReplicatedDatabase): string[] {
   return [
     member.problem,
-    database.primary !== null && member.state === 'standby' && !member.isStreaming && 'Not streaming.',
+    database.primary !== null &&
+      member.state === 'standby' &&
+      !member.isStreaming &&
+      !member.isDelaying &&
+      'Not streaming.',
     (member.lagBytes ?? 0) > database.maxLagBytes && 'Lag exceeds max-lag.',
     ...member.divergedWal.map(
       (wal) => `${bytes(wal.bytes)} of diverged WAL (timeline ${wal.timeline}, after ${wal.lsn}) is in ${wal.path}.`,
@@ -48,6 +52,7 @@ export function MemberTable({ database }: { database: ReplicatedDatabase }) {
             <>
               <State of={row.state} tone={memberTone(row)} />
               {note(row.canTakeOver && 'Can take over')}
+              {note(restrictionOf(row))}
             </>
           ),
           look: 'tight',
@@ -68,6 +73,7 @@ export function MemberTable({ database }: { database: ReplicatedDatabase }) {
           cell: (row) => (
             <>
               {bytes(row.lagBytes)}
+              {note(!!row.replayLagBytes && `${bytes(row.replayLagBytes)} to replay`)}
               {note(!!row.replayLagSeconds && `Replay ${duration(row.replayLagSeconds)}`)}
             </>
           ),

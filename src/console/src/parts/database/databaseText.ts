@@ -16,7 +16,7 @@ export const healthTones: Record<DatabaseHealth, Tone> = {
 export function memberTone(member: DatabaseMember): Tone {
   if (member.state === 'down' || member.state === 'failed') return 'bad';
   if (member.state === 'stopped' || member.state === 'unknown') return 'calm';
-  if (member.problem || (member.state === 'standby' && !member.isStreaming)) return 'warn';
+  if (member.problem || (member.state === 'standby' && !member.isStreaming && !member.isDelaying)) return 'warn';
   return member.state === 'primary' || member.state === 'standby' ? 'ok' : 'busy';
 }
 
@@ -24,6 +24,24 @@ export function replicationOf(database: ReplicatedDatabase): string {
   if (database.replication === 'asynchronous') return 'Asynchronous';
   const standbys = count(database.synchronousStandbys, 'standby', 'standbys');
   return `Synchronous, ${standbys}; writes ${database.onStandbyLoss} without one`;
+}
+
+export function upgradeOf(upgrade: NonNullable<ReplicatedDatabase['upgrade']>): string {
+  const outcomes = {
+    checking: 'checking',
+    checked: 'the check passed',
+    upgrading: 'upgrading',
+    done: 'done',
+    failed: `not made. ${upgrade.error ?? ''}`,
+  };
+  return `${upgrade.from} to ${upgrade.to}: ${outcomes[upgrade.phase]}`;
+}
+
+/** What limits a member's part in replication; null for an ordinary member. */
+export function restrictionOf(member: DatabaseMember): string | null {
+  if (member.applyDelay) return `Delayed by ${member.applyDelay}`;
+  if (member.neverPromote) return 'Never promoted';
+  return member.neverSynchronous ? 'Never synchronous' : null;
 }
 
 /** The former primary's last report is only a lower bound, so zero bytes does not mean that nothing was lost. */

@@ -41,3 +41,29 @@ export function changesTo(before: Settings, parameterText: string, pgHbaText: st
     resetParameters: Object.keys(before.parameters).filter((name) => !parameters.has(name)),
   };
 }
+
+/** The members' options and the write timeout, as the dialog edits them. */
+export interface MemberOptions {
+  writeTimeout: string;
+  neverPromote: string[];
+  neverSynchronous: string[];
+  applyDelay: Record<string, string>;
+}
+
+export const optionsOf = ({ members, writeTimeout }: ReplicatedDatabase): MemberOptions => ({
+  writeTimeout: writeTimeout ?? '',
+  neverPromote: members.filter((member) => member.neverPromote).map((member) => member.node),
+  neverSynchronous: members.filter((member) => member.neverSynchronous).map((member) => member.node),
+  applyDelay: Object.fromEntries(members.map((member) => [member.node, member.applyDelay ?? ''])),
+});
+
+export function changedOptions(before: MemberOptions, after: MemberOptions): Partial<MemberOptions> {
+  const isChanged = (key: keyof MemberOptions) => JSON.stringify(before[key]) !== JSON.stringify(after[key]);
+  const delays = Object.entries(after.applyDelay).filter(([, delay]) => delay.trim() !== '');
+  return {
+    ...(isChanged('writeTimeout') && { writeTimeout: after.writeTimeout }),
+    ...(isChanged('neverPromote') && { neverPromote: after.neverPromote }),
+    ...(isChanged('neverSynchronous') && { neverSynchronous: after.neverSynchronous }),
+    ...(isChanged('applyDelay') && { applyDelay: Object.fromEntries(delays) }),
+  };
+}

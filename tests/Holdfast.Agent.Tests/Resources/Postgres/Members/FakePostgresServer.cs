@@ -51,6 +51,15 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
     /// <summary>Gets the accounts whose password someone has changed.</summary>
     public ConcurrentQueue<string> ChangedPasswords { get; } = [];
 
+    /// <summary>Gets or sets the shutdown record in the control file.</summary>
+    public WalPosition? Shutdown { get; set; }
+
+    public Task<string?> Probe { get; set; } = Task.FromResult<string?>(null);
+
+    public bool IsReplayBlocked { get; set; }
+
+    public bool IsStuck { get; set; }
+
     public void DeleteDirectory() => (directory, IsRunning) = (new() { State = DataDirectoryState.Empty }, false);
 
     public Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken)
@@ -99,6 +108,67 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
         return Task.CompletedTask;
     }
 
+    public Task<WalPosition?> ReadShutdownAsync(CancellationToken cancellationToken) => Task.FromResult(Shutdown);
+
+    public Task ResumeAsync(
+        ServerConfiguration configuration,
+        WalPosition shutdown,
+        string unit,
+        Warrant warrant,
+        string tag,
+        CancellationToken cancellationToken
+    )
+    {
+        Note("resume");
+        (IsRunning, IsPrimary, Configuration, Shutdown) = (true, true, configuration, null);
+        return Task.CompletedTask;
+    }
+
+    public void UseCredentials(ServerCredentials credentials) => Note("credentials");
+
+    public Task<string?> ProbeDiskAsync(CancellationToken cancellationToken) => Probe;
+
+    public Task<(CatalogFindings Findings, int Databases)> SurveyAsync(CancellationToken cancellationToken) =>
+        Task.FromResult((new CatalogFindings(), 1));
+
+    public Task UnblockReplayAsync(CancellationToken cancellationToken)
+    {
+        Note("unblock");
+        IsReplayBlocked = false;
+        return Task.CompletedTask;
+    }
+
+    public Task DropLeftoverSlotsAsync(ServerSample sample, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task LogSnapshotAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task CheckUpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
+
+    public Task<(DataDirectory Directory, UpgradedCopy Copy)> UpgradeAsync(
+        MajorUpgrade upgrade,
+        IReadOnlyDictionary<string, string> parameters,
+        CancellationToken cancellationToken
+    )
+    {
+        Note("upgrade");
+        Shutdown = Position = Position with { Lsn = Position.Lsn + 100 };
+        throw new HoldfastException(ErrorKind.Conflict, "database.upgrade-failed", "pg_upgrade failed.");
+    }
+
+    public Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken) =>
+        ReplaceAsync("exchange");
+
+    public Task KillAsync(CancellationToken cancellationToken)
+    {
+        Note("kill");
+        (IsRunning, IsPrimary) = (false, false);
+        return Task.CompletedTask;
+    }
+
     public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(IsRunning);
 
     public string LastError() => "PANIC: no space left on device";
@@ -124,6 +194,7 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
             SystemId = directory.SystemId!,
             Version = "15.8",
             Position = Position,
+            IsReplayBlocked = IsReplayBlocked,
             SynchronousStandbys = names,
             Standbys = [.. Links.Select(link => link with { IsSynchronous = names.Contains(link.Node) })],
         };

@@ -134,6 +134,22 @@ internal sealed class MemberCluster : IClusterStore
         Task SeeAllAsync() => Wait.UntilAsync(() => _feed.Trouble is null && _feed.Position == Read().Revision);
     }
 
+    /// <summary>Makes b the primary that stopped cleanly at a position, in a cluster whose nodes are all upgraded.</summary>
+    public void StopCleanly(WalPosition position)
+    {
+        var settings = new Cluster.Settings.ClusterSettings
+        {
+            Name = "test",
+            Id = "test",
+            Profile = "lan",
+            Format = 3,
+            Generation = 0,
+        };
+        Put(RegistryKeys.Settings, settings, RegistryJson.Default.ClusterSettings);
+        Record = Record with { Primary = CopyOf(B), Synchronous = [CopyOf(C)], CleanStop = new(position, []) };
+        Server.IsRunning = false;
+    }
+
     public void Declare(RoleSpec spec) => Put(RegistryKeys.Role(Role), spec, RegistryJson.Default.RoleSpec);
 
     public void Place(RoleName role, NodeName owner, int epoch, PlacementPhase phase = PlacementPhase.Assigned) =>

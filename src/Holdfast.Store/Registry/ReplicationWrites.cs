@@ -1,0 +1,35 @@
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Replication;
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.Store.Registry;
+
+/// <summary>Builds the transactions that change a replication record.</summary>
+public static class ReplicationWrites
+{
+    /// <summary>Replaces the record, on condition that it and the role's placement are as in a view.</summary>
+    /// <param name="declaration">A declaration to store with it, if the role too is as in the view.</param>
+    public static StoreTransaction Replace(
+        ClusterView view,
+        RoleName role,
+        ReplicationRecord next,
+        RoleSpec? declaration
+    )
+    {
+        var key = RegistryKeys.Replication(role);
+        List<StoreCondition> conditions =
+        [
+            new(key, view.Replications.GetValueOrDefault(role).Revision),
+            new(RegistryKeys.Placement(role), view.Placements.GetValueOrDefault(role).Revision),
+        ];
+        List<StoreWrite> writes = [new(key, RegistryJson.Encode(next, RegistryJson.Default.ReplicationRecord))];
+        if (declaration is not null)
+        {
+            conditions.Add(new(RegistryKeys.Role(role), view.Roles[role].Revision));
+            writes.Add(new(RegistryKeys.Role(role), RegistryJson.Encode(declaration, RegistryJson.Default.RoleSpec)));
+        }
+
+        return new([.. conditions], [.. writes]);
+    }
+}
