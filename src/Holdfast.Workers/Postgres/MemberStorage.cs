@@ -121,7 +121,20 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         if (found.State is not DataDirectoryState.Ready)
             return (found with { Problem = Problem() }, null);
 
-        var (marker, programs) = (Marker!, MemberPrograms.Of(Data, request.Bin));
+        var marker = Marker!;
+        found = found with { SystemId = marker.SystemId, CopyId = marker.CopyId, Major = MemberPrograms.MajorOf(Data) };
+
+        // After a rollback, the role no longer names the programs of the copy that is about to be set aside.
+        if (!found.Kept.IsEmpty && PostgresPrograms.TryFind($"{found.Major}", request.Bin) is null)
+            return (
+                found with
+                {
+                    Problem = $"PostgreSQL {found.Major} is not installed. Install it, or set 'bin'.",
+                },
+                null
+            );
+
+        var programs = MemberPrograms.Of(Data, request.Bin);
         var timelines = Entries(Wal).Select(path => (int)(WalFiles.HistoryOf(Path.GetFileName(path)) ?? 1));
         try
         {
@@ -130,7 +143,16 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
             {
                 var problem =
                     $"The database in '{Data}' was replaced by another. Move it away to have this member cloned again.";
-                return (found with { State = DataDirectoryState.Foreign, Problem = problem }, null);
+                return (
+                    found with
+                    {
+                        State = DataDirectoryState.Foreign,
+                        SystemId = null,
+                        CopyId = null,
+                        Problem = problem,
+                    },
+                    null
+                );
             }
 
             timelines = timelines.Append(control.Checkpoint.Timeline);
@@ -149,9 +171,6 @@ internal sealed class MemberStorage(MemberRequest request) : IDisposable
         return (
             found with
             {
-                SystemId = marker.SystemId,
-                CopyId = marker.CopyId,
-                Major = MemberPrograms.MajorOf(Data),
                 IsOriginal = marker.Step is DirectoryStep.Initialize or DirectoryStep.Adopt,
                 NewestTimeline = timelines.Append(1).Max(),
             },

@@ -73,9 +73,7 @@ public sealed class UsableMemberTests
             (withSlot, "logical slot feed"),
         ];
 
-        Assert.All(cases, one =>
-            Assert.Contains(one.Reason, WhyNoMove(one.Scene), StringComparison.Ordinal)
-        );
+        Assert.All(cases, one => Assert.Contains(one.Reason, WhyNoMove(one.Scene), StringComparison.Ordinal));
         Assert.Null(WhyNoMove(withSlot.Report("b", report => report with { Slots = [feed] })));
     }
 
@@ -110,7 +108,9 @@ public sealed class UsableMemberTests
         StandbyMember[] standbys = [new(N("b"), Copy("b").Id), new(N("c"), null)];
 
         Assert.All(specs, spec =>
-            Assert.IsType<SynchronousStep.Settled>(SynchronousRules.Next(spec, record, new([N("c")], [Link("b")], End), standbys, null))
+            Assert.IsType<SynchronousStep.Settled>(
+                SynchronousRules.Next(spec, record, new([N("c")], [Link("b")], End), standbys, null)
+            )
         );
         Assert.All(specs, spec =>
             Assert.Equal(N("c"), Assert.Single(SynchronousRules.NamesAtPromotion(spec, record, standbys)))

@@ -112,7 +112,7 @@ public sealed class UsableStandbyTests(ThreeDatabaseNodes lab)
         var status = await Database.UntilListedAsync("problems", "the library /opt/needs/autoinc of database postgres");
         Assert.False(status.Member(unfit).Flag("canTakeOver"));
         await Database.SynchronousAsync(except: unfit);
-        Assert.Contains($"{unfit.Name} lacks", await RefusedMoveAsync(unfit), StringComparison.Ordinal);
+        Assert.Contains("it lacks", await RefusedMoveAsync(unfit), StringComparison.Ordinal);
 
         await unfit.ShellAsync(Install);
         await Database.HealthyAsync();
