@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -85,23 +86,32 @@ internal static class DatabaseChanges
     }
 
     /// <summary>The effects that the changed keys alone do not show.</summary>
-    public static IEnumerable<string> Warnings(RoleSpec? before, RoleSpec after)
+    public static IEnumerable<string> Warnings(RoleSpec? before, RoleSpec after, ClusterView view)
     {
-        if (
-            before is null
-            || PostgresSettings.Find(before) is not { } old
-            || PostgresSettings.Find(after) is not { } next
-        )
+        if (PostgresSettings.Find(after) is not { } next)
             yield break;
 
         var name = $"Database {after.Name}";
+        foreach (var parameter in next.Parameters.Keys)
+        {
+            if (
+                LimitFloors.Least(parameter) is > 0 and var least
+                && PostgresParameters.Number(next.Parameters, parameter) < least
+            )
+                yield return $"{name}: {parameter} cannot be below {least}. The database is degraded until you raise it.";
+        }
+
+        if (before is null || PostgresSettings.Find(before) is not { } old)
+            yield break;
+
         if (PostgresParameters.NeedingRestart(old.Parameters, next.Parameters) is { Count: > 0 } parameters)
         {
             yield return $"{name}: changing {string.Join(", ", parameters)} needs a rolling restart. "
                 + "The members restart one at a time, which disconnects their clients.";
         }
 
-        foreach (var parameter in PostgresParameters.LoweredLimits(old.Parameters, next.Parameters))
+        var belowPrimary = LoweredLimits(old, next, view).Select(limit => limit.Key);
+        foreach (var parameter in PostgresParameters.LoweredLimits(old.Parameters, next.Parameters).Union(belowPrimary))
         {
             yield return next.Parameters.ContainsKey(parameter)
                 ? $"{name}: to lower {parameter}, the primary restarts in place before the standbys."

@@ -52,6 +52,7 @@ internal static class DeviceRelations
         var claims = view.ActiveClaims()
             .Where(claim => !replaced.Contains(claim.Role.Role) && view.DeclarationOf(claim) is not null)
             .ToDictionary(claim => claim, view.DeclarationOf);
+        var elsewhere = changed.ExceptBy(roles.Select(role => role.Name), role => role.Name).SelectMany(ClaimsByUuid);
         List<SpecProblem> problems = [];
         foreach (var role in roles)
         {
@@ -62,7 +63,10 @@ internal static class DeviceRelations
                     continue;
                 var claim = new DeviceClaim(role.Name, disk.Name, device, id);
                 claims[claim] = disk;
-                if (DeviceClaimRules.FindConflict(claim, claims.Keys, other => claims[other]) is { } conflict)
+
+                // With a WWID, the UUID on another node may belong to a clone.
+                var others = id.Wwid is null ? claims.Keys.Concat(elsewhere) : claims.Keys;
+                if (DeviceClaimRules.FindConflict(claim, others, claims.GetValueOrDefault) is { } conflict)
                     problems.Add(
                         new(ResourceProperties.PathOf(role, disk, "device"), $"{conflict}; choose another device.")
                     );
@@ -70,6 +74,16 @@ internal static class DeviceRelations
         }
 
         return problems;
+    }
+
+    private static IEnumerable<DeviceClaim> ClaimsByUuid(RoleSpec role)
+    {
+        foreach (var disk in role.Resources.Where(resource => resource.Type == DiskResourceType.TypeName))
+        {
+            var device = disk.RequiredText("device");
+            if (BlockDevices.IsUuid(device, out var uuid))
+                yield return new(role.Name, disk.Name, device, new(null, "", uuid));
+        }
     }
 
     private static bool ShareNodes(RoleSpec one, RoleSpec other) =>

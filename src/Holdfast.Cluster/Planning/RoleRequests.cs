@@ -39,6 +39,8 @@ internal static class RoleRequests
                     $"No other node can run {name}: {string.Join("; ", candidates.Where(c => c.Node != owner))}.", $"'holdfast role explain {name}' shows why.");
         if (chosen.Node == owner) throw NotEligible(name, $"{chosen.Node} already owns {name}.");
         if (!chosen.Eligible) throw NotEligible(name, $"{chosen.Node} cannot run {name}: it {chosen.WhyNot}.");
+        if (chosen.Unreached > view.PingResultOf(owner, name)?.Unreached.Length)
+            throw NotEligible(name, $"{chosen.Node} reaches fewer ping targets of {name} than {owner}, so the role would move back.");
 
         var because = Because.Of("planned-move", $"A move of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
         var next = role.MovingTo(chosen, ChangeKind.PlannedMove).Remembering(because, seen.Wall);

@@ -51,7 +51,11 @@ public static class MemberFitness
         var spec = view.Roles[role].Value.Replication!;
         if ((spec.WhyNeverPromoted(node) ?? view.WhyNotStreaming(role, node) ?? view.WhyUnfit(role, node)) is { } why)
             return why;
-        if (view.ReplayBacklog(role, node) is var backlog && backlog > spec.MaxLagBytes)
+
+        // Members report their positions independently, so either end may be the first to show a backlog.
+        var link = view.PrimaryReportOf(role)?.Standbys.FirstOrDefault(link => link.Node == node);
+        var backlog = Math.Max(view.ReplayBacklog(role, node), link?.FlushLsn - link?.ReplayLsn ?? 0);
+        if (backlog > spec.MaxLagBytes)
         {
             return $"must still replay {ByteSize.Describe(backlog)} of WAL, more than max-lag "
                 + $"({ByteSize.Describe(spec.MaxLagBytes)}); a query there may be blocking replay";

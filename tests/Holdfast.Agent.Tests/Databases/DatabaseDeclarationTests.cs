@@ -169,12 +169,26 @@ public sealed class DatabaseDeclarationTests
         var restarting = Role("parameters: { work_mem: 8MB, Shared_Buffers: 1GB }");
 
         Assert.True(SpecEffects.Between(Role(), restarting).IsInPlace);
-        Assert.Empty(DatabaseChanges.Warnings(Role(), Role("parameters: { work_mem: 8MB }")));
+        Assert.Empty(Warnings("work_mem: 8MB"));
         Assert.Contains(
             "changing shared_buffers needs a rolling restart",
-            Assert.Single(DatabaseChanges.Warnings(Role(), restarting)),
+            Assert.Single(Warnings("work_mem: 8MB, Shared_Buffers: 1GB")),
             StringComparison.Ordinal
         );
+    }
+
+    [Theory]
+    [InlineData("max_connections: 50", "the primary restarts in place")]
+    [InlineData("max_wal_senders: 5", "cannot be below 10")]
+    public void A_limit_that_is_set_for_the_first_time_announces_its_effect(string parameter, string warning) =>
+        Assert.Contains(Warnings(parameter), text => text.Contains(warning, StringComparison.Ordinal));
+
+    [Fact]
+    public void Connections_must_exceed_the_reserved_ones()
+    {
+        Assert.Equal("max_connections", KeyOf(Yaml("parameters: { max_connections: 3 }")));
+        Assert.Equal("max_connections", KeyOf(Yaml("parameters: { max_connections: 9, reserved_connections: 6 }")));
+        Assert.NotNull(Role("parameters: { max_connections: 3, superuser_reserved_connections: 2 }").Replication);
     }
 
     [Theory]
@@ -275,6 +289,13 @@ public sealed class DatabaseDeclarationTests
         var web = Read($"name: web\nresources: {{ {Address} }} }}")[0];
 
         Assert.Equal("address", KeyOf(SpecRelations.Validate([web], [Role($"}}, {Address}"), web])));
+    }
+
+    private static IEnumerable<string> Warnings(string parameters)
+    {
+        var limits = new Dictionary<string, int> { ["max_connections"] = 100 };
+        var view = DatabaseScene.Running().Report("a", report => report with { Limits = limits }).View;
+        return DatabaseChanges.Warnings(Role(), Role($"parameters: {{ {parameters} }}"), view);
     }
 
     private static RoleSpec[] Read(string yaml)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources.Disks;
@@ -5,6 +6,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Holdfast.Store.Tests.Memory;
@@ -46,6 +48,25 @@ public sealed class DeviceClaimTests : IAsyncDisposable
         var roles = new[] { Role("mail", one, "a"), Role("web", other, owner) };
 
         Assert.Equal(isRefused ? 2 : 0, SpecRelations.ValidateAmong(roles).Count);
+    }
+
+    [Fact]
+    public async Task A_path_on_this_node_conflicts_with_its_UUID_in_a_role_of_another_node()
+    {
+        var uuid = Guid.NewGuid();
+        var ext4 = new byte[128 << 10];
+        BinaryPrimitives.WriteUInt16LittleEndian(ext4.AsSpan(0x438), 0xEF53);
+        uuid.ToByteArray(bigEndian: true).CopyTo(ext4, 0x468);
+        using var directory = new TempDirectory();
+        var image = Path.Join(directory.Path, "mail.img");
+        await File.WriteAllBytesAsync(image, ext4);
+        var (mail, view) = (Role("mail", image, "a"), (await FeedAsync()).Current!.View);
+
+        Assert.Single(await CheckAsync(uuid));
+        Assert.Empty(await CheckAsync(Guid.NewGuid()));
+
+        Task<List<SpecProblem>> CheckAsync(Guid other) =>
+            DeviceRelations.CheckOnNodeAsync([mail], [mail, Role("web", $"UUID={other}", "c")], view, default);
     }
 
     [Fact]

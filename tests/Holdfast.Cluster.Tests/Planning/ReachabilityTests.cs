@@ -74,6 +74,16 @@ public sealed class ReachabilityTests
         Assert.Equal(N("b"), With(preferred, ("a", 0), ("b", 0)).Decided("web").Target);
     }
 
+    [Fact]
+    public void A_requested_move_to_a_node_that_reaches_less_is_refused()
+    {
+        var scene = With(OnA, ("a", 1), ("b", 2), ("c", 1));
+
+        var error = Assert.Throws<HoldfastException>(() => Planner.PlanMove(scene.View, scene.Seen, R("web"), N("b")));
+        Assert.Equal("node.not-eligible", error.Code);
+        Assert.Equal(N("c"), Planner.PlanMove(scene.View, scene.Seen, R("web"), N("c")).Next.Target);
+    }
+
     private static Scene With(Scene scene, params (string Node, int Unreached)[] results) => With(scene, true, results);
 
     private static Scene With(Scene scene, bool outranked, params (string Node, int Unreached)[] results)

@@ -67,6 +67,16 @@ public sealed class UsableMemberTests
         (Scene Scene, string Reason)[] cases =
         [
             (Running().Report("b", report => report with { ReplayLsn = 0 }), "must still replay"),
+            (
+                Running()
+                    .Report("a", report =>
+                        report with
+                        {
+                            Standbys = [.. report.Standbys.Select(link => link with { ReplayLsn = 0 })],
+                        }
+                    ),
+                "must still replay"
+            ),
             (Running().Report("b", report => report with { Findings = NoLocale }), "lacks"),
             (Stalled(Running(), "b"), "has a disk"),
             (Running(Blocking with { NeverPromote = [N("b")] }), "never-promote"),

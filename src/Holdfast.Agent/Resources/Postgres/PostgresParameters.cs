@@ -7,6 +7,8 @@ namespace Holdfast.Agent.Resources.Postgres;
 /// <summary>Which server parameters users may set, and which need a restart.</summary>
 internal static partial class PostgresParameters
 {
+    private const int DefaultSuperuserConnections = 3;
+
     // The parameters with context "postmaster" in versions 13 to 18 that users may set.
     private static readonly FrozenSet<string> ReadAtStart = """
         autovacuum_freeze_max_age autovacuum_max_workers autovacuum_multixact_freeze_max_age autovacuum_worker_slots
@@ -47,6 +49,17 @@ internal static partial class PostgresParameters
             : WhyUnsafe(name, value.Trim().ToLowerInvariant());
     }
 
+    /// <summary>Why no server would start with this <c>max_connections</c>; null if one would, or it is not set.</summary>
+    public static string? WhyTooFewConnections(IReadOnlyDictionary<string, string> parameters)
+    {
+        var reserved =
+            (Number(parameters, "superuser_reserved_connections") ?? DefaultSuperuserConnections)
+            + (long)(Number(parameters, "reserved_connections") ?? 0);
+        return Number(parameters, "max_connections") is { } limit && limit <= reserved
+            ? $"is {limit}; it must exceed the {reserved} reserved connections."
+            : null;
+    }
+
     /// <summary>The parameters that differ and take effect only at a restart. Extensions' parameters are not known.</summary>
     public static IReadOnlyList<string> NeedingRestart(
         IReadOnlyDictionary<string, string> before,
@@ -64,11 +77,11 @@ internal static partial class PostgresParameters
     public static IEnumerable<string> LoweredLimits(
         IReadOnlyDictionary<string, string> before,
         IReadOnlyDictionary<string, string> after
-    ) =>
-        StandbyFloors.Where(name =>
-            int.TryParse(before.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var old)
-            && !(int.TryParse(after.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var next) && next >= old)
-        );
+    ) => StandbyFloors.Where(name => Number(before, name) is { } old && !(Number(after, name) >= old));
+
+    /// <summary>The value of a parameter; null if it is not set to a whole number.</summary>
+    public static int? Number(IReadOnlyDictionary<string, string> parameters, string name) =>
+        int.TryParse(parameters.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var value) ? value : null;
 
     private static string? Alternative(string name) =>
         name switch

@@ -214,6 +214,9 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
                 yield return At($"{Parameters}.{name}", reason);
         }
 
+        if (PostgresParameters.WhyTooFewConnections(_settings.Parameters) is { } shortage)
+            yield return At($"{Parameters}.max_connections", shortage);
+
         // One for each member, a clone and a base backup.
         const string Slots = "max_replication_slots";
         var needed = role.PossibleOwners.Length + 2;

@@ -98,9 +98,8 @@ internal static class UpgradeDatabaseCommand
                 return;
             }
 
-            run.Report.Line(
-                $"Database {name} runs PostgreSQL {upgrade.To} on all members, and its base backup jobs were started."
-            );
+            run.Report.Line($"Database {name} runs PostgreSQL {upgrade.To} on all members.");
+            run.Report.Line("It needs a new base backup. If it has base backup jobs, they were started.");
             run.Report.Line($"If you declare it in a file, set 'bin: {upgrade.Bin}' there.");
             run.Report.Line("Next, run 'vacuumdb --all --analyze-in-stages', and update your extensions.");
             run.Report.Line($"Each member keeps its old copy; see 'holdfast database status {name}'.");
