@@ -64,7 +64,9 @@ public static class SyncServer
         var limits = settings.Limits;
         limits.MaxRequestBodySize = null;
         limits.MinRequestBodyDataRate = limits.MinResponseDataRate = null;
-        limits.KeepAliveTimeout = limits.RequestHeadersTimeout = Timeout.InfiniteTimeSpan;
+
+        // Kestrel's deadline overflows with an infinite timeout, and then expires at its next tick.
+        limits.KeepAliveTimeout = limits.RequestHeadersTimeout = TimeSpan.FromDays(365);
 
         // The connection's window covers every call's, so that a stalled call cannot hold up others or the heartbeat.
         limits.Http2.MaxStreamsPerConnection = WireLimits.MaxStreams;
