@@ -57,7 +57,7 @@ public static partial class StoredSpelling
     private static string Of(string name, string text) =>
         name switch
         {
-            "check-interval" or "duplicate-check" or "owner-timeout" or "ttl" => Duration(text),
+            "check-interval" or "duplicate-check" or "owner-timeout" or "ttl" or "write-timeout" => Duration(text),
             "command-timeout" or "delay" or "full-every" or "jitter" or "late" or "remove-after" => Duration(text),
             "append-only" or "hosts" or "read-only" or "use-network-name" => Boolean(text, "yes", "no"),
             "allow-empty" or "boot" or "key-cache" or "one-file-system" => Boolean(text, "on", "off"),
