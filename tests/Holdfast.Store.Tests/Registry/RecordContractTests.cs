@@ -23,7 +23,7 @@ public sealed class RecordContractTests
         .. typeof(RegistryJson).GetCustomAttributesData().Where(attribute => attribute.AttributeType == typeof(JsonSerializableAttribute)).Select(attribute => (Type)attribute.ConstructorArguments[0].Value!),
     ];
 
-    public static TheoryData<string> EveryPart => [.. Records.SelectMany(Parts).Distinct().Select(type => type.AssemblyQualifiedName!)];
+    public static TheoryData<string> EveryPart => [.. Records.SelectMany(record => Parts(record, [])).Distinct().Select(type => type.AssemblyQualifiedName!)];
 
     [Theory]
     [MemberData(nameof(EveryPart))]
@@ -92,12 +92,12 @@ public sealed class RecordContractTests
         Assert.Equal("format.too-new", error.Code);
     }
 
-    private static IEnumerable<Type> Parts(Type type)
+    private static IEnumerable<Type> Parts(Type type, ImmutableHashSet<Type> enclosing)
     {
-        if (type.IsArray) return Parts(type.GetElementType()!);
-        if (type.IsGenericType) return type.GetGenericArguments().SelectMany(Parts);
-        if (!type.IsClass || type == typeof(string) || !IsOurs(type) || RegistryJson.Default.GetTypeInfo(type)?.Kind != JsonTypeInfoKind.Object) return [];
-        return type.GetProperties().Where(property => property.PropertyType != type).SelectMany(property => Parts(property.PropertyType)).Prepend(type);
+        if (type.IsArray) return Parts(type.GetElementType()!, enclosing);
+        if (type.IsGenericType) return type.GetGenericArguments().SelectMany(argument => Parts(argument, enclosing));
+        if (enclosing.Contains(type) || !type.IsClass || type == typeof(string) || !IsOurs(type) || RegistryJson.Default.GetTypeInfo(type)?.Kind != JsonTypeInfoKind.Object) return [];
+        return type.GetProperties().SelectMany(property => Parts(property.PropertyType, enclosing.Add(type))).Prepend(type);
     }
 
     private static bool IsOurs(Type type) => type.Assembly.GetName().Name!.StartsWith("Holdfast.", StringComparison.Ordinal);
