@@ -25,7 +25,7 @@ public sealed class ConnectionTests : IDisposable
     public async Task The_server_waits_for_a_first_request_that_is_slow_to_arrive()
     {
         await using var served = new ServedFolder(root: _scratch["a"]);
-        await Task.Delay(TimeSpan.FromSeconds(3)); // Kestrel checks its deadlines every second, on the real clock.
+        await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System); // Kestrel checks its deadlines every second.
 
         await served.ConnectAsync(".");
 
