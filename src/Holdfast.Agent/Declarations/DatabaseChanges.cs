@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Agent.Resources.Postgres.Server;
@@ -152,9 +151,8 @@ internal static class DatabaseChanges
     ) =>
         view.ReplicationOf(old.Role) is { } record && view.ReportOf(old.Role, record.Primary.Node)?.Limits is { } limits
             ? limits.Where(limit =>
-                next.Parameters.GetValueOrDefault(limit.Key) is { } text
-                && text != old.Parameters.GetValueOrDefault(limit.Key)
-                && int.TryParse(text, CultureInfo.InvariantCulture, out var wanted)
+                PostgresParameters.Number(next.Parameters, limit.Key) is { } wanted
+                && wanted != PostgresParameters.Number(old.Parameters, limit.Key)
                 && wanted < limit.Value
             )
             : [];

@@ -81,7 +81,7 @@ internal static class DeviceRelations
         foreach (var disk in role.Resources.Where(resource => resource.Type == DiskResourceType.TypeName))
         {
             var device = disk.RequiredText("device");
-            if (BlockDevices.IsUuid(device, out var uuid))
+            if (UuidOf(device) is { } uuid)
                 yield return new(role.Name, disk.Name, device, new(null, "", uuid));
         }
     }
@@ -97,13 +97,18 @@ internal static class DeviceRelations
 
     private static string? GlobalName(string device)
     {
-        const string ByUuid = "/dev/disk/by-uuid/";
         if (IscsiLun.Parse(device) is { } lun)
             return $"{lun.Target}/{lun.Lun}";
-        if (BlockDevices.IsUuid(device, out var uuid))
+        if (UuidOf(device) is { } uuid)
             return uuid.ToUpperInvariant();
-        if (device.StartsWith(ByUuid, StringComparison.Ordinal))
-            return device[ByUuid.Length..].ToUpperInvariant();
         return GlobalPaths.Any(prefix => device.StartsWith(prefix, StringComparison.Ordinal)) ? device : null;
+    }
+
+    private static string? UuidOf(string device)
+    {
+        const string ByUuid = "/dev/disk/by-uuid/";
+        if (BlockDevices.IsUuid(device, out var uuid))
+            return uuid;
+        return device.StartsWith(ByUuid, StringComparison.Ordinal) ? device[ByUuid.Length..] : null;
     }
 }

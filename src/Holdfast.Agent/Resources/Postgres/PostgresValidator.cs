@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster.Naming;
@@ -220,10 +219,7 @@ internal sealed class PostgresValidator(RoleSpec role, ResourceSpec resource)
         // One for each member, a clone and a base backup.
         const string Slots = "max_replication_slots";
         var needed = role.PossibleOwners.Length + 2;
-        if (
-            int.TryParse(_settings.Parameters.GetValueOrDefault(Slots), CultureInfo.InvariantCulture, out var slots)
-            && slots < needed
-        )
+        if (PostgresParameters.Number(_settings.Parameters, Slots) is { } slots && slots < needed)
             yield return At(
                 $"{Parameters}.{Slots}",
                 $"is {slots}; the members and their backups need at least {needed}."

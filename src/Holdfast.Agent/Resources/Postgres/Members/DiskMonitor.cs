@@ -36,8 +36,9 @@ internal sealed class DiskMonitor(Func<Task<string?>> probe)
         _flushed = sample?.Position.Lsn ?? _flushed;
         if (_probe is { IsCompleted: true })
         {
-            // A probe that the leash refused says nothing about the disk.
-            Error = _probe.IsCompletedSuccessfully ? _probe.Result : null;
+            // A probe that the leash refused neither starts a stall nor ends one that an error has proved.
+            if (_probe.IsCompletedSuccessfully)
+                Error = _probe.Result;
             isWritten |= Error is null && sample is not { IsWritingWal: true };
             (_probe, _quietSince) = (null, now);
         }

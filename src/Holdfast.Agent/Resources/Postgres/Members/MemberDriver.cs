@@ -21,13 +21,7 @@ internal sealed class MemberDriver(
     private readonly SlotKeeper _slots = new();
     private readonly RetrySchedule _retry = new(context.Time, TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private readonly RetrySchedule _comparison = new(context.Time, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
-    private (
-        PrimaryTerm Term,
-        Promoter Promoter,
-        PrimaryKeeper Keeper,
-        PasswordKeeper Passwords,
-        Upgrader Upgrader
-    )? _primary;
+    private PrimaryDuties? _primary;
     private SourceServer? _source;
     private Lineage? _lineage;
     private (long SpecRevision, Epoch? Primary) _restartedFor;
@@ -41,7 +35,7 @@ internal sealed class MemberDriver(
     {
         if (term is not null && _primary?.Term != term)
         {
-            _primary = (
+            _primary = new(
                 term,
                 new(member, term, services),
                 new(member, term, services),
@@ -66,7 +60,7 @@ internal sealed class MemberDriver(
             return false;
         }
 
-        if (term is not null && _primary!.Value.Upgrader is { HasOutcome: true } upgrader)
+        if (term is not null && _primary!.Upgrader is { HasOutcome: true } upgrader)
         {
             await upgrader.CommitAsync(view, cancellationToken);
             return true;
@@ -206,12 +200,12 @@ internal sealed class MemberDriver(
                 return false;
             case MemberAction.Promote:
                 await _slots.KeepAsync(view, member, services.Clock.Now, cancellationToken);
-                return await _primary!.Value.Promoter.AdvanceAsync(view, cancellationToken);
+                return await _primary!.Promoter.AdvanceAsync(view, cancellationToken);
             case MemberAction.Resume:
                 _slots.Reset();
-                return await _primary!.Value.Promoter.ResumeAsync(view, member.Resumable!.Value, cancellationToken);
+                return await _primary!.Promoter.ResumeAsync(view, member.Resumable!.Value, cancellationToken);
             case MemberAction.Upgrade:
-                await _primary!.Value.Upgrader.RunAsync(view, cancellationToken);
+                await _primary!.Upgrader.RunAsync(view, cancellationToken);
                 return true;
             case MemberAction.Serve:
                 return await ServeAsync(view, term!, cancellationToken);
@@ -238,7 +232,7 @@ internal sealed class MemberDriver(
 
     private async Task<bool> ServeAsync(MemberView view, PrimaryTerm term, CancellationToken cancellationToken)
     {
-        var (_, _, keeper, passwords, upgrader) = _primary!.Value;
+        var (_, _, keeper, passwords, upgrader) = _primary!;
         var isBusy = await keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
         if (term.IsActive)
         {
@@ -393,4 +387,12 @@ internal sealed class MemberDriver(
         (_problem, _lastEvent) = (null, null);
         _retry.Reset();
     }
+
+    private sealed record PrimaryDuties(
+        PrimaryTerm Term,
+        Promoter Promoter,
+        PrimaryKeeper Keeper,
+        PasswordKeeper Passwords,
+        Upgrader Upgrader
+    );
 }

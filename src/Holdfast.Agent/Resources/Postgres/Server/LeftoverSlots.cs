@@ -6,8 +6,6 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 /// </summary>
 internal sealed class LeftoverSlots(PostgresServerOptions options, SavedState saved, LocalConnection connection)
 {
-    private const int FirstWithStandbyDecoding = 16;
-
     private string? _remembered;
 
     private string Remembered => _remembered ??= saved.Read(SavedState.PrimarySlots) ?? "";
@@ -24,11 +22,8 @@ internal sealed class LeftoverSlots(PostgresServerOptions options, SavedState sa
     {
         foreach (var slot in standby.Slots.Where(slot => slot is { IsActive: false, IsSynchronized: false }))
         {
-            if (
-                standby.Major >= FirstWithStandbyDecoding
-                && !slot.IsFailover
-                && !Remembered.Split(' ').Contains(slot.Name)
-            )
+            // A client or an extension, such as pg_failover_slots, may create its own slots on a standby.
+            if (!slot.IsFailover && !Remembered.Split(' ').Contains(slot.Name))
                 continue;
 
             await connection.ExecuteAsync(

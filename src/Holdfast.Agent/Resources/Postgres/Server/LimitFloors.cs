@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Contracts.Helpers.Postgres;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
@@ -23,8 +22,7 @@ internal sealed class LimitFloors(Func<CancellationToken, Task<ControlData>> rea
         IReadOnlyDictionary<string, int> present
     ) =>
         present.Keys.Where(name =>
-            int.TryParse(parameters.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var wanted)
-            && Math.Max(wanted, Least(name)) < present[name]
+            PostgresParameters.Number(parameters, name) is { } wanted && Math.Max(wanted, Least(name)) < present[name]
         );
 
     public static Dictionary<string, int> ForPrimary(

@@ -148,10 +148,10 @@ internal sealed class ServerSettings(PostgresServerOptions options, RuntimeFiles
         foreach (var (name, floor) in floors)
         {
             var least = Math.Max(floor, LimitFloors.Least(name));
-            var isSet = int.TryParse(parameters.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var wanted);
-            if (isSet && wanted < (configuration.MayLowerLimits ? LimitFloors.Least(name) : least))
+            var wanted = PostgresParameters.Number(parameters, name);
+            if (wanted < (configuration.MayLowerLimits ? LimitFloors.Least(name) : least))
                 problems.Add($"The parameter {name} stays at {least}: it cannot be lower. Set at least {least}.");
-            managed[name] = Math.Max(wanted, least).ToString(CultureInfo.InvariantCulture);
+            managed[name] = Math.Max(wanted ?? 0, least).ToString(CultureInfo.InvariantCulture);
         }
 
         foreach (var (name, value) in configuration.Managed)

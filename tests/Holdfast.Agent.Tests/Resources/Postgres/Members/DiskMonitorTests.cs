@@ -29,6 +29,16 @@ public sealed class DiskMonitorTests
     public void A_probe_does_not_excuse_WAL_that_is_not_flushed() =>
         Assert.Equal(60, StallAfterAMinute(Written, _ => Sample(isWriting: true)));
 
+    [Fact]
+    public void A_refused_probe_neither_starts_nor_ends_a_stall()
+    {
+        var refused = Task.FromException<string?>(new InvalidOperationException());
+        var probes = new Queue<Task<string?>>([Task.FromResult<string?>("Input/output error")]);
+
+        Assert.Equal(0, StallAfterAMinute(refused, _ => Sample()));
+        Assert.Equal(55, StallAfterAMinute(() => probes.TryDequeue(out var next) ? next : refused, _ => Sample()));
+    }
+
     private static ServerSample Sample(long lsn = 0, bool isWriting = false) =>
         new()
         {
@@ -39,9 +49,12 @@ public sealed class DiskMonitorTests
             IsWritingWal = isWriting,
         };
 
-    private static double StallAfterAMinute(Task<string?> probe, Func<int, ServerSample?> sampleAt)
+    private static double StallAfterAMinute(Task<string?> probe, Func<int, ServerSample?> sampleAt) =>
+        StallAfterAMinute(() => probe, sampleAt);
+
+    private static double StallAfterAMinute(Func<Task<string?>> probe, Func<int, ServerSample?> sampleAt)
     {
-        var monitor = new DiskMonitor(() => probe);
+        var monitor = new DiskMonitor(probe);
         for (var second = 0; second <= 60; second++)
         {
             var now = TimeSpan.FromSeconds(second);
