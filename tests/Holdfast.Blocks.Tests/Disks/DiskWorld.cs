@@ -92,7 +92,7 @@ internal sealed class DiskWorld : IAsyncDisposable
         Assert.Equal(Content.Length, actual.CommonPrefixLength(Content));
     }
 
-    /// <summary>Damages one blob in the pack that holds the image's data.</summary>
+    /// <summary>Damages one blob of the image's first mebibyte.</summary>
     public void DamagePack()
     {
         var pack = new DirectoryInfo(Path.Join(Space.Vault, "data"))
@@ -100,7 +100,9 @@ internal sealed class DiskWorld : IAsyncDisposable
             .MaxBy(file => file.Length)!;
         pack.IsReadOnly = false;
         using var stream = pack.OpenWrite();
-        stream.Position = pack.Length / 2;
+
+        // The blobs are in any order, and the short one at the image's end cannot reach this position.
+        stream.Position = 32 << 10;
         stream.Write(new byte[100]);
     }
 
