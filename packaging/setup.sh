@@ -48,7 +48,7 @@ recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/
 # What the tests of shell completion, man pages and released state run, and what builds and boots the package's minimal Debian.
 package_needs=(xz zsh fish mandoc mmdebstrap systemd-nspawn)
 # What the tests of file sync run: ssh, and a file system that ignores case.
-sync_needs=(ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
+sync_needs=(rsync git ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 # What the tests of node deployment run.
 deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server.

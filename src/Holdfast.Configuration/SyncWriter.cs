@@ -48,6 +48,8 @@ public static class SyncWriter
             node.Add("exclude", List(sync.Exclude));
         if (sync.KeepVersions != usual.KeepVersions)
             node.Add("keep-versions", Durations.Format(sync.KeepVersions));
+        if (sync.KeepSize is { } size)
+            node.Add("keep-size", ByteSize.Format(size, "K", "M", "G", "T"));
         if (sync.Brake != usual.Brake)
             node.Add("brake", Brake(sync.Brake));
         if (sync.Locking)

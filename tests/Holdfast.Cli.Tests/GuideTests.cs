@@ -11,6 +11,7 @@ public sealed partial class GuideTests
     [InlineData("getting-started.md")]
     [InlineData("back-up-and-restore-files.md")]
     [InlineData("sync-folders.md")]
+    [InlineData("coming-from-rsync.md")]
     public async Task The_commands_of_a_guide_succeed_as_written(string guide)
     {
         var blocks = BlocksOf(await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", guide)));

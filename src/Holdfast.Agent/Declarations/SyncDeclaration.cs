@@ -126,6 +126,7 @@ internal static class SyncDeclaration
             IsMonitor = isMonitor,
             User = SyncEndpointReader.TakeUser(fields),
             Exclude = [.. fields.TakeList("exclude").Select(pattern => pattern.Text)],
+            KeepSize = fields.TakeParsed<long?>("keep-size", null, ParseSize),
             Brake = ReadBrake(fields, reading),
             Locking = fields.TakeBoolean("locking", false),
         };
@@ -147,6 +148,11 @@ internal static class SyncDeclaration
 
         void Report(string key, string message) => reading.Report(fields.PathOf(key), message, null);
     }
+
+    private static (long?, string?) ParseSize(string text) =>
+        ByteSize.TryParse(text, out var bytes) && bytes >= 1 << 20
+            ? (bytes, null)
+            : (null, $"is '{text}'; it must be a size of at least 1M, such as 50G.");
 
     private static (SyncMode?, string?) ParseMode(string text)
     {

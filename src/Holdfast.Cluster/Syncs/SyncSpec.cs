@@ -45,14 +45,18 @@ public sealed record SyncSpec
     /// <summary>Gets how long overwritten and deleted files are kept.</summary>
     public TimeSpan KeepVersions { get; init; } = TimeSpan.FromDays(30);
 
+    /// <summary>Gets the most bytes of kept versions on one file system; null for a fifth of its size.</summary>
+    [Upgrades.SinceFormat(3)]
+    public long? KeepSize { get; init; }
+
     public SyncBrakeSpec Brake { get; init; } = new();
 
     public bool Locking { get; init; }
 
     public bool Equals(SyncSpec? other) =>
         other is not null
-        && (Mode, IsMonitor, User, KeepVersions, Brake, Locking)
-            == (other.Mode, other.IsMonitor, other.User, other.KeepVersions, other.Brake, other.Locking)
+        && (Mode, IsMonitor, User, KeepVersions, KeepSize, Brake, Locking)
+            == (other.Mode, other.IsMonitor, other.User, other.KeepVersions, other.KeepSize, other.Brake, other.Locking)
         && Endpoints.SequenceEqual(other.Endpoints)
         && Exclude.SequenceEqual(other.Exclude);
 

@@ -28,6 +28,11 @@ public sealed unsafe record Account(string Name, uint UserId, uint[] Groups)
     public static string? NameOfGroup(uint id) =>
         Lookup((entry, buffer, length, found) => LibC.getgrgid_r(id, entry, buffer, length, found))?.Name;
 
+    /// <summary>Returns the ID of a group, or null when there is none of this name.</summary>
+    public static uint? IdOfGroup(string name) =>
+        // In struct group, the ID is where struct passwd has the user's.
+        Lookup((entry, buffer, length, found) => LibC.getgrnam_r(name, entry, buffer, length, found))?.Entry.UserId;
+
     /// <summary>Makes this account the owner of a file or directory.</summary>
     public void Give(string path)
     {

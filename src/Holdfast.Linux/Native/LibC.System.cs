@@ -145,6 +145,9 @@ public static unsafe partial class LibC
     [LibraryImport("libc")]
     internal static partial int getpwuid_r(uint user, NssEntry* entry, byte* buffer, nuint count, NssEntry** result);
 
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    internal static partial int getgrnam_r(string name, NssEntry* entry, byte* buffer, nuint count, NssEntry** result);
+
     [LibraryImport("libc")]
     internal static partial int getgrgid_r(uint group, NssEntry* entry, byte* buffer, nuint count, NssEntry** result);
 

@@ -1,9 +1,7 @@
-using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;
-using Holdfast.Sync.Versions;
 
 namespace Holdfast.Sync.Endpoints;
 
@@ -41,6 +39,12 @@ internal static class Batch
             }
         }
 
+        replica.Read(_ =>
+        {
+            foreach (var volume in items.GroupBy(item => item.Volume))
+                LimitVersions(replica, volume);
+            return true;
+        });
         replica.Refresh([], cancellationToken);
         return items.ConvertAll(item => item.Result!.Value);
     }
@@ -89,19 +93,15 @@ internal static class Batch
         && index.Get(operation.Entry.Path) is { Kind: EntryKind.File, Entry.Hash: not null } row
         && row.Entry.Sequence == operation.ExpectedSequence
         && row.Entry.Size < operation.Entry.Size
-        && MayLease(row)
+        && VersionReservation.MayLease(row)
         && (!row.IsRacy || row.Entry.Size <= PathExaminer.MaxVerifiedSize)
             ? row.Entry
             : null;
 
-    // Only root and a file's owner can take the lease that reveals its writers.
-    private static bool MayLease(IndexRow row) => Environment.IsPrivilegedProcess || row.OnDisk.Uid == LibC.geteuid();
-
     private static void Apply(Replica replica, PathExaminer examiner, Stager stager, List<BatchItem> items)
     {
         var index = examiner.Index;
-        MarkRun(replica, items);
-        ReserveVersions(replica, index, items);
+        new VersionReservation(replica, index).Reserve(items);
         IntentJournal.Write(index, items.Where(item => item.Result is null));
 
         using var applier = new OperationApplier(replica, examiner, stager);
@@ -116,18 +116,34 @@ internal static class Batch
         IntentJournal.Clear(index);
     }
 
-    private static void MarkRun(Replica replica, List<BatchItem> items)
+    private static void LimitVersions(Replica replica, IGrouping<SyncPath, BatchItem> volume)
     {
-        var changes = items.FindAll(item => item is { Result: null, Operation.Kind: not OperationKind.SetMetadata });
+        var refused = volume.Where(item => item.Result?.Outcome == OperationOutcome.NoSpace).ToList();
+        if (refused.Count == 0 && volume.All(item => item.Slot is null && item.Staged is null))
+            return;
         try
         {
-            if (changes.Count > 0)
-                replica.Keeper.MarkRun();
+            var needed = refused.Select(item => item.Entry.Size).DefaultIfEmpty().Min();
+            if (replica.Quota.Enforce(volume.Key, needed) is not { } warning)
+                return;
+
+            // The session tries these again, now that there is room.
+            foreach (var item in refused)
+                item.Result = new(OperationOutcome.Stale);
+            if (
+                volume.FirstOrDefault(item =>
+                    item.Result is { Outcome: OperationOutcome.Applied or OperationOutcome.Stale, Problem: null }
+                ) is
+                { } carrier
+            )
+                carrier.Result = carrier.Result!.Value with { Problem = warning };
+            else
+                replica.Options.OnWarning?.Invoke(warning);
         }
         catch (LinuxError error)
         {
-            foreach (var item in changes)
-                item.Result = SyncProblems.Failed(SyncProblems.RunNotMarked(error));
+            if (replica.Once(SyncProblems.VersionsUnmeasured(replica.Root.Name, error)) is { } warning)
+                replica.Options.OnWarning?.Invoke(warning);
         }
     }
 
@@ -141,72 +157,5 @@ internal static class Batch
             examiner.Examine(conflict);
         if (item.Result?.Outcome == OperationOutcome.NotEmpty)
             replica.AddNewDirectory(item.Path);
-    }
-
-    private static void ReserveVersions(Replica replica, FileIndex index, List<BatchItem> items)
-    {
-        if (replica.Options.KeepVersionsDays == 0)
-            return;
-        Dictionary<SyncPath, List<EntryMetadata>> ancestors = [];
-        var displacing = items
-            .Where(item =>
-                item
-                    is {
-                        Result: null,
-                        IsAppend: false,
-                        Operation: { ExpectedSequence: > 0, ConflictPath: null, Kind: not OperationKind.SetMetadata }
-                    }
-            )
-            .Where(item => index.Get(item.Path)?.Kind is EntryKind.File or EntryKind.Symlink)
-            .ToList();
-        var moving = items.FindAll(item =>
-            item is { Result: null, Staged: not null, Operation.Kind: OperationKind.Move }
-        );
-        try
-        {
-            // The content lives on in the copy, unless an undetected writer has the origin open.
-            moving.RemoveAll(item => MayLease(item.Origin!) && IsNative(index.VolumeOf(item.Origin!.Path)));
-            var slots = replica.Keeper.Reserve([
-                .. displacing.Select(item => Describe(item.Path, item.Operation.Kind == OperationKind.Delete)),
-                .. moving.Select(item => Describe(item.Origin!.Path, wasDeleted: true)),
-            ]);
-            foreach (var (item, slot) in displacing.Zip(slots))
-                item.Slot = slot;
-            foreach (var (item, slot) in moving.Zip(slots.Skip(displacing.Count)))
-                item.OriginSlot = slot;
-        }
-        catch (LinuxError error)
-        {
-            foreach (var item in displacing.Concat(moving))
-                item.Result = SyncProblems.ResultOf(error);
-        }
-
-        bool IsNative(SyncPath volume)
-        {
-            using var top = replica.Root.OpenDirectory(volume);
-            return VolumeStat.Of(top).IsNative;
-        }
-
-        VersionRecord Describe(SyncPath path, bool wasDeleted) =>
-            new(
-                path,
-                index.VolumeOf(path),
-                wasDeleted,
-                ancestors.GetValueOrDefault(path.Parent)
-                    ?? (ancestors[path.Parent] = [.. path.Ancestors().Select(AccessOf)])
-            );
-
-        // With an ACL, the group bits are its mask. A restore sets no ACL, and must not give them to the group.
-        EntryMetadata AccessOf(SyncPath directory)
-        {
-            const uint GroupBits = 0b000_111_000;
-            var metadata = index.Get(directory)?.OnDisk ?? new() { Mode = OwnDirectory.DirectoryMode };
-            return metadata.Attributes.Any(attribute => attribute.Name == MetadataReader.AccessAcl)
-                ? metadata with
-                {
-                    Mode = metadata.Mode & ~GroupBits,
-                }
-                : metadata;
-        }
     }
 }

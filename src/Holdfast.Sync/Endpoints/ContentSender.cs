@@ -10,7 +10,8 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Sync.Endpoints;
 
 /// <summary>
-/// Reads files to hash or send them. A read counts only if the file matched its row before and after.
+/// Reads files to hash or send them. A read counts if the file matched its row before and after. A growing file
+/// never does, so its old length is read a second time, and counts if the hash is the same.
 /// </summary>
 internal sealed class ContentSender(Replica replica, CancellationToken cancellationToken)
 {
@@ -22,7 +23,9 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
     public void Hash(IReadOnlyList<SyncPath> paths)
     {
         var rows = GetFiles(paths).OfType<IndexRow>().Where(row => row.Entry.Hash is null).ToList();
-        BlockingWork.Map(rows, row => Read(row, file => ContentDigest.Of(file, row.Entry.Size, cancellationToken)));
+        BlockingWork.Map(rows, row =>
+            Read(row, row.Entry.Size, (file, _) => ContentDigest.Of(file, row.Entry.Size, cancellationToken))
+        );
         Record();
     }
 
@@ -32,14 +35,16 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
         Span<byte> digest = stackalloc byte[BlobId.Length];
         foreach (var (request, row) in requests.Zip(GetFiles(requests.Select(request => request.File.Path))))
         {
-            if (row?.Entry.Sequence != request.File.Sequence)
+            // The row of a growing file may have moved on since the plan.
+            var size = row?.Entry.Sequence == request.File.Sequence ? row.Entry.Size : request.Size;
+            if (row is null || (row.Entry.Sequence != request.File.Sequence && !(size > 0 && size < row.Entry.Size)))
             {
                 writer.EndFile(RecordKind.Stale, []);
                 continue;
             }
 
             using var signature = request.Signature.IsEmpty ? null : new Signature(request.Signature);
-            var reading = Read(row, file => encoder.Encode(file, row.Entry.Size, signature, () => Matches(file, row)));
+            var reading = Read(row, size, (file, proceeds) => encoder.Encode(file, size, signature, proceeds));
             if (reading is { Hash: { } hash, Contradicts: false })
             {
                 hash.CopyTo(digest);
@@ -70,32 +75,52 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
                 .ToList()
         );
 
-    private Reading Read(IndexRow row, Func<Descriptor, BlobId?> read)
+    private Reading Read(IndexRow row, long size, Func<Descriptor, Func<bool>, BlobId?> read)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var reading = new Reading(row);
+        var reading = new Reading(row, size);
         try
         {
             using var file = replica.Root.TryOpenFile(row.Path);
-            if (file is not null && Matches(file, row))
-            {
-                if (row.Entry.Size > MaxRacySize)
-                    cancellationToken.WaitHandle.WaitOne(RacyFiles.Remaining(row.Stat.Changed, replica.Time));
-                var isRacy = RacyFiles.IsRacy(row.Stat.Changed, replica.Time);
-
-                // After this, a write through a memory mapping changes the timestamps again.
-                file.BeginWriteBack();
-                if (read(file) is { } hash && Matches(file, row))
-                    reading = new(row, hash, isRacy);
-            }
+            if (file is not null && (reading = Read(file, reading, read)).Hash is null)
+                replica.GrowingFiles.Observe(row.Path, file);
         }
         catch (LinuxError error)
         {
-            reading = new(row, Error: error.IsVanished ? null : error);
+            reading = new(row, size, Error: error.IsVanished ? null : error);
         }
 
         _readings.Enqueue(reading);
         return reading;
+    }
+
+    private Reading Read(Descriptor file, Reading reading, Func<Descriptor, Func<bool>, BlobId?> read)
+    {
+        var (row, size) = (reading.Row, reading.Size);
+        if (!Proceeds())
+            return reading;
+        if (size > MaxRacySize)
+            cancellationToken.WaitHandle.WaitOne(RacyFiles.Remaining(row.Stat.Changed, replica.Time));
+        var isRacy = RacyFiles.IsRacy(row.Stat.Changed, replica.Time);
+
+        // After this, a write through a memory mapping changes the timestamps again.
+        file.BeginWriteBack();
+        return read(file, Proceeds) is { } hash && (IsUnchanged() || IsPrefix(hash))
+            ? reading with
+            {
+                Hash = hash,
+                IsRacy = isRacy,
+            }
+            : reading;
+
+        bool Proceeds() => IsUnchanged() || IsGrowing();
+
+        bool IsUnchanged() => size == row.Entry.Size && Matches(file, row);
+
+        bool IsGrowing() =>
+            DiskStat.Of(file).Identity.Size > size && replica.GrowingFiles.IsGrowing(row.Path, file, size);
+
+        bool IsPrefix(BlobId hash) => ContentDigest.Of(file, size, cancellationToken) == hash && IsGrowing();
     }
 
     private void Record()
@@ -128,18 +153,27 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
             return;
         }
 
+        if (reading.Size != row.Entry.Size)
+            return;
+
         var updated = row with { Entry = row.Entry with { Hash = reading.Hash }, IsRacy = reading.IsRacy };
         if (row.Entry.Hash is { } known && known != reading.Hash)
-            index.Append(row, updated.AsChanged(), isChange: true);
+            index.Append(row, updated.AsChanged(row.Entry, hasSameContent: false), isChange: true);
         else if (row.Entry.Hash is null || row.IsRacy != reading.IsRacy)
             index.Put(row, updated);
         if (reading.IsRacy)
             replica.Recheck(path);
     }
 
-    private sealed record Reading(IndexRow Row, BlobId? Hash = null, bool IsRacy = false, LinuxError? Error = null)
+    private sealed record Reading(
+        IndexRow Row,
+        long Size,
+        BlobId? Hash = null,
+        bool IsRacy = false,
+        LinuxError? Error = null
+    )
     {
         /// <summary>Gets whether the content changed although the stat identity did not.</summary>
-        public bool Contradicts => Row.Entry.Hash is { } known && known != Hash;
+        public bool Contradicts => Size == Row.Entry.Size && Row.Entry.Hash is { } known && known != Hash;
     }
 }

@@ -49,6 +49,8 @@ internal sealed class Displacer(Replica replica, FileIndex index, Stager stager)
 
         if (conflict is null && slot is null)
             aside.Discard();
+        else if (conflict is null)
+            replica.Quota.Add(volume, current.Entry.Size);
         return true;
     }
 

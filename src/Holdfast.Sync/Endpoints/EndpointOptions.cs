@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Selecting;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Sync.Endpoints;
@@ -20,6 +21,21 @@ public sealed record EndpointOptions
 
     /// <summary>Gets further exclude patterns, which ignore case.</summary>
     public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
+
+    /// <summary>Gets the session's selection, so that a scan can skip what it will ignore.</summary>
+    public PathSelection? Selection { get; init; }
+
+    /// <summary>Gets whether a source excludes the contents of mount points, and a destination marks them.</summary>
+    public bool OneFileSystem { get; init; }
+
+    /// <summary>Gets whether a source keeps its index in <see cref="CacheDirectory"/> although it could be written.</summary>
+    public bool PrefersCache { get; init; }
+
+    /// <summary>Gets whether a description has <see cref="EndpointDescription.Histories"/>.</summary>
+    public bool ListsHistories { get; init; }
+
+    /// <summary>Gets the most bytes of kept versions on one file system. The default is a fifth of its size.</summary>
+    public long? KeepVersionsSize { get; init; }
 
     /// <summary>Gets how long overwritten and deleted files are kept. With 0, none is.</summary>
     public int KeepVersionsDays

@@ -182,7 +182,9 @@ internal static class IntentJournal
     {
         writer.Write((byte)intent.Step);
         RowCodec.WriteBytes(writer, intent.Row.Path.Bytes);
-        RowCodec.Write(writer, intent.Row);
+
+        // Rows follow each other here, so an older build could not skip the versions of their parts.
+        RowCodec.Write(writer, intent.Row with { Entry = intent.Row.Entry with { Parts = default } });
         writer.Write7BitEncodedInt64(intent.Expected);
         writer.Write(intent.IsResolution);
         RowCodec.WriteBytes(writer, intent.Staged);

@@ -207,6 +207,11 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     private SyncEntry Present(FileIndex index, IndexRow row) =>
         Opened.Replica.Filter.Excludes(row.Path) ? new() { Path = row.Path, Kind = EntryKind.Excluded }
         : index.UnknownAncestor(row.Path) is { } problem ? row.AsUnknown(problem)
+        : _options.OneFileSystem && Request.Writable && (row.IsMount || !index.VolumeOf(row.Path).IsRoot)
+            ? row.ToEntry() with
+            {
+                IsOnOtherFileSystem = true,
+            }
         : row.ToEntry();
 
     private async Task SendAsync(

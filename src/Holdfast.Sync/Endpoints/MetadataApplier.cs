@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
 using Holdfast.Vault.Trees;
 
@@ -24,8 +25,8 @@ internal static unsafe class MetadataApplier
     {
         SyncProblem? lost = null;
         var mode = SetOwner(file, wanted, ref lost);
-        if (wanted.Attributes.Count > 0)
-            SetAttributes(file, wanted, EntryMetadata.None, ref lost);
+        if (wanted.Attributes.Count > 0 && !SetAttributes(file, wanted, EntryMetadata.None, ref lost))
+            mode = WithoutAcl(mode, wanted);
         Check(LibC.fchmod(file.Number, mode), "the mode", ref lost);
         var times = stackalloc long[4];
         Location.FillTimes(times, wanted.ModifiedNanoseconds);
@@ -50,7 +51,8 @@ internal static unsafe class MetadataApplier
             // Only who may write a file may change its user attributes.
             if (current.Attributes.Count + wanted.Attributes.Count > 0 && !Environment.IsPrivilegedProcess)
                 _ = SetMode(file, stat.Mode | 0b010_000_000);
-            SetAttributes(file, wanted, current, ref lost);
+            if (!SetAttributes(file, wanted, current, ref lost))
+                mode = WithoutAcl(mode, wanted);
             Check(SetMode(file, mode), "the mode", ref lost);
         }
 
@@ -78,16 +80,22 @@ internal static unsafe class MetadataApplier
         return wanted.Mode & ~(stat.Uid == wanted.Uid ? 0 : SetUid) & ~(stat.Gid == wanted.Gid ? 0 : SetGid);
     }
 
-    private static void SetAttributes(
+    // With an ACL, the group bits are its mask, and entries can deny what the mode allows.
+    private static uint WithoutAcl(uint mode, EntryMetadata wanted) =>
+        (mode & ~PosixAcl.PermissionBits) | PosixAcl.Of(wanted).ModeWithoutAcl;
+
+    // Returns false if the access ACL was lost.
+    private static bool SetAttributes(
         Descriptor file,
         EntryMetadata wanted,
         EntryMetadata current,
         ref SyncProblem? lost
     )
     {
+        var keepsAcl = true;
         fixed (byte* path = LinuxPath.Of(Location.ProcPath(file)).Terminated)
         {
-            foreach (var old in current.Attributes.Where(old => wanted.Attributes.All(other => other.Name != old.Name)))
+            foreach (var old in current.Attributes.Where(old => wanted.Find(old.Name) is null))
             {
                 fixed (byte* name = LinuxPath.Of(old.Name).Terminated)
                     Check(LibC.removexattr(path, name), Describe(old), ref lost);
@@ -101,14 +109,15 @@ internal static unsafe class MetadataApplier
                     byte* name = LinuxPath.Of(attribute.Name).Terminated,
                         value = attribute.Value
                 )
-                    Check(
-                        LibC.setxattr(path, name, value, (nuint)attribute.Value.Length, 0),
-                        what,
-                        ref lost,
-                        isAttribute: true
-                    );
+                {
+                    var result = LibC.setxattr(path, name, value, (nuint)attribute.Value.Length, 0);
+                    keepsAcl &=
+                        Check(result, what, ref lost, isAttribute: true) || attribute.Name != PosixAcl.AccessName;
+                }
             }
         }
+
+        return keepsAcl;
     }
 
     private static string Describe(ExtendedAttribute attribute) =>

@@ -1,6 +1,7 @@
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
 using Holdfast.Sync.Versions;
 
@@ -103,7 +104,7 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             return Stale;
         if (row.Entry.Metadata == entry.Metadata)
         {
-            var adopted = row with { Entry = row.Entry with { Version = entry.Version } };
+            var adopted = row with { Entry = row.Entry with { Version = entry.Version, Parts = entry.Parts } };
             return Applied(examiner.Index.Append(row, adopted, item.Operation.IsResolution));
         }
 
@@ -244,10 +245,25 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
             return replacement?.TryMoveTo(target) ?? true;
         }
 
+        if (
+            item.Operation.ConflictPath is not null
+            && (current.Kind, item.Entry.Kind) is (EntryKind.File, EntryKind.File)
+        )
+            RestrictConflictCopy(target, current, item.Entry.Metadata);
         if (!_displacer.MoveAside(item, current, target, item.Slot, item.Operation.ConflictPath, replacement))
             return false;
         _recorder.Links.Note(current);
         return true;
+    }
+
+    // It is another version of the same document, and reaches every endpoint.
+    private static void RestrictConflictCopy(Location file, IndexRow row, EntryMetadata limit)
+    {
+        if (!Environment.IsPrivilegedProcess)
+            limit = limit with { Uid = row.OnDisk.Uid, Gid = row.OnDisk.Gid };
+        var restricted = AccessIntersection.Restrict(row.OnDisk, limit);
+        if (restricted != row.OnDisk)
+            MetadataApplier.Apply(file, row.Stat.Inode, restricted);
     }
 
     private SyncProblem? Thin(BatchItem item, IndexRow? displaced) =>

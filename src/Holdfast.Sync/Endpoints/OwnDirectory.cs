@@ -26,6 +26,8 @@ internal static class OwnDirectory
                 MakePrivate(directory);
             if (created)
                 FileSync.Flush(parent);
+            if (names[0] == Top)
+                HideFromGit(directory);
             return names.Length == 1 ? directory : Ensure(directory, names[1..]);
         }
         catch
@@ -68,6 +70,24 @@ internal static class OwnDirectory
     {
         using var listing = new Location(directory, "."u8).OpenDirectory();
         return DirectoryListing.Read(listing).Select(name => new Location(directory, ByteText.Encode(name)));
+    }
+
+    // Kept versions include files that were deleted on purpose, or that the project ignores.
+    private static void HideFromGit(Descriptor top)
+    {
+        var ignore = new Location(top, ".gitignore");
+        try
+        {
+            if (ignore.TryStat() is { Identity.Size: > 0 })
+                return;
+            ignore.Unlink();
+            using var file = ignore.Open(LibC.WriteOnly | LibC.Create | LibC.Exclusive, FileMode);
+            file.Write("*\n"u8, 0);
+        }
+        catch (LinuxError error) when (error.Number is Errno.Exists or Errno.NoSpace or Errno.QuotaExceeded)
+        {
+            // A full disk must not stop deletions. The next call tries again.
+        }
     }
 
     // Files are staged here, and must inherit neither a default ACL nor a setgid group. A recursive chmod or setfacl

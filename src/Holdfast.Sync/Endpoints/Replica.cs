@@ -26,10 +26,13 @@ internal sealed partial class Replica : IAsyncDisposable
 
     private Replica(EndpointOptions options, OpenRequest request)
     {
-        (Options, SyncId, Filter) = (options, request.SyncId, new(options.Excludes, options.ExcludesIgnoringCase));
+        (Options, SyncId) = (options, request.SyncId);
+        var filter = new SyncFilter(options.Excludes, options.ExcludesIgnoringCase) { Selection = options.Selection };
         _storage = new(options, request);
+        Filter = options.OneFileSystem && !request.Writable ? filter.StayingOn(Root.Stat.Device) : filter;
         (_epoch, _published, _closed) = (_storage.Epoch, new(_storage.Index.State), new(() => Task.Run(CloseAsync)));
         Keeper = new(Root, options.KeepVersionsDays, Time, VersionKeeper.NewRun());
+        Quota = new(Root, options.KeepVersionsSize);
         NestedRoots = new(Root, SyncId);
     }
 
@@ -52,6 +55,11 @@ internal sealed partial class Replica : IAsyncDisposable
 
     /// <summary>Gets the keeper of displaced files. Use it under the lock.</summary>
     public VersionKeeper Keeper { get; }
+
+    /// <summary>Gets the size limit of kept versions. Use it under the lock.</summary>
+    public VersionQuota Quota { get; }
+
+    public GrowingFiles GrowingFiles { get; } = new();
 
     public NestedRoots NestedRoots { get; }
 

@@ -44,6 +44,8 @@ internal static class RootDescriber
                 Lineage = [.. PathParts.SelfAndAncestors(nearest).Select(path => Identify(boot, path))],
                 Account = Account.NameOfUser(user) ?? user.ToString(CultureInfo.InvariantCulture),
                 Exists = exists,
+                IsFile = exists && DiskStat.Of(directory).Kind == EntryKind.File,
+                Histories = canRead && options.ListsHistories ? SyncHistories.List(directory) : [],
                 RootMetadata = canRead ? MetadataReader.Read(self, self.Stat()) : null,
                 CanRead = canRead,
                 CanWrite =

@@ -15,6 +15,8 @@ namespace Holdfast.Sync.Endpoints;
 /// <summary>The directory with one sync's index, epoch and partial files.</summary>
 internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool isInTree) : IDisposable
 {
+    public const string ParentName = "sync";
+
     private const string LockName = "lock";
     private const string EpochName = "epoch";
     private const int EpochFormat = 1;
@@ -27,7 +29,9 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     public bool IsInTree => isInTree;
 
     /// <summary>Gets a number that changes when the state or the tree is copied or restored from a backup.</summary>
-    public long Home => Identify(directory) ^ (Identify(root.Directory) << 1);
+    public long Home => HomeOf(directory, root.Directory);
+
+    public static long HomeOf(Descriptor state, Descriptor root) => Identify(state) ^ (Identify(root) << 1);
 
     public static bool ExistsIn(Descriptor parent, string syncId, string tree = ".")
     {
@@ -70,22 +74,27 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     {
         try
         {
-            return Lock(OwnDirectory.Ensure(root.Directory, OwnDirectory.Top, "sync", request.SyncId), root, true);
+            if (request.Writable || !options.PrefersCache)
+                return Lock(
+                    OwnDirectory.Ensure(root.Directory, OwnDirectory.Top, ParentName, request.SyncId),
+                    root,
+                    true
+                );
         }
-        catch (LinuxError error) when (!request.Writable && IsForbidden(error))
-        {
-            const UnixFileMode Private = (UnixFileMode)OwnDirectory.DirectoryMode;
-            var path = CachePath(root, request.SyncId, options);
-            System.IO.Directory.CreateDirectory(path, Private);
-            return Lock(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), root, false);
-        }
+        catch (LinuxError error) when (!request.Writable && IsForbidden(error)) { }
+
+        const UnixFileMode Private = (UnixFileMode)OwnDirectory.DirectoryMode;
+        var path = CachePath(root, request.SyncId, options);
+        System.IO.Directory.CreateDirectory(path, Private);
+        return Lock(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), root, false);
     }
 
     /// <summary>Opens it without the lock, only to read. Returns null if there is none.</summary>
     public static StateDirectory? TryPeek(TreeRoot root, string syncId, EndpointOptions options)
     {
         if (
-            ExistsIn(root.Directory, syncId)
+            !options.PrefersCache
+            && ExistsIn(root.Directory, syncId)
             && OwnDirectory.TryOpen(root.Directory, PathOf(syncId), LibC.PathOnly) is { } found
         )
             return new(found, root, true);
@@ -158,7 +167,7 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         directory.Dispose();
     }
 
-    private static string PathOf(string syncId) => $"{OwnDirectory.Top}/sync/{syncId}";
+    private static string PathOf(string syncId) => $"{OwnDirectory.Top}/{ParentName}/{syncId}";
 
     private static unsafe bool IsWriteLocked(Descriptor file)
     {

@@ -123,6 +123,49 @@ internal static class SyncProblems
                 + "The oldest, the newest and local edits stay."
         );
 
+    /// <param name="limit">The size limit, if that was the cause; null if the file system was almost full.</param>
+    public static SyncProblem VersionsRemoved(int count, long bytes, long? limit, List<SyncPath> lastCopies)
+    {
+        const int Listed = 5;
+        var cause = limit is { } size
+            ? $"they exceeded their limit of {ByteSize.Describe(size)}"
+            : "the file system is almost full";
+        var text =
+            $"This sync removed {Plural.Of(count, "kept version")} ({ByteSize.Describe(bytes)}) early, because {cause}.";
+        return lastCopies.Count == 0
+            ? new("sync.versions-removed", $"{text} To keep more, add space or raise keep-size.")
+            : new(
+                "sync.last-copy-removed",
+                $"{text} That includes the last copy of {Plural.Of(lastCopies.Count, "deleted file")}: "
+                    + $"{string.Join(", ", lastCopies.Take(Listed))}{(lastCopies.Count > Listed ? ", …" : "")}. "
+                    + "To keep more, add space or raise keep-size."
+            );
+    }
+
+    public static SyncProblem VersionsUnmeasured(string root, LinuxError error) =>
+        new(
+            VersionsGrow.Code,
+            $"The size of the kept versions in {root} cannot be limited ({error.Message}). Check .holdfast/versions."
+        );
+
+    public static SyncProblem VersionsMissing(int count) =>
+        new(
+            "sync.versions-removed",
+            $"{Plural.Of(count, "selected version was", "selected versions were")} removed to free space. Restore from a backup."
+        );
+
+    public static SyncProblem RenamedContentGone(SyncPath movedTo) =>
+        new(
+            VersionNotFound.Code,
+            $"The sync renamed it to {movedTo}, which has been edited or removed since. Look there, or in a backup."
+        );
+
+    public static SyncProblem PrivilegesNotRestored { get; } =
+        new(
+            "sync.metadata-lost",
+            "Its setuid bit, setgid bit or capability was not restored, because it may have been edited since. Check it and set them by hand."
+        );
+
     public static SyncProblem IndexRebuilt(string root, string cause) =>
         new(
             "sync.index-rebuilt",

@@ -42,7 +42,7 @@ internal sealed class TouchedPaths(TreeRoot root)
         _volumes.Clear();
     }
 
-    private void Add(SyncPath path, SyncPath volume)
+    public void Add(SyncPath path, SyncPath volume)
     {
         if (!_volumes.TryGetValue(volume, out var paths))
             _volumes[volume] = paths = [];

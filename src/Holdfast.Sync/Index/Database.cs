@@ -10,11 +10,14 @@ internal sealed class Database : IDisposable
     private readonly sqlite3 _connection;
     private readonly Dictionary<string, sqlite3_stmt> _statements = new(ReferenceEqualityComparer.Instance);
 
-    public Database(string path)
+    /// <param name="isImmutable">Whether to read the file as it is, without a lock and without its log.</param>
+    public Database(string path, bool isImmutable = false)
     {
         SqliteLibrary.Load();
-        const int Flags = raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX;
-        var result = raw.sqlite3_open_v2(path, out _connection, Flags, SqliteLiteralVfs.Name);
+        var (name, flags) = isImmutable
+            ? ($"file:{path}?immutable=1", raw.SQLITE_OPEN_READONLY | raw.SQLITE_OPEN_URI)
+            : (path, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE);
+        var result = raw.sqlite3_open_v2(name, out _connection, flags | raw.SQLITE_OPEN_NOMUTEX, SqliteLiteralVfs.Name);
         if (result == raw.SQLITE_OK)
             return;
         var failure = Failure(result);

@@ -62,6 +62,10 @@ internal sealed partial class FileIndex : IDisposable
             // A killed process may have committed numbers that are not durable yet.
             _log = new Location(directory, LogName).Open(LibC.ReadWrite);
             Commit(durable: true);
+
+            // PeekHome does not read the log.
+            if (format == 0 || WasCopied)
+                _database.Execute("PRAGMA wal_checkpoint");
             FileSync.Flush(directory);
         }
         catch
@@ -72,6 +76,23 @@ internal sealed partial class FileIndex : IDisposable
     }
 
     public bool WasCopied { get; }
+
+    /// <summary>Reads which directory an index was created in, and writes nothing. Returns null if it cannot tell.</summary>
+    public static long? PeekHome(Descriptor directory)
+    {
+        try
+        {
+            using var database = new Database($"{Location.ProcPath(directory)}/{FileName}", isImmutable: true);
+            using var query = database.Prepare("SELECT value FROM state WHERE key = ?1").Bind(1, "home"u8);
+            return query.Step() && query.Bytes(0) is { Length: sizeof(long) } value
+                ? BinaryPrimitives.ReadInt64LittleEndian(value)
+                : null;
+        }
+        catch (IndexException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Discards the rows and cursors and takes a new replica ID.</summary>
     public void Reset()

@@ -40,14 +40,22 @@ internal sealed record IndexRow(SyncEntry Entry)
             Observed = observed == entry.Metadata ? null : observed,
         };
 
-    /// <summary>The row to record for a local change.</summary>
-    public IndexRow AsChanged() =>
-        Observed is not null && Entry.Kind == EntryKind.File
-            ? this with
-            {
-                Entry = Entry with { Metadata = MetadataReader.WithoutUnstoredPrivileges(Entry.Metadata, Observed) },
-            }
-            : this;
+    /// <summary>The row to record for a local change. A part that did not change keeps its version.</summary>
+    public IndexRow AsChanged(SyncEntry? before, bool hasSameContent)
+    {
+        var metadata =
+            Observed is not null && Entry.Kind == EntryKind.File
+                ? MetadataReader.WithoutUnstoredPrivileges(Entry.Metadata, Observed)
+                : Entry.Metadata;
+        var parts =
+            before?.Kind == Entry.Kind
+                ? new PartVersions(
+                    hasSameContent ? before.ContentVersion : default,
+                    metadata.EqualsExceptTime(before.Metadata) ? before.AccessVersion : default
+                )
+                : default;
+        return this with { Entry = Entry with { Metadata = metadata, Parts = parts } };
+    }
 
     /// <summary>The entry as sessions see it.</summary>
     public SyncEntry ToEntry() => Unknown is null ? Entry : AsUnknown(Unknown);

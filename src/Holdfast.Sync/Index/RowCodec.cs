@@ -17,6 +17,9 @@ internal static class RowCodec
         Mount = 8,
         Racy = 16,
         Linked = 32,
+
+        /// <summary>They come last, where release c1d8ed89 ignores them.</summary>
+        Versions = 64,
     }
 
     public static void Write(BinaryWriter writer, IndexRow row)
@@ -28,7 +31,8 @@ internal static class RowCodec
             | (row.Unknown is null ? 0 : Parts.Unknown)
             | (row.IsMount ? Parts.Mount : 0)
             | (row.IsRacy ? Parts.Racy : 0)
-            | (entry.LinkGroup == 0 ? 0 : Parts.Linked);
+            | (entry.LinkGroup == 0 ? 0 : Parts.Linked)
+            | (entry.ContentVersion == entry.Version && entry.AccessVersion == entry.Version ? 0 : Parts.Versions);
         writer.Write((byte)entry.Kind);
         writer.Write((byte)parts);
         writer.Write7BitEncodedInt64(entry.Sequence);
@@ -58,6 +62,12 @@ internal static class RowCodec
             Span<byte> bytes = stackalloc byte[BlobId.Length];
             hash.CopyTo(bytes);
             writer.Write(bytes);
+        }
+
+        if (parts.HasFlag(Parts.Versions))
+        {
+            WriteBytes(writer, entry.Parts.Content.Bytes);
+            WriteBytes(writer, entry.Parts.Access.Bytes);
         }
     }
 
@@ -89,6 +99,9 @@ internal static class RowCodec
             LinkTarget = target,
             Metadata = metadata,
             Hash = parts.HasFlag(Parts.Hash) ? new BlobId(reader.ReadBytes(BlobId.Length)) : null,
+            Parts = parts.HasFlag(Parts.Versions)
+                ? new(VersionVector.FromBytes(ReadBytes(reader)), VersionVector.FromBytes(ReadBytes(reader)))
+                : default,
             LinkGroup = parts.HasFlag(Parts.Linked) ? fileId : 0,
             Problem = kind == EntryKind.Excluded ? SyncProblems.SpecialFile : null,
         };
@@ -117,7 +130,7 @@ internal static class RowCodec
             : throw new EndOfStreamException();
     }
 
-    private static void WriteMetadata(BinaryWriter writer, EntryMetadata metadata)
+    public static void WriteMetadata(BinaryWriter writer, EntryMetadata metadata)
     {
         writer.Write((ushort)metadata.Mode);
         writer.Write7BitEncodedInt((int)metadata.Uid);
@@ -131,7 +144,7 @@ internal static class RowCodec
         }
     }
 
-    private static EntryMetadata ReadMetadata(BinaryReader reader) =>
+    public static EntryMetadata ReadMetadata(BinaryReader reader) =>
         new()
         {
             Mode = reader.ReadUInt16(),

@@ -13,7 +13,8 @@ public readonly record struct ContentBlock(ReadOnlyMemory<byte> Data, long FileB
 
 /// <summary>Asks for a file's content.</summary>
 /// <param name="Signature">What the receiver already has, from <see cref="ISyncEndpoint.SignAsync"/>; may be empty.</param>
-public readonly record struct ContentRequest(EntryReference File, ReadOnlyMemory<byte> Signature)
+/// <param name="Size">The length that the plan saw, which is all that is sent of a growing file; 0 if unknown.</param>
+public readonly record struct ContentRequest(EntryReference File, ReadOnlyMemory<byte> Signature, long Size = 0)
 {
     public const int MaxSignatureLength = 4 << 20;
 }

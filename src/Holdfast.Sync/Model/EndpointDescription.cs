@@ -3,6 +3,12 @@ namespace Holdfast.Sync.Model;
 /// <summary>An endpoint's identity and permissions: the answer to Test Connection.</summary>
 public sealed record EndpointDescription
 {
+    /// <summary>The first revision that can stay on one file system and limit the size of kept versions.</summary>
+    public const int CurrentRevision = 1;
+
+    /// <summary>Gets which optional settings the endpoint's program understands; 0 for release c1d8ed89.</summary>
+    public int Revision { get; init; } = CurrentRevision;
+
     public required string HostName { get; init; }
 
     /// <summary>Gets an ID of the machine that survives reboots, such as a digest of /etc/machine-id.</summary>
@@ -24,6 +30,12 @@ public sealed record EndpointDescription
     public required string Account { get; init; }
 
     public required bool Exists { get; init; }
+
+    /// <summary>Gets whether the root is a regular file, and so cannot be opened.</summary>
+    public bool IsFile { get; init; }
+
+    /// <summary>Gets the IDs of the syncs without a name that have an index of this very directory, not of a copy.</summary>
+    public IReadOnlyList<string> Histories { get; init; } = [];
 
     /// <summary>Gets the root's owner, mode and attributes, if it can be read.</summary>
     public EntryMetadata? RootMetadata { get; init; }

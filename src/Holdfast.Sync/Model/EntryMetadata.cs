@@ -30,6 +30,22 @@ public sealed record EntryMetadata
         (Mode, Uid, Gid, Attributes.Count) == (other.Mode, other.Uid, other.Gid, other.Attributes.Count)
         && (Attributes.Count == 0 || Attributes.Zip(other.Attributes).All(pair => AreEqual(pair.First, pair.Second)));
 
+    /// <summary>The value of an extended attribute, or null.</summary>
+    public byte[]? Find(string name) => Attributes.FirstOrDefault(attribute => attribute.Name == name)?.Value;
+
+    /// <summary>Sets an extended attribute, or removes it if the value is null.</summary>
+    public EntryMetadata With(string name, byte[]? value) =>
+        this with
+        {
+            Attributes =
+            [
+                .. Attributes
+                    .Where(attribute => attribute.Name != name)
+                    .Concat(value is null ? [] : [new(name, value)])
+                    .OrderBy(attribute => attribute.Name, StringComparer.Ordinal),
+            ],
+        };
+
     public override int GetHashCode() => HashCode.Combine(Mode, Uid, Gid, ModifiedNanoseconds);
 
     private static bool AreEqual(ExtendedAttribute a, ExtendedAttribute b) =>

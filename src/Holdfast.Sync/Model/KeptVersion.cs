@@ -1,6 +1,19 @@
 namespace Holdfast.Sync.Model;
 
-/// <summary>A file or symlink that a sync overwrote or deleted, and that can still be restored.</summary>
+/// <summary>What a sync did to a path. The numbers are stored and transmitted.</summary>
+public enum KeptChange
+{
+    /// <summary>It overwrote or deleted it.</summary>
+    Content = 0,
+
+    /// <summary>It gave the file another name. A restore copies it back.</summary>
+    Renamed = 1,
+
+    /// <summary>It changed the mode, the owner or the extended attributes.</summary>
+    Permissions = 2,
+}
+
+/// <summary>A file, symlink or directory as it was before a sync changed it. It can still be restored.</summary>
 public sealed record KeptVersion
 {
     /// <summary>Gets a short printable ID that is unique in the tree.</summary>
@@ -22,6 +35,17 @@ public sealed record KeptVersion
 
     /// <summary>Gets whether it was deleted rather than overwritten.</summary>
     public required bool WasDeleted { get; init; }
+
+    public KeptChange Change { get; init; }
+
+    /// <summary>Gets why it was kept, as users see it.</summary>
+    public string Reason =>
+        Change switch
+        {
+            KeptChange.Renamed => "renamed",
+            KeptChange.Permissions => "permissions",
+            _ => WasDeleted ? "deleted" : "overwritten",
+        };
 
     /// <summary>
     /// Gets whether an older version of the path that the query also selects was restored after this one was kept.

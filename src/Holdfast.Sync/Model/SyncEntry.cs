@@ -12,6 +12,12 @@ public sealed record SyncEntry
     /// <summary>Gets the history. Entries of one path with equal versions have equal content.</summary>
     public VersionVector Version { get; init; }
 
+    public PartVersions Parts { get; init; }
+
+    public VersionVector ContentVersion => Parts.Content.IsEmpty ? Version : Parts.Content;
+
+    public VersionVector AccessVersion => Parts.Access.IsEmpty ? Version : Parts.Access;
+
     /// <summary>
     /// Gets the position in this endpoint's change journal, or 0 if the index has no row. Every change to the row takes
     /// the next number, except one that only stores a hash, a link group or a new stat identity.
@@ -34,6 +40,9 @@ public sealed record SyncEntry
     /// with one name. It means nothing at another endpoint.
     /// </summary>
     public long LinkGroup { get; init; }
+
+    /// <summary>Gets whether it is a mount point or beneath one, at an endpoint that stays on one file system.</summary>
+    public bool IsOnOtherFileSystem { get; init; }
 
     /// <summary>Gets why the entry is <see cref="EntryKind.Unknown"/>, or why a special file is excluded.</summary>
     public SyncProblem? Problem { get; init; }

@@ -39,6 +39,10 @@ internal static class Brake
     private const int MinDeletions = 10;
     private const int MinOverwrites = 100;
 
+    /// <summary>Whether a source that was rebuilt lacks so much that it may be another folder. No minimum applies.</summary>
+    public static bool DistrustsNewSource(BrakeOptions options, Losses planned, long targetFiles) =>
+        planned.Deleted * 100 > targetFiles * options.MaxPercent;
+
     /// <param name="planned">What the plan takes from the target.</param>
     /// <param name="recent">What the target has lost within the window.</param>
     /// <param name="targetFiles">The target's files now.</param>
@@ -57,7 +61,7 @@ internal static class Brake
         var files = targetFiles + recent.Deleted;
         var deleted = planned.Deleted + recent.Deleted;
         var gone = deleted + planned.Emptied + recent.Emptied;
-        var isAll = deleted >= Math.Max(files, MinDeletionsOfAll);
+        var isAll = options.MaxPercent < 100 && deleted >= Math.Max(files, MinDeletionsOfAll);
         if (
             planned.Deleted + planned.Emptied > 0
             && (isAll || gone > options.MaxDeletions || Exceeds(gone, MinDeletions))

@@ -1,6 +1,6 @@
 namespace Holdfast.Sync.Reconciling;
 
-/// <summary>When a sync holds its changes for confirmation. Renames do not count; emptied files count as deleted.</summary>
+/// <summary>When a sync holds its changes for confirmation. Emptied files count as deleted.</summary>
 public sealed record BrakeOptions
 {
     /// <summary>Gets whether the brake applies. False confirms every change in advance.</summary>

@@ -16,6 +16,15 @@ internal enum Verdict : byte
     /// <summary>The target would have to lose a directory under a rule that never deletes.</summary>
     Clash,
 
+    /// <summary>The two sides have different permissions that cannot be combined.</summary>
+    AccessClash,
+
+    /// <summary>The source lacks the path, and a filter rule keeps it and its contents at the destination.</summary>
+    Protected,
+
+    /// <summary>The user named the path, and the source lacks it.</summary>
+    NotFound,
+
     /// <summary>The target differs and stays as it is.</summary>
     Skip,
 
@@ -42,7 +51,17 @@ internal readonly record struct Decision(
     VersionVector Version = default,
     bool IsResolution = false,
     bool KeepsBoth = false
-);
+)
+{
+    /// <summary>Gets the versions of the parts, if <see cref="Version"/> is not the other side's.</summary>
+    public PartVersions Parts { get; init; }
+
+    /// <summary>Gets the metadata that the target gets, if it is not the other side's.</summary>
+    public EntryMetadata? Metadata { get; init; }
+
+    /// <summary>Gets whether neither side's permissions were derived from the other's, so that both are narrowed.</summary>
+    public bool IsAccessConflict { get; init; }
+}
 
 /// <summary>A reason not to let a side's entry be deleted or overwritten.</summary>
 [Flags]

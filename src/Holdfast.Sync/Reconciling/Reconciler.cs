@@ -12,11 +12,13 @@ internal static class Reconciler
     public const long LargeFileSize = 8 << 20;
 
     /// <param name="oneWayEnds">The sequence numbers up to which each journal predates the multi-way rule.</param>
+    /// <param name="lacksOwners">The sides that cannot give files to other owners.</param>
     public static Decision Decide(
         SyncRule rule,
         Pair<SyncEntry> entries,
         Veto veto = Veto.None,
-        Pair<long> oneWayEnds = default
+        Pair<long> oneWayEnds = default,
+        Pair<bool> lacksOwners = default
     )
     {
         var (left, right) = entries;
@@ -28,10 +30,18 @@ internal static class Reconciler
             return new(Verdict.None);
         if (right.Kind == EntryKind.Unknown)
             return new(Verdict.Unknown, Side.Right);
-        if (left.Version == right.Version && HaveSameContent(left, right) != false)
+
+        // A one-way run may have been told to give the destination other owners or modes than the last one.
+        if (
+            left.Version == right.Version
+            && HaveSameContent(left, right) != false
+            && (rule == SyncRule.MultiWay || left.Metadata.EqualsExceptTime(right.Metadata))
+        )
             return new(Verdict.None);
 
-        return rule == SyncRule.MultiWay ? Exchange(entries, veto, oneWayEnds) : Push(rule, left, right, veto);
+        return rule == SyncRule.MultiWay
+            ? Exchange(entries, veto, oneWayEnds, lacksOwners)
+            : Push(rule, left, right, veto);
     }
 
     /// <summary>Compares kind and content. Null means that it depends on a missing hash.</summary>
@@ -59,7 +69,7 @@ internal static class Reconciler
             : Propagate(source, destination, Side.Right);
     }
 
-    private static Decision Exchange(Pair<SyncEntry> entries, Veto veto, Pair<long> oneWayEnds)
+    private static Decision Exchange(Pair<SyncEntry> entries, Veto veto, Pair<long> oneWayEnds, Pair<bool> lacksOwners)
     {
         // Passed on, a tombstone from the one-way history would look like a new deletion to a third endpoint.
         if (!entries.Left.Exists && !entries.Right.Exists && (IsFromOneWay(Side.Left) || IsFromOneWay(Side.Right)))
@@ -67,24 +77,29 @@ internal static class Reconciler
 
         var order = entries.Left.Version.Compare(entries.Right.Version);
         if (order is VersionOrder.Concurrent or VersionOrder.Equal)
-            return Resolve(entries);
+            return Resolve();
 
         var older = order == VersionOrder.Newer ? Side.Right : Side.Left;
         var (incoming, current) = (entries[older.Other()], entries[older]);
         var predatesSwitch = IsFromOneWay(older.Other()) || (IsFromOneWay(older) && incoming.Kind == current.Kind);
         if (predatesSwitch && MayHaveBeenKept(current, incoming))
-            return Resolve(entries);
+            return Resolve();
 
         var hasSurvivors = veto.HasFlag(older == Side.Left ? Veto.LeftContents : Veto.RightContents);
         if (hasSurvivors && current.Kind == EntryKind.Directory && incoming.Kind != EntryKind.Directory)
-            return Resolve(entries);
+            return Resolve();
         if (!veto.HasFlag(Veto.Rejected))
             return Propagate(incoming, current, older);
 
         // The old entry is restored. A directory is never displaced, because its contents would go with it.
         return incoming.Kind == EntryKind.Directory
-            ? Resolve(entries)
+            ? Resolve()
             : new(Verdict.Put, older.Other(), incoming.Version, IsResolution: true);
+
+        Decision Resolve() =>
+            new ConflictResolver(entries, lacksOwners).Resolve(
+                mayOverwrite: !veto.HasFlag(Veto.Rejected) && !IsFromOneWay(Side.Left) && !IsFromOneWay(Side.Right)
+            );
 
         bool IsFromOneWay(Side side) => entries[side].Sequence > 0 && entries[side].Sequence <= oneWayEnds[side];
     }
@@ -109,57 +124,7 @@ internal static class Reconciler
         return new(verdict, target, incoming.Version);
     }
 
-    // Choosing between two states is a new event, so the target advances the merged version. Otherwise two pairs of
-    // endpoints could give one version to different contents.
-    private static Decision Resolve(Pair<SyncEntry> entries)
-    {
-        var (left, right) = entries;
-        var merged = left.Version.Merge(right.Version);
-        var same = HaveSameContent(left, right);
-        if (same == true)
-        {
-            return HaveSameMetadata(left, right)
-                ? new(Verdict.Record, Side.Right, merged)
-                : new(Verdict.Metadata, Loser(CompareMetadata(left, right)), merged, IsResolution: true);
-        }
-
-        // The hash ranks two files, and names the conflict copy.
-        var keepsBoth = left.Exists && right.Exists;
-        return keepsBoth && (LacksHash(left) || LacksHash(right))
-            ? new(Verdict.NeedsHashes)
-            : new(Verdict.Put, Loser(CompareContent(left, right)), merged, IsResolution: true, keepsBoth);
-
-        static Side Loser(int order) => order > 0 ? Side.Right : Side.Left;
-    }
-
-    // A total order that every endpoint computes alike, without a clock.
-    private static int CompareContent(SyncEntry a, SyncEntry b)
-    {
-        return a.Kind != b.Kind ? Rank(a).CompareTo(Rank(b))
-            : a.Kind == EntryKind.Symlink ? a.LinkTarget.Span.SequenceCompareTo(b.LinkTarget.Span)
-            : (a.Size > 0, a.Hash!.Value).CompareTo((b.Size > 0, b.Hash!.Value));
-
-        static int Rank(SyncEntry entry) =>
-            entry.Kind switch
-            {
-                EntryKind.Directory => 3,
-                EntryKind.File => 2,
-                EntryKind.Symlink => 1,
-                _ => 0,
-            };
-    }
-
-    // The content is equal, so nothing is lost either way. The lower mode wins, as it is usually the stricter one.
-    private static int CompareMetadata(SyncEntry a, SyncEntry b)
-    {
-        var order = Key(a.Metadata).CompareTo(Key(b.Metadata));
-        return order != 0 ? order : a.Version.Bytes.SequenceCompareTo(b.Version.Bytes);
-
-        static (long, int, uint, uint, long) Key(EntryMetadata m) =>
-            (-m.Mode, m.Attributes.Count, m.Uid, m.Gid, m.ModifiedNanoseconds);
-    }
-
-    private static bool HaveSameMetadata(SyncEntry a, SyncEntry b) =>
+    public static bool HaveSameMetadata(SyncEntry a, SyncEntry b) =>
         a.Kind switch
         {
             EntryKind.Deleted => true,

@@ -144,7 +144,10 @@ internal sealed partial class EndpointService(ConnectionOptions options) : Wire.
             {
                 foreach (var problem in page.Problems)
                     await responseStream.WriteAsync(new() { Problems = { Encode(problem) } }, token);
-                foreach (var part in WireLimits.Split(page.Versions.Select(Encode)))
+                var known = page.Versions.Where(version =>
+                    request.KnowsChanges || version.Change != KeptChange.Permissions
+                );
+                foreach (var part in WireLimits.Split(known.Select(Encode)))
                     await responseStream.WriteAsync(new() { Items = { part } }, token);
             }
         });

@@ -3,6 +3,7 @@ using Google.Protobuf.Collections;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Selecting;
 
 namespace Holdfast.Sync.Remote;
 
@@ -11,11 +12,29 @@ public sealed record FolderSettings
 {
     private const int MaxPatterns = 100_000;
 
+    // A longer selection does not fit a message. The server then scans everything, and the session selects.
+    private const int MaxSelectionLength = 512 << 10;
+
     public IReadOnlyList<string> Excludes { get; init; } = [];
 
     public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
 
     public int KeepVersionsDays { get; init; } = EndpointOptions.DefaultKeepVersionsDays;
+
+    /// <inheritdoc cref="EndpointOptions.KeepVersionsSize"/>
+    public long? KeepVersionsSize { get; init; }
+
+    /// <inheritdoc cref="EndpointOptions.Selection"/>
+    public PathSelection? Selection { get; init; }
+
+    /// <inheritdoc cref="EndpointOptions.OneFileSystem"/>
+    public bool OneFileSystem { get; init; }
+
+    /// <inheritdoc cref="EndpointOptions.PrefersCache"/>
+    public bool PrefersCache { get; init; }
+
+    /// <summary>Gets whether a server of revision 0 would ignore a setting that changes the result.</summary>
+    public bool NeedsRevision1 => OneFileSystem || KeepVersionsSize is not null;
 
     /// <summary>Gets whether the folder has a lock guard.</summary>
     public bool Locking { get; init; }
@@ -28,6 +47,11 @@ public sealed record FolderSettings
             Excludes = Excludes,
             ExcludesIgnoringCase = ExcludesIgnoringCase,
             KeepVersionsDays = KeepVersionsDays,
+            KeepVersionsSize = KeepVersionsSize,
+            Selection = Selection,
+            OneFileSystem = OneFileSystem,
+            PrefersCache = PrefersCache,
+            ListsHistories = true,
         };
 
     public LockGuardOptions ForLockGuard(string root, Action<string>? warn) =>
@@ -40,27 +64,53 @@ public sealed record FolderSettings
 
     internal static FolderSettings Decode(Wire.Root root)
     {
+        var rules = new FilterRuleList();
+        foreach (var rule in Texts(root.Rules))
+            rules.AddRule(rule);
+        var files = root.Files is { } list ? new FileList(Texts(list.Lines), list.IsRecursive) : null;
         return new()
         {
-            Excludes = Patterns(root.Excludes),
-            ExcludesIgnoringCase = Patterns(root.ExcludesIgnoringCase),
+            Excludes = Texts(root.Excludes),
+            ExcludesIgnoringCase = Texts(root.ExcludesIgnoringCase),
             KeepVersionsDays = root.KeepVersionsDays,
+            KeepVersionsSize = root.HasKeepVersionsSize ? WireLimits.NotNegative(root.KeepVersionsSize) : null,
+            Selection = rules.Rules.Count > 0 || files is not null ? new(rules.Rules, files) : null,
+            OneFileSystem = root.OneFileSystem,
+            PrefersCache = root.PrefersCache,
             Locking = root.Locking,
         };
 
-        static string[] Patterns(RepeatedField<ByteString> patterns) =>
+        static string[] Texts(RepeatedField<ByteString> patterns) =>
             patterns.Count <= MaxPatterns
                 ? [.. patterns.Select(pattern => WireDecoder.Text(pattern, SyncPath.MaxLength))]
                 : throw SyncErrors.InvalidData("there are more than 100,000 exclude patterns");
     }
 
-    internal Wire.Root Encode(string path) =>
-        new()
+    internal Wire.Root Encode(string path)
+    {
+        var root = new Wire.Root
         {
             Path = WireEncoder.EncodeText(path),
             Excludes = { Excludes.Select(WireEncoder.EncodeText) },
             ExcludesIgnoringCase = { ExcludesIgnoringCase.Select(WireEncoder.EncodeText) },
             KeepVersionsDays = KeepVersionsDays,
+            OneFileSystem = OneFileSystem,
+            PrefersCache = PrefersCache,
             Locking = Locking,
         };
+        if (KeepVersionsSize is { } size)
+            root.KeepVersionsSize = size;
+
+        var rules = Selection?.Rules.Select(rule => rule.ToString()).ToList() ?? [];
+        if (rules.Concat(Selection?.Files?.Lines ?? []).Sum(text => text.Length + 8L) > MaxSelectionLength)
+            return root;
+        root.Rules.AddRange(rules.Select(WireEncoder.EncodeText));
+        if (Selection?.Files is { } files)
+            root.Files = new()
+            {
+                Lines = { files.Lines.Select(WireEncoder.EncodeText) },
+                IsRecursive = files.IsRecursive,
+            };
+        return root;
+    }
 }

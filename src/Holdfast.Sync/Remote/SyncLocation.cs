@@ -6,6 +6,7 @@ public sealed record SyncLocation
     private SyncLocation(string? user, string? host, string path)
     {
         var trimmed = path.TrimEnd('/');
+        NamesContents = path.Split('/')[^1] is "" or "." or ".." || (host is not null && path == "~");
         (User, Host, Path) = (
             user,
             host,
@@ -22,6 +23,15 @@ public sealed record SyncLocation
 
     /// <summary>Gets the path without trailing slashes.</summary>
     public string Path { get; }
+
+    /// <summary>Gets whether rsync too takes it for a directory's contents, as with a trailing slash.</summary>
+    public bool NamesContents { get; }
+
+    /// <summary>Gets the directory that contains it.</summary>
+    public SyncLocation Parent => new(User, Host, Path[..(Path.LastIndexOf('/') + 1)]);
+
+    /// <summary>Gets the last component.</summary>
+    public string Name => Path[(Path.LastIndexOf('/') + 1)..];
 
     /// <summary>Treats the text as remote if a colon precedes its first slash.</summary>
     /// <exception cref="HoldfastException"><c>sync.invalid-location</c>.</exception>

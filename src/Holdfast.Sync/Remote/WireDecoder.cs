@@ -67,7 +67,10 @@ internal static class WireDecoder
             MountPoint = description.MountPoint,
             Lineage = List(description.Lineage, Name),
             Account = Name(description.Account),
+            Revision = description.Revision,
             Exists = description.Exists,
+            IsFile = description.IsFile,
+            Histories = List(description.Histories, Name),
             RootMetadata = Decode(description.RootMetadata),
             CanRead = description.CanRead,
             CanWrite = description.CanWrite,
@@ -97,6 +100,11 @@ internal static class WireDecoder
             Path = EntryPath(entry.Path),
             Kind = kind,
             Version = VersionVector.FromBytes(entry.Version.Span),
+            Parts = new(
+                VersionVector.FromBytes(entry.ContentVersion.Span),
+                VersionVector.FromBytes(entry.AccessVersion.Span)
+            ),
+            IsOnOtherFileSystem = entry.IsOnOtherFileSystem,
             Sequence = NotNegative(entry.Sequence),
             Size = NotNegative(entry.Size),
             Hash = Hash(entry.Hash),
@@ -154,7 +162,8 @@ internal static class WireDecoder
     private static ContentRequest Decode(Wire.FileRequest request) =>
         new(
             Decode(request.File ?? throw SyncErrors.InvalidData("a request has no file")),
-            Signature(request.Signature)
+            Signature(request.Signature),
+            NotNegative(request.Size)
         );
 
     private static FileQuery Decode(Wire.Query query)
@@ -175,6 +184,7 @@ internal static class WireDecoder
             WasDeleted = version.WasDeleted,
             Run = Name(version.Run),
             IsUndone = version.IsUndone,
+            Change = Defined((KeptChange)version.Change),
         };
 
     private static EntryReference Decode(Wire.Reference reference) =>

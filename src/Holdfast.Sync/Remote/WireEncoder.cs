@@ -25,6 +25,9 @@ internal static class WireEncoder
             Path = Encode(entry.Path),
             Kind = (int)entry.Kind,
             Version = ByteString.CopyFrom(entry.Version.Bytes),
+            ContentVersion = ByteString.CopyFrom(entry.Parts.Content.Bytes),
+            AccessVersion = ByteString.CopyFrom(entry.Parts.Access.Bytes),
+            IsOnOtherFileSystem = entry.IsOnOtherFileSystem,
             Sequence = entry.Sequence,
             Size = entry.Size,
             Hash = Encode(entry.Hash),
@@ -64,7 +67,12 @@ internal static class WireEncoder
         new() { Items = { results.Select(Encode) } };
 
     public static Wire.FileRequest Encode(ContentRequest request) =>
-        new() { File = Encode(request.File), Signature = Encode(request.Signature) };
+        new()
+        {
+            File = Encode(request.File),
+            Signature = Encode(request.Signature),
+            Size = request.Size,
+        };
 
     public static Wire.Query Encode(FileQuery query) =>
         new()
@@ -106,7 +114,10 @@ internal static class WireEncoder
             MountPoint = description.MountPoint,
             Lineage = { description.Lineage },
             Account = description.Account,
+            Revision = description.Revision,
             Exists = description.Exists,
+            IsFile = description.IsFile,
+            Histories = { description.Histories },
             RootMetadata = Encode(description.RootMetadata),
             CanRead = description.CanRead,
             CanWrite = description.CanWrite,
@@ -116,15 +127,18 @@ internal static class WireEncoder
             LockProblem = description.LockProblem ?? "",
         };
 
-    public static Wire.VersionFilter Encode(VersionQuery query) =>
-        query.Since is { } since
-            ? new()
-            {
-                Path = Encode(query.Path),
-                Since = since.UtcTicks,
-                LastRun = query.LastRun,
-            }
-            : new() { Path = Encode(query.Path), LastRun = query.LastRun };
+    public static Wire.VersionFilter Encode(VersionQuery query)
+    {
+        var wire = new Wire.VersionFilter
+        {
+            Path = Encode(query.Path),
+            LastRun = query.LastRun,
+            KnowsChanges = true,
+        };
+        if (query.Since is { } since)
+            wire.Since = since.UtcTicks;
+        return wire;
+    }
 
     public static Wire.OldVersion Encode(KeptVersion version) =>
         new()
@@ -138,6 +152,7 @@ internal static class WireEncoder
             WasDeleted = version.WasDeleted,
             Run = version.Run,
             IsUndone = version.IsUndone,
+            Change = (int)version.Change,
         };
 
     private static Wire.Xattr Encode(ExtendedAttribute attribute) =>

@@ -38,6 +38,9 @@ internal readonly struct DiskStat(in LibC.Statx stat)
 
     public uint Gid { get; } = stat.Group;
 
+    /// <summary>Gets the bytes that it takes on disk.</summary>
+    public long Allocated { get; } = (long)stat.Blocks * 512;
+
     public uint Links { get; } = stat.Links;
 
     public ulong Device { get; } = FileStat.Number(stat.DeviceMajor, stat.DeviceMinor);

@@ -1,13 +1,13 @@
 using System.Text;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Sync.Scanning;
 
 internal static class MetadataReader
 {
-    public const string AccessAcl = "system.posix_acl_access";
     public const string Capability = "security.capability";
 
     public static EntryMetadata Read(Location location, in DiskStat stat)
@@ -43,7 +43,11 @@ internal static class MetadataReader
         && !attribute.Name.StartsWith("trusted.SGI_ACL_", StringComparison.Ordinal) // XFS's own copy of the ACLs
         && (!attribute.Name.StartsWith("system.", StringComparison.Ordinal) || IsAcl(attribute));
 
-    public static bool IsAcl(ExtendedAttribute attribute) => attribute.Name is AccessAcl or "system.posix_acl_default";
+    public static bool IsAcl(ExtendedAttribute attribute) =>
+        attribute.Name is PosixAcl.AccessName or PosixAcl.DefaultName;
+
+    /// <summary>Whether an attribute holds an ACL that is copied but not understood.</summary>
+    public static bool IsForeignAcl(string name) => name is "security.NTACL" or "security.nfs4acl_ndr";
 
     /// <summary>
     /// Applies to the recorded metadata only what changed on disk, so that an owner, an attribute or a precision that

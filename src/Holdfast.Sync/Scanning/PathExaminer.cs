@@ -174,6 +174,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             return MarkUnknown(path, SyncProblems.Unmounted);
         if (isDirectory && !location.Allows(Location.Read | Location.Search))
             throw LinuxError.Last("open");
+        replica.Filter.Observe(path, stat);
         var mountId = isMount ? IdentifyMount(location, stat) : 0;
         if (
             isMount
@@ -190,7 +191,10 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             location.OpenToRead().Dispose();
 
         var row = Describe(path, old, location, stat) with { MountId = mountId };
-        var isChange = old is null || !IsSameVersion(old, row, location, out row);
+        var hasSameContent = old is not null && HasSameContent(old, row, location, out row);
+        var isChange =
+            !hasSameContent
+            || (row.Kind != EntryKind.Excluded && !old!.Entry.Metadata.EqualsExceptTime(row.Entry.Metadata));
         if (old is not null && !isDirectory)
             DeleteContents(old);
         if (
@@ -204,7 +208,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
 
         row =
             isChange || old!.Unknown is not null
-                ? index.Append(old, isChange ? row.AsChanged() : row, isChange)
+                ? index.Append(old, isChange ? row.AsChanged(old?.Entry, hasSameContent) : row, isChange)
                 : index.Put(old, row);
         if (
             row.Entry.LinkGroup != 0
@@ -233,6 +237,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             Path = path,
             Kind = stat.Kind,
             Version = old?.Entry.Version ?? default,
+            Parts = old?.Entry.Parts ?? default,
             Sequence = old?.Entry.Sequence ?? 0,
             Size = stat.Kind == EntryKind.File ? stat.Identity.Size : 0,
             Metadata = metadata,
@@ -242,8 +247,8 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
         return IndexRow.Of(entry, stat, observed, replica.Root.FileId(stat));
     }
 
-    // Also gives the row the old hash, if the content proves to be the same.
-    private bool IsSameVersion(IndexRow old, IndexRow row, Location location, out IndexRow verified)
+    // The mtime counts as content. Also gives the row the old hash, if the content proves to be the same.
+    private bool HasSameContent(IndexRow old, IndexRow row, Location location, out IndexRow verified)
     {
         verified = row;
         var (before, now) = (old.Entry, row.Entry);
@@ -251,11 +256,10 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             return false;
         switch (now.Kind)
         {
-            case EntryKind.Directory:
-                return before.Metadata.EqualsExceptTime(now.Metadata);
             case EntryKind.Symlink:
-                return before.LinkTarget.Span.SequenceEqual(now.LinkTarget.Span) && before.Metadata == now.Metadata;
-            case EntryKind.Excluded:
+                return before.LinkTarget.Span.SequenceEqual(now.LinkTarget.Span)
+                    && before.Metadata.ModifiedNanoseconds == now.Metadata.ModifiedNanoseconds;
+            case EntryKind.Directory or EntryKind.Excluded:
                 return true;
         }
 
@@ -275,6 +279,6 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
         }
 
         verified = row with { Entry = now with { Hash = before.Hash }, IsRacy = isRacy };
-        return before.Metadata == now.Metadata;
+        return true;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
     private void Merge(SyncPath directory)
     {
-        if (!directory.IsRoot && replica.Filter.Excludes(directory))
+        if (!directory.IsRoot && (replica.Filter.Excludes(directory) || replica.Filter.ExcludesContents(directory)))
             return;
 
         using var rows = RowsBeneath(directory).GetEnumerator();

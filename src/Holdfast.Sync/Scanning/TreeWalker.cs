@@ -98,7 +98,8 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
         {
             if (new Location(level.Directory, bytes).TryStat() is not { } stat)
                 return null;
-            if (stat.Kind == EntryKind.Directory)
+            filter.Observe(path, stat);
+            if (stat.Kind == EntryKind.Directory && !filter.ExcludesContents(path))
                 level.Waiting.Push((name + "/", path));
             return new(path, stat.Identity);
         }

@@ -83,7 +83,11 @@ internal sealed class BrakeCheck(
         // A new index has no tombstones, so only a mirror derives deletions from one.
         var replacement = _roots[target.Other()] == RootChange.None ? 0 : Digest.Of($"root {source.Info.Replica}");
         var isSuspect =
-            _looksUnmounted[target.Other()] || (context.Options.Rule == SyncRule.Mirror && planned.Deleted > 0);
+            _looksUnmounted[target.Other()]
+            || (
+                context.Options.Rule == SyncRule.Mirror
+                && Brake.DistrustsNewSource(context.Options.Brake, planned, destination.State.Files)
+            );
         var recent = _heldWith[target].Total > 0 ? _heldWith[target] : destination.Slot.Losses.Read();
         var reason =
             replacement != 0 && isSuspect && !context.Holds.IsConfirmed(replacement)
@@ -109,11 +113,16 @@ internal sealed class BrakeCheck(
             Files = destination.State.Files,
             Examples =
             [
-                .. items.Where(item => item.Loss != Loss.Directory).Take(MaxExamples).Select(item => item.Path),
+                .. items
+                    .Where(item => item.Loss != Loss.Directory)
+                    .Take(MaxExamples)
+                    .Select(item => (item.MovedFrom ?? item).Path),
             ],
             Since = context.Options.Time.GetUtcNow(),
         };
-        var deletions = items.Where(item => item.Verdict == Verdict.Delete).Select(item => item.Fingerprint);
+        var deletions = items
+            .Where(item => (item.MovedFrom ?? item).Verdict == Verdict.Delete)
+            .Select(item => item.Fingerprint);
         context.Holds.Hold(route, hold, changes, deletions, generation);
         return true;
     }

@@ -37,6 +37,8 @@ internal sealed class CursorStore
             _generation = Math.Max(_generation, loaded[side]?.Generation ?? 0);
         }
 
+        if (context.Options.Transfer is { } transfer)
+            _settings ^= Digest.Of(transfer.Id);
         if (Matching(Side.Left) is { } stored)
             Losses = new(stored.OwnLosses, stored.PeerLosses);
         if (
@@ -55,6 +57,9 @@ internal sealed class CursorStore
 
     /// <summary>Gets the stored <see cref="BrakeCheck.Carried"/>. It also counts under other settings.</summary>
     public Pair<Losses> Losses { get; private set; }
+
+    /// <summary>Gets whether neither index remembers the other.</summary>
+    public bool AreStrangers => Matching(Side.Left) is null && Matching(Side.Right) is null;
 
     public Pair<RootChange> Roots => new(ChangeOf(Side.Left), ChangeOf(Side.Right));
 

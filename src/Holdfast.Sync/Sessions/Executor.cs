@@ -121,8 +121,8 @@ internal sealed class Executor(
             var isStale = (await ApplyAsync([step]))[0].Outcome == OperationOutcome.Stale;
             _ = tasks.StartAsync(async () =>
             {
-                // A file that is being rewritten would otherwise be read again and again without a pause.
-                if (isStale && context.Mode == SessionMode.Watch)
+                // A file that is being written would otherwise be read again and again without a pause.
+                if ((isStale || pending.HasChangedDuringTransfer(step.Path)) && context.Mode == SessionMode.Watch)
                     await Task.Delay(context.Options.RetryDelay, context.Options.Time, tasks.Token);
                 pending.EndTransfer(step.Path);
                 context.Changed.Set();
@@ -183,7 +183,8 @@ internal sealed class Executor(
         var byPath = signed.Select(entry => entry.Path).Zip(signatures).ToDictionary();
         return writes.ConvertAll(step => new ContentRequest(
             step.Incoming.Reference,
-            byPath.GetValueOrDefault(step.Path)
+            byPath.GetValueOrDefault(step.Path),
+            step.Incoming.Size
         ));
     }
 

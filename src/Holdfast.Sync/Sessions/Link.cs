@@ -41,13 +41,15 @@ internal sealed class Link : IDisposable
     private TimeSpan? _retryDue = TimeSpan.Zero;
     private TimeSpan _saveDue;
     private bool _isUnsaved;
+    private bool _isFirstContact;
     private Task _saving = Task.CompletedTask;
 
     public Link(SessionContext context, Route route, Pair<Connection> ends, CursorStore cursors, TaskGroup tasks)
     {
         (_context, _route, _ends, _cursors, _tasks) = (context, route, ends, cursors, tasks);
         _position = cursors.Position;
-        _pending = new(context, route, cursors.Pending);
+        _pending = new(context, route, cursors.Pending.Concat(context.Options.Transfer?.Selection.Files?.Listed ?? []));
+        _isFirstContact = cursors.AreStrangers;
         _outcomes = new(context, route, _pending);
         _executor = new(context, route, ends, _pending, _outcomes, tasks);
         _brake = new(context, route, ends, cursors, _pending);
@@ -134,8 +136,16 @@ internal sealed class Link : IDisposable
 
     private static TimeSpan? Earliest(TimeSpan? a, TimeSpan? b) => a is null || b < a ? b : a;
 
-    private Task<List<PlanItem>> PlanAllAsync() =>
-        new Planner(_context, _ends, _pending).PlanAsync(_position, Sequences, _pending.TakeNext(), _tasks.Token);
+    private Task<List<PlanItem>> PlanAllAsync() => PlanAsync(Sequences, _pending.TakeNext());
+
+    private async Task<List<PlanItem>> PlanAsync(Pair<long> sequences, HashSet<SyncPath> paths)
+    {
+        var plan = await new Planner(_context, _ends, _pending).PlanAsync(_position, sequences, paths, _tasks.Token);
+        if (_isFirstContact)
+            FirstContact.Warn(_context, _ends, plan);
+        _isFirstContact = false;
+        return plan;
+    }
 
     private TimeSpan? NextPass()
     {
@@ -168,7 +178,7 @@ internal sealed class Link : IDisposable
             paths.UnionWith(_route.Failures().Select(failure => failure.Path));
 
         _route.IsIdle = false;
-        var plan = await new Planner(_context, _ends, _pending).PlanAsync(_position, sequences, paths, _tasks.Token);
+        var plan = await PlanAsync(sequences, paths);
         var isHeld = await _brake.HoldsAsync(plan, generation, _tasks.Token);
         if (_brake.Carried != default)
         {

@@ -10,8 +10,8 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
     private readonly Pair<PriorityQueue<long, long>> _echoes = new(new(), new());
     private readonly HashSet<(Side Target, long Group)> _linkGroups = [];
 
-    // Directories that this pass could not create, with the cause if it was a failure.
-    private readonly Dictionary<SyncPath, SyncProblem?> _missingDirectories = [];
+    // Directories that do not exist or lack their permissions yet, with the cause if it was a failure.
+    private readonly Dictionary<SyncPath, SyncProblem?> _unreadyDirectories = [];
 
     // Directories that stay because of one beneath them, which has been reported.
     private readonly HashSet<SyncPath> _keptParents = [];
@@ -24,7 +24,7 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
     {
         lock (_gate)
         {
-            _missingDirectories.Clear();
+            _unreadyDirectories.Clear();
             _keptParents.Clear();
         }
     }
@@ -61,7 +61,7 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
             return false;
         }
 
-        if (EndIfParentIsMissing(item))
+        if (EndIfParentIsUnready(item))
             return false;
         if (!context.IsMesh || route.Slots[item.Target].Claims.TryAdd(item.Path, this))
             return true;
@@ -102,7 +102,7 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
             case OperationOutcome.Stale:
                 if (result.Problem is { } warning)
                     context.Log.Warn(route.Slots[item.Target].Name, item.Path, warning);
-                if (!EndIfParentIsMissing(item))
+                if (!EndIfParentIsUnready(item))
                     Retry(item);
                 break;
 
@@ -164,7 +164,13 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
         if (item.MovedFrom is { } origin && step.Kind != OperationKind.Move)
         {
             pending.Defer(origin.Path);
-            item.MovedFrom = null;
+            (item.MovedFrom, item.Loss) = (null, Loss.None);
+        }
+
+        if (item.NarrowsBothSides)
+        {
+            lock (_gate)
+                _unreadyDirectories[item.Path] = null;
         }
 
         var modified = DateTimeOffset.UnixEpoch.AddTicks(
@@ -204,14 +210,14 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
         End(item);
     }
 
-    private bool EndIfParentIsMissing(PlanItem item)
+    private bool EndIfParentIsUnready(PlanItem item)
     {
         SyncProblem? problem = null;
         lock (_gate)
         {
-            if (_missingDirectories.Count == 0 || item.Verdict != Verdict.Put)
+            if (_unreadyDirectories.Count == 0 || item.Verdict != Verdict.Put)
                 return false;
-            if (!item.Path.Ancestors().Any(parent => _missingDirectories.TryGetValue(parent, out problem)))
+            if (!item.Path.Ancestors().Any(parent => _unreadyDirectories.TryGetValue(parent, out problem)))
                 return false;
         }
 
@@ -232,12 +238,12 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
     {
         if (item.MovedFrom is { } origin)
             pending.Defer(origin.Path);
-        if (item is { Verdict: Verdict.Put, Kind: EntryKind.Directory })
+        if (item is { Verdict: Verdict.Put or Verdict.Metadata, Kind: EntryKind.Directory })
         {
             // A directory that never stops changing fails in the end, and its contents must not wait forever.
             problem ??= pending.IsExhausted(item.Path) ? SessionProblems.KeepsChanging : null;
             lock (_gate)
-                _missingDirectories[item.Path] = problem;
+                _unreadyDirectories[item.Path] = problem;
         }
 
         End(item);

@@ -7,7 +7,7 @@ namespace Holdfast.Sync.Sessions;
 internal readonly record struct Candidate(SyncPath Path, Pair<SyncEntry?> Entries = default, Veto Veto = Veto.None);
 
 /// <summary>Fetches the entries and hashes that the reconciler needs for a batch of paths.</summary>
-internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
+internal sealed class PathComparer(SyncOptions options, Pair<Connection> ends)
 {
     public async Task<Comparison[]> CompareAsync(
         IReadOnlyList<Candidate> candidates,
@@ -24,6 +24,7 @@ internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
             (side, i) => entries[side][i] is null,
             (end, paths) => end.LookupAsync(paths, cancellationToken)
         );
+        var directories = await FindDestinationDirectoriesAsync(candidates, cancellationToken);
         var comparisons = all.Select(Decide).ToArray();
         if (!Array.Exists(comparisons, c => c.Decision.Verdict == Verdict.NeedsHashes))
             return comparisons;
@@ -38,9 +39,25 @@ internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
         Comparison Decide(int i)
         {
             var pair = new Pair<SyncEntry>(entries.Left[i]!, entries.Right[i]!);
+            Verdict? verdict = null;
+            if (options.Transfer is { } transfer)
+                (pair, verdict) = transfer.View(options.Rule, pair, ParentOf(candidates[i].Path));
             var oneWayEnds = new Pair<long>(ends.Left.OneWayEnd, ends.Right.OneWayEnd);
-            return new(pair, Reconciler.Decide(rule, pair, candidates[i].Veto, oneWayEnds));
+            var lacksOwners = new Pair<bool>(!ends.Left.Description.CanSetOwner, !ends.Right.Description.CanSetOwner);
+            return new(
+                pair,
+                verdict is { } given
+                    ? new(given)
+                    : Reconciler.Decide(options.Rule, pair, candidates[i].Veto, oneWayEnds, lacksOwners)
+            );
         }
+
+        // A directory that is yet to be created passes on what it inherits.
+        EntryMetadata? ParentOf(SyncPath path) =>
+            directories is null
+                ? null
+                : path.Ancestors().Select(directories.GetValueOrDefault).FirstOrDefault(found => found is not null)
+                    ?? ends.Right.Description.RootMetadata;
 
         Task FillAsync(
             Func<Side, int, bool> isNeeded,
@@ -55,5 +72,19 @@ internal sealed class PathComparer(SyncRule rule, Pair<Connection> ends)
                         entries[side][i] = entry;
                 })
             );
+    }
+
+    // Returns null unless the destination decides the permissions.
+    private async Task<Dictionary<SyncPath, EntryMetadata>?> FindDestinationDirectoriesAsync(
+        IReadOnlyList<Candidate> candidates,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.Transfer?.Access.Umask is null)
+            return null;
+        var paths = candidates.SelectMany(candidate => candidate.Path.Ancestors()).Distinct();
+        return (await ends.Right.LookupAsync(paths, cancellationToken))
+            .Where(entry => entry.Kind == EntryKind.Directory)
+            .ToDictionary(entry => entry.Path, entry => entry.Metadata);
     }
 }

@@ -145,6 +145,12 @@ internal sealed class PendingPaths(SessionContext context, Route route, IEnumera
         }
     }
 
+    public bool HasChangedDuringTransfer(SyncPath path)
+    {
+        lock (_gate)
+            return _skipped.Contains(path);
+    }
+
     public void EndTransfer(SyncPath path)
     {
         lock (_gate)

@@ -33,7 +33,8 @@ internal sealed record Comparison(Pair<SyncEntry> Entries, Decision Decision)
     public Loss Loss =>
         (Decision.Verdict, Current.Kind) switch
         {
-            _ when !Current.Exists || Decision.IsResolution => Loss.None,
+            // A resolution loses nothing, unless it lets an edit replace content that the target had left alone.
+            _ when !Current.Exists || (Decision.IsResolution && Decision.Parts.Content.IsEmpty) => Loss.None,
             (Verdict.Delete or Verdict.Put, EntryKind.Directory) => Loss.Directory,
             (Verdict.Delete, _) => Loss.Deleted,
             (Verdict.Put, _) when Current.Size > 0 && Reconciler.HaveSameContent(Incoming, Current) != true =>
@@ -62,6 +63,15 @@ internal sealed class PlanItem(Comparison comparison, Veto veto)
 
     public bool KeepsBoth { get; } = comparison.Decision.KeepsBoth;
 
+    /// <summary>Gets whether it deletes a version that the other side had and removed.</summary>
+    public bool FollowsDeletion { get; } =
+        comparison.Decision.Verdict == Verdict.Delete
+        && comparison.Incoming.Version.Includes(comparison.Current.Version);
+
+    /// <summary>Gets whether it narrows a directory that the other side has yet to narrow too.</summary>
+    public bool NarrowsBothSides { get; } =
+        comparison is { Decision.Metadata: not null, Current.Kind: EntryKind.Directory };
+
     public bool TargetExists { get; } = comparison.Current.Exists;
 
     public EntryKind Kind { get; } = Subject(comparison).Kind;
@@ -81,7 +91,7 @@ internal sealed class PlanItem(Comparison comparison, Veto veto)
     /// <summary>Gets or sets what the brake counts.</summary>
     public Loss Loss { get; set; } = comparison.Loss;
 
-    public ulong Fingerprint { get; } = comparison.Loss == Loss.None ? 0 : comparison.Fingerprint;
+    public ulong Fingerprint { get; set; } = comparison.Loss == Loss.None ? 0 : comparison.Fingerprint;
 
     /// <summary>Gets or sets the entries, if the plan had room for them. Otherwise they are read again.</summary>
     public Comparison? Cached { get; set; }

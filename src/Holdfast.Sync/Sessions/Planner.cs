@@ -8,9 +8,11 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
 {
     private const int MaxCached = 2048;
 
-    private readonly PathComparer _comparer = new(context.Options.Rule, ends);
+    private readonly PathComparer _comparer = new(context.Options, ends);
     private readonly List<PlanItem> _items = [];
     private readonly Dictionary<SyncPath, Veto> _parents = [];
+    private readonly HashSet<SyncPath> _protected = [];
+    private readonly HashSet<SyncPath> _accessClashes = [];
 
     /// <returns>The items in path order.</returns>
     public async Task<List<PlanItem>> PlanAsync(
@@ -38,6 +40,8 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
         foreach (var batch in parents.Chunk(ISyncEndpoint.MaxBatch))
             await ExamineAsync(batch, cancellationToken);
 
+        if (_protected.Count + _accessClashes.Count > 0)
+            _items.RemoveAll(IsStoppedByParent);
         _items.Sort((a, b) => a.Path.CompareTo(b.Path));
         foreach (var target in Sides.Both)
         {
@@ -89,10 +93,25 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
             case Verdict.Clash:
                 pending.Fail(path, decision.Target, SessionProblems.Clash);
                 return;
+            case Verdict.AccessClash:
+                pending.Fail(path, decision.Target, SessionProblems.AccessClash);
+                _accessClashes.Add(path);
+                return;
+            case Verdict.Protected:
+                pending.Settle(path);
+                if (comparison.Current.Kind == EntryKind.Directory)
+                    _protected.Add(path);
+                return;
+            case Verdict.NotFound:
+                pending.Fail(path, Side.Left, SessionProblems.NotFound);
+                return;
             case Verdict.NeedsHashes:
                 pending.Retry(path, Reconciler.LacksHash(comparison.Entries.Left) ? Side.Left : Side.Right);
                 return;
         }
+
+        if (decision.IsAccessConflict)
+            context.Log.Warn(ends[decision.Target].Name, path, SessionProblems.AccessConflict(comparison, ends));
 
         // In a mesh, other links keep changing the target, so the entries are read again in any case.
         var isCached = _items.Count < MaxCached && !context.IsMesh;
@@ -101,6 +120,16 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
             AddParents(path, Veto.None);
         else if (decision.Verdict == Verdict.Put && !comparison.Current.Exists)
             AddParents(path, decision.Target == Side.Right ? Veto.LeftContents : Veto.RightContents);
+    }
+
+    private bool IsStoppedByParent(PlanItem item)
+    {
+        if (item.Verdict == Verdict.Delete)
+            return item.Path.Ancestors().Any(_protected.Contains);
+        if (item.Verdict != Verdict.Put || !item.Path.Ancestors().Any(_accessClashes.Contains))
+            return false;
+        pending.Fail(item.Path, item.Target, SessionProblems.BeneathAccessClash);
+        return true;
     }
 
     private void AddParents(SyncPath path, Veto veto)

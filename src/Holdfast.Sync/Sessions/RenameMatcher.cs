@@ -6,7 +6,7 @@ namespace Holdfast.Sync.Sessions;
 
 /// <summary>
 /// Pairs a plan's deletions with new files of the same content, one to one. Each pair becomes a rename, which moves no
-/// data and does not count for the brake.
+/// data. It counts for the brake unless the other side really had the file under the old name.
 /// </summary>
 internal static class RenameMatcher
 {
@@ -45,6 +45,8 @@ internal static class RenameMatcher
             if (origins.GetValueOrDefault(key) is not { } origin)
                 return;
             (item.MovedFrom, origins[key], origin.MovedFrom) = (origin, origin.MovedFrom, null);
+            if (!origin.FollowsDeletion)
+                (item.Loss, item.Fingerprint) = (origin.Loss, origin.Fingerprint);
             moved.Add(origin);
         });
 
@@ -90,7 +92,7 @@ internal static class RenameMatcher
         );
         await ForEachAsync(Phase.Delete, target, (item, key) =>
         {
-            if (unmatched.GetValueOrDefault(key) == 0)
+            if (!item.FollowsDeletion || unmatched.GetValueOrDefault(key) == 0)
                 return;
             unmatched[key]--;
             (item.Loss, item.IsRenamedSymlink) = (Loss.None, true);

@@ -116,13 +116,16 @@ internal sealed class RouteRunner(SessionContext context, Route route)
     private OpenRequest RequestFor(Side side, Pair<Connection> ends)
     {
         var options = context.Options;
+        var root = ends[side].Description.Exists ? null : ends.Left.Description.RootMetadata;
+        if (root is not null && options.Transfer is { } transfer)
+            root = transfer.Access.Apply(root, EntryKind.Directory, current: null, parent: null);
         return new()
         {
             SyncId = options.SyncId ?? SyncSession.DeriveSyncId(ends.Left.Description, ends.Right.Description),
             Epoch = options.Epoch,
             Writable = options.Rule == SyncRule.MultiWay || side == Side.Right,
             CreateRoot = options.CreateRoots && ends[side].Slot.Index > 0,
-            RootMetadata = ends[side].Description.Exists ? null : ends.Left.Description.RootMetadata,
+            RootMetadata = root,
             DryRun = context.Mode == SessionMode.Preview,
             Watch = context.Mode == SessionMode.Watch,
         };

@@ -1,4 +1,6 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
+using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
 
@@ -60,4 +62,49 @@ internal static class SessionProblems
         );
 
     public static SyncProblem NoSpace { get; } = new("sync.no-space", "The file system is full. Free some space.");
+
+    public static SyncProblem AccessClash { get; } =
+        new(
+            "sync.permission-conflict",
+            "The two sides have different Windows or NFSv4 ACLs, which cannot be combined. Sync once in one direction to choose."
+        );
+
+    public static SyncProblem BeneathAccessClash { get; } =
+        new(AccessClash.Code, "It is not copied while a directory above it has different ACLs on the two sides.");
+
+    public static SyncProblem NotFound { get; } =
+        new("sync.file-not-found", "It was named, but does not exist or is behind a symlink. Correct the name.");
+
+    public static SyncProblem AccessConflict(Comparison comparison, Pair<Connection> ends)
+    {
+        var (left, right) = comparison.Entries;
+        return new(
+            AccessClash.Code,
+            $"Its permissions conflict: {Describe(left.Metadata)} at {ends.Left.Name}, {Describe(right.Metadata)} at "
+                + $"{ends.Right.Name}. Both get {Describe(comparison.Decision.Metadata ?? comparison.Incoming.Metadata)}, "
+                + "so that nobody gains access. Set the permissions that you want on either side."
+        );
+    }
+
+    public static SyncProblem NoHistory(int conflicts) =>
+        new(
+            "sync.no-history",
+            $"The folders have no common history, and {Plural.Of(conflicts, "file differs", "files differ")}. "
+                + "The version with the later modification time keeps the name, and the other becomes a conflict copy."
+        );
+
+    public static SyncProblem RootAccess(EntryMetadata own, string peer, EntryMetadata other) =>
+        new(
+            "sync.root-permissions",
+            $"The top folder has {Describe(own)} and is more open than {peer}, which has {Describe(other)}. "
+                + "Its permissions are not synced. Restrict it if the files are private."
+        );
+
+    private static string Describe(EntryMetadata metadata) =>
+        $"{Convert.ToString(metadata.Mode, 8)} {metadata.Uid}:{metadata.Gid}"
+        + (
+            metadata.Find(PosixAcl.AccessName) is not null ? " with an ACL"
+            : metadata.Attributes.Count > 0 ? " with attributes"
+            : ""
+        );
 }

@@ -12,7 +12,7 @@ internal sealed class Step(PlanItem item, Comparison comparison)
 
     public SyncEntry Current => comparison.Current;
 
-    /// <summary>Gets or sets the other side's entry. Only its hash may be added later.</summary>
+    /// <summary>Gets or sets the other side's entry. Only its hash and link group may change.</summary>
     public SyncEntry Incoming { get; set; } = comparison.Incoming;
 
     public OperationKind Kind { get; set; } =
@@ -41,13 +41,21 @@ internal sealed class Step(PlanItem item, Comparison comparison)
     /// <summary>Gets whether both sides are equal afterwards, so that the target's journal entry needs no look.</summary>
     public bool IsFinal => !comparison.Decision.IsResolution && comparison.Decision.Version == Incoming.Version;
 
+    /// <summary>Gets whether the result has other metadata than the other side's file, and so cannot be its link.</summary>
+    public bool HasOwnMetadata => comparison.Decision.Metadata is not null;
+
     public void Reuse(OperationKind kind, SyncEntry origin) => (Kind, Origin) = (kind, origin.Reference);
 
     public SyncOperation ToOperation() =>
         new()
         {
             Kind = Kind,
-            Entry = Incoming with { Version = comparison.Decision.Version },
+            Entry = Incoming with
+            {
+                Version = comparison.Decision.Version,
+                Parts = IsFinal ? Incoming.Parts : comparison.Decision.Parts,
+                Metadata = comparison.Decision.Metadata ?? Incoming.Metadata,
+            },
             ExpectedSequence = Current.Sequence,
             IsResolution = comparison.Decision.IsResolution,
             ConflictPath = ConflictCopyExists ? null : ConflictCopy,

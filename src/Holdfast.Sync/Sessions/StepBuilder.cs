@@ -14,7 +14,7 @@ internal sealed class StepBuilder(
 {
     private const int MaxConflictNames = 100;
 
-    private readonly PathComparer _comparer = new(context.Options.Rule, ends);
+    private readonly PathComparer _comparer = new(context.Options, ends);
     private readonly LocalContent _content = new(ends[side.Other()], ends[side]);
 
     // A first copy has nothing to reuse, and should not hash its files just to learn that.
@@ -52,6 +52,8 @@ internal sealed class StepBuilder(
         }
 
         var writes = steps.Where(step => step.Kind == OperationKind.Write && pending.MayReuse(step.Path));
+        foreach (var step in writes.Where(step => step.HasOwnMetadata))
+            step.Incoming = step.Incoming with { LinkGroup = 0 };
         await _content.FindLinksAsync(writes, cancellationToken);
         steps.RemoveAll(step =>
             step is { Kind: OperationKind.Write, Incoming.LinkGroup: not 0 } && !outcomes.TryLeadLinkGroup(step)
@@ -135,7 +137,7 @@ internal sealed class StepBuilder(
         var renewal = new SyncOperation
         {
             Kind = OperationKind.SetMetadata,
-            Entry = copy,
+            Entry = copy with { Parts = default },
             ExpectedSequence = copy.Sequence,
             IsResolution = true,
         };

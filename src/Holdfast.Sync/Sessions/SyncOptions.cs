@@ -1,5 +1,6 @@
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
+using Holdfast.Sync.Selecting;
 
 namespace Holdfast.Sync.Sessions;
 
@@ -31,6 +32,9 @@ public sealed record SyncOptions
 
     /// <summary>Gets the limit on transferred content for the whole session, in bytes per second; null for none.</summary>
     public long? BandwidthLimit { get; init; }
+
+    /// <summary>Gets rsync's rules, if any apply. Only those for both sides suit a multi-way sync.</summary>
+    public TransferRules? Transfer { get; init; }
 
     public BrakeOptions Brake { get; init; } = new();
 

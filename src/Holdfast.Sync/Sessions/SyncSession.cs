@@ -53,11 +53,16 @@ public sealed class SyncSession
         set => _context.BandwidthLimit = value;
     }
 
-    /// <summary>The ID of a sync without a name. It is the same in both directions and from either machine.</summary>
+    /// <summary>
+    /// The ID of a sync without a name. It is the same in both directions and from either machine. After a folder has
+    /// moved, it is the ID of the history that the two share.
+    /// </summary>
     public static string DeriveSyncId(EndpointDescription a, EndpointDescription b)
     {
         var roots = new[] { a, b }.Select(end => $"{end.MachineId}\0{end.Root}\0").Order(StringComparer.Ordinal);
-        return Digest.Of(string.Concat(roots)).ToString("x16", CultureInfo.InvariantCulture);
+        var derived = Digest.Of(string.Concat(roots)).ToString("x16", CultureInfo.InvariantCulture);
+        var shared = a.Histories.Intersect(b.Histories).Order(StringComparer.Ordinal).ToList();
+        return shared.Count == 0 || shared.Contains(derived) ? derived : shared[0];
     }
 
     /// <summary>Syncs once. The run is incomplete if <see cref="SyncStatus.FailedPaths"/> is not 0.</summary>

@@ -7,11 +7,12 @@ using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Versions;
 
-/// <summary>The small text files that tell an undo which run came last, and which versions it has restored.</summary>
+/// <summary>The small text files that tell an undo which run came last, and which versions are restored or removed.</summary>
 internal static class UndoMarks
 {
     private const string LastRunName = "last-run";
     private const string RestoredSuffix = ".restored";
+    private const string RemovedSuffix = ".removed";
 
     public static string? ReadLastRun(TreeRoot root) => Read(root.Directory, $"{OwnDirectory.Top}/{LastRunName}");
 
@@ -46,6 +47,16 @@ internal static class UndoMarks
     {
         using var file = Create(new(bucket, slot.FileName + RestoredSuffix));
         file.Write(Encoding.ASCII.GetBytes(time.ToString("O", CultureInfo.InvariantCulture)), 0);
+    }
+
+    public static bool WasRemoved(Descriptor bucket, VersionSlot slot) =>
+        new Location(bucket, slot.FileName + RemovedSuffix).TryStat() is not null;
+
+    /// <summary>Deletes a version before its time. Its mark is empty, so it also fits on a full disk.</summary>
+    public static void Remove(Descriptor bucket, VersionSlot slot)
+    {
+        new Location(bucket, slot.FileName).Unlink();
+        Create(new(bucket, slot.FileName + RemovedSuffix)).Dispose();
     }
 
     private static string? Read(Descriptor directory, string path)

@@ -16,6 +16,7 @@ namespace Holdfast.Sync.Versions;
 internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, string run)
 {
     private const int MaxRecords = 16384;
+    private const long MaxManifestLength = 32 << 20;
     private const long BytesBetweenChecks = 16 << 20;
 
     private readonly Dictionary<SyncPath, DateTimeOffset> _growing = [];
@@ -58,7 +59,12 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
             $"{now.ToString(VersionStore.HourFormat, CultureInfo.InvariantCulture)}-{days}d-"
         );
         var bucket = _bucket;
-        if (bucket?.StartsWith(prefix, StringComparison.Ordinal) != true || _records >= MaxRecords || !IsIntact(bucket))
+        if (
+            bucket?.StartsWith(prefix, StringComparison.Ordinal) != true
+            || _records >= MaxRecords
+            || _length >= MaxManifestLength
+            || !IsIntact(bucket)
+        )
             (bucket, _records, _length) = (prefix + run + RandomNumberGenerator.GetHexString(8, lowercase: true), 0, 0);
 
         // After a failed write, nothing more is appended to this manifest.

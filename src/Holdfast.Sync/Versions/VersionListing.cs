@@ -13,6 +13,10 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
     private readonly List<(SyncPath Path, DateTimeOffset KeptAt, DateTimeOffset RestoredAt)> _restored = [];
     private readonly HashSet<SyncProblem> _problems = [];
 
+    // Permissions that matter only for a file that is restored first.
+    private readonly List<KeptVersion> _dormant = [];
+    private int _removed;
+
     /// <summary>Returns the newest first.</summary>
     public static VersionPage Read(TreeRoot root, VersionQuery query, CancellationToken cancellationToken)
     {
@@ -52,42 +56,89 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
         {
             using var store = OwnDirectory.TryOpen(root.Directory, VersionStore.PathOf(volume.Key));
             using var directory = store is null ? null : OwnDirectory.TryOpen(store, bucket);
-            if (store is null)
+            if (store is null && volume.Any(pair => pair.Value.Former is null))
                 _problems.Add(SyncProblems.VersionsUnavailable(volume.Key));
-            foreach (var (number, record) in directory is null ? [] : volume.OrderBy(pair => pair.Key).ToList())
-                Add(directory!, new(bucket, number), record);
+            foreach (var (number, record) in volume.OrderBy(pair => pair.Key))
+            {
+                if (record.Former is { } former)
+                    AddFormer(home, new(bucket, number), record, former);
+                else if (directory is not null)
+                    Add(directory, new(bucket, number), record);
+            }
         }
     }
 
     private bool IsSelected(VersionRecord record) =>
         (record.Path == query.Path || record.Path.IsBeneath(query.Path)) && !(record.KeptAt < query.Since);
 
+    private static KeptVersion Describe(
+        VersionSlot slot,
+        VersionRecord record,
+        EntryKind kind,
+        long size,
+        long modified
+    ) =>
+        new()
+        {
+            Id = slot.Id,
+            Run = slot.Run,
+            Path = record.Path,
+            Kind = kind,
+            Size = kind == EntryKind.File ? size : 0,
+            Modified = DateTimeOffset.UnixEpoch.AddTicks(modified / 100),
+            KeptAt = record.KeptAt,
+            WasDeleted = record.WasDeleted,
+            Change = record.Former?.Change ?? KeptChange.Content,
+        };
+
     private void Add(Descriptor bucket, VersionSlot slot, VersionRecord record)
     {
         if (new Location(bucket, slot.FileName).TryStat() is { Kind: EntryKind.File or EntryKind.Symlink } stat)
-        {
-            _versions.Add(
-                new()
-                {
-                    Id = slot.Id,
-                    Run = slot.Run,
-                    Path = record.Path,
-                    Kind = stat.Kind,
-                    Size = stat.Kind == EntryKind.File ? stat.Identity.Size : 0,
-                    Modified = DateTimeOffset.UnixEpoch.AddTicks(stat.Identity.Modified / 100),
-                    KeptAt = record.KeptAt,
-                    WasDeleted = record.WasDeleted,
-                }
-            );
-        }
+            _versions.Add(Describe(slot, record, stat.Kind, stat.Identity.Size, stat.Identity.Modified));
         else if (UndoMarks.ReadRestored(bucket, slot) is { } restoredAt)
+            _restored.Add((record.Path, record.KeptAt, restoredAt));
+        else if ((query.LastRun || query.Since is not null) && UndoMarks.WasRemoved(bucket, slot))
+            _removed++;
+    }
+
+    // A record precedes its change, which may have failed. So only a difference from the tree is listed.
+    private void AddFormer(Descriptor home, VersionSlot slot, VersionRecord record, FormerEntry former)
+    {
+        if (UndoMarks.ReadRestored(home, slot) is { } restoredAt)
         {
             _restored.Add((record.Path, record.KeptAt, restoredAt));
+            return;
         }
+
+        using var parent = root.TryOpenDirectory(record.Path.Parent);
+        var location = new Location(parent!, record.Path.Name);
+        var found =
+            parent is not null && location.TryStat() is { } stat && stat.Kind == former.Kind ? stat : (DiskStat?)null;
+        var differs = former.Change switch
+        {
+            KeptChange.Permissions => found is { } now
+                && !MetadataReader.Read(location, now).EqualsExceptTime(former.Metadata),
+            KeptChange.Renamed => (found?.Identity.Size, found?.Identity.Modified)
+                != (former.Size, former.Metadata.ModifiedNanoseconds),
+            _ => found is null,
+        };
+        if (differs || former.Change == KeptChange.Permissions)
+            (differs ? _versions : _dormant).Add(
+                Describe(slot, record, former.Kind, former.Size, former.Metadata.ModifiedNanoseconds)
+            );
     }
 
     private VersionPage ToPage()
     {
+        var contents = _versions
+            .Where(version => version.Change != KeptChange.Permissions)
+            .ToLookup(version => version.Path);
+        _versions.AddRange(
+            _dormant.Where(one => contents[one.Path].Any(later => later.Kind == one.Kind && later.KeptAt > one.KeptAt))
+        );
+        if (_removed > 0)
+            _problems.Add(SyncProblems.VersionsMissing(_removed));
+
         var restored = _restored.ToLookup(one => one.Path);
         var versions = _versions.Select(version =>
             restored[version.Path].Any(one => one.KeptAt <= version.KeptAt && version.KeptAt <= one.RestoredAt)

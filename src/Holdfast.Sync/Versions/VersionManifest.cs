@@ -7,22 +7,11 @@ using Holdfast.Sync.Deltas;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Sync.Versions;
-
-/// <summary>Where a kept file came from.</summary>
-/// <param name="Volume">The mount point in whose <c>.holdfast</c> the file is, or the root.</param>
-/// <param name="Ancestors">The owners and modes of its directories, nearest first, for a restore.</param>
-internal sealed record VersionRecord(
-    SyncPath Path,
-    SyncPath Volume,
-    bool WasDeleted,
-    IReadOnlyList<EntryMetadata> Ancestors
-)
-{
-    public DateTimeOffset KeptAt { get; init; }
-}
 
 /// <summary>The place of one kept file. Its number is that of its record in the bucket's manifest.</summary>
 internal readonly record struct VersionSlot(string Bucket, int Number)
@@ -93,14 +82,43 @@ internal static class VersionManifest
         writer.Write(record.WasDeleted);
         foreach (var directory in record.Ancestors)
         {
-            writer.Write((ushort)directory.Mode);
+            writer.Write((ushort)((directory.Mode & ~PosixAcl.PermissionBits) | PosixAcl.Of(directory).ModeWithoutAcl));
             writer.Write(directory.Uid);
             writer.Write(directory.Gid);
         }
 
         writer.Write(keptAt.UtcTicks);
+
+        // Release c1d8ed89 reads no further. It restores directories without their ACLs.
+        writer.Write(record.Former is not null);
+        foreach (var directory in record.Ancestors)
+            RowCodec.WriteMetadata(writer, directory);
+        if (record.Former is { } former)
+            WriteFormer(writer, former);
         return buffer.ToArray();
     }
+
+    private static void WriteFormer(BinaryWriter writer, FormerEntry former)
+    {
+        Span<byte> hash = stackalloc byte[BlobId.Length];
+        former.Hash?.CopyTo(hash);
+        writer.Write((byte)former.Change);
+        writer.Write((byte)former.Kind);
+        writer.Write(former.Size);
+        RowCodec.WriteMetadata(writer, former.Metadata);
+        RowCodec.WriteBytes(writer, former.MovedTo.Bytes);
+        RowCodec.WriteBytes(writer, former.Hash is null ? [] : hash);
+    }
+
+    private static FormerEntry ReadFormer(BinaryReader reader) =>
+        new(
+            (KeptChange)reader.ReadByte(),
+            (EntryKind)reader.ReadByte(),
+            reader.ReadInt64(),
+            RowCodec.ReadMetadata(reader),
+            SyncPath.Create(RowCodec.ReadBytes(reader)),
+            RowCodec.ReadBytes(reader) is { Length: BlobId.Length } hash ? new BlobId(hash) : null
+        );
 
     private static byte[]? TryTakeBody(ref ReadOnlySpan<byte> rest)
     {
@@ -131,9 +149,23 @@ internal static class VersionManifest
     private static VersionRecord ReadRecord(BinaryReader reader)
     {
         var (path, volume) = (SyncPath.Create(RowCodec.ReadBytes(reader)), SyncPath.Create(RowCodec.ReadBytes(reader)));
-        return new(path, volume, reader.ReadBoolean(), [.. path.Ancestors().Select(_ => ReadDirectory(reader))])
+        var record = new VersionRecord(
+            path,
+            volume,
+            reader.ReadBoolean(),
+            [.. path.Ancestors().Select(_ => ReadDirectory(reader))]
+        )
         {
             KeptAt = new(reader.ReadInt64(), TimeSpan.Zero),
+        };
+        if (reader.BaseStream.Position == reader.BaseStream.Length)
+            return record with { IsBasic = true };
+
+        var hasFormer = reader.ReadBoolean();
+        return record with
+        {
+            Ancestors = [.. record.Ancestors.Select(_ => RowCodec.ReadMetadata(reader))],
+            Former = hasFormer ? ReadFormer(reader) : null,
         };
     }
 

@@ -11,6 +11,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
 {
     private readonly Dictionary<(string Bucket, ulong Inode), Dictionary<int, VersionRecord>> _manifests = [];
     private readonly TouchedPaths _touched = new(root);
+    private readonly RenamedContent _renamed = new(root);
 
     // What a restore replaces is kept even where the sync keeps nothing.
     private readonly VersionKeeper _keeper = new(
@@ -41,15 +42,23 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
             // Whoever writes a manifest chooses which file is replaced, and the owners of new directories.
             if (!OwnDirectory.IsOwn(home) || !OwnDirectory.IsOwn(bucket ?? home))
                 return SyncProblems.Failed(SyncProblems.ForeignVersion);
-            var kept = new Location(bucket!, slot.FileName);
-            if (bucket is null || kept.TryStat()?.Kind is not (EntryKind.File or EntryKind.Symlink))
-                return SyncProblems.Failed(SyncProblems.VersionNotFound);
-            var lost = EnsureDirectories(record);
-            var result = Restore(kept, record);
+            var result = record.Former switch
+            {
+                null => bucket is null
+                    ? SyncProblems.Failed(SyncProblems.VersionNotFound)
+                    : RestoreFile(new(bucket, slot.FileName), record),
+                _ when UndoMarks.ReadRestored(home, slot) is not null => SyncProblems.Failed(
+                    SyncProblems.VersionNotFound
+                ),
+                { Change: KeptChange.Renamed } former => RestoreRenamed(slot, record, former),
+                { Change: KeptChange.Permissions } former => RestorePermissions(record, former),
+                var directory => RestoreDirectory(record, directory),
+            };
             if (result.Outcome != OperationOutcome.Applied)
                 return result with { Problem = result.Problem ?? SyncProblems.PathChanged };
-            var unmarked = MarkRestored(bucket, slot);
-            return result with { Problem = lost ?? unmarked };
+
+            var unmarked = MarkRestored(record.Former is null ? bucket! : home, slot);
+            return result with { Problem = result.Problem ?? unmarked };
         }
         catch (LinuxError error)
         {
@@ -65,7 +74,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
             : null;
 
     private Descriptor? TryOpenBucket(SyncPath volume, VersionSlot slot) =>
-        OwnDirectory.TryOpen(root.Directory, $"{VersionStore.PathOf(volume)}/{slot.Bucket}");
+        VersionStore.TryOpenBucket(root, volume, slot.Bucket);
 
     private VersionRecord? Find(Descriptor bucket, VersionSlot slot)
     {
@@ -76,7 +85,65 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
         return records.GetValueOrDefault(slot.Number) is { Path.IsRoot: false } record ? record : null;
     }
 
-    private OperationResult Restore(Location kept, VersionRecord record)
+    private OperationResult RestoreFile(Location kept, VersionRecord record)
+    {
+        if (kept.TryStat()?.Kind is not (EntryKind.File or EntryKind.Symlink))
+            return SyncProblems.Failed(SyncProblems.VersionNotFound);
+        var lost = EnsureDirectories(record);
+        var result = Place(kept, record);
+        return result.Outcome == OperationOutcome.Applied ? result with { Problem = lost } : result;
+    }
+
+    private OperationResult RestoreRenamed(VersionSlot slot, VersionRecord record, FormerEntry former)
+    {
+        using var bucket = _keeper.OpenBucket(record.Volume, slot.Bucket);
+        var copy = new Location(bucket, slot.FileName + ".copy");
+        try
+        {
+            if (!_renamed.TryCopy(former, copy, out var lost))
+                return SyncProblems.Failed(SyncProblems.RenamedContentGone(former.MovedTo));
+            var result = RestoreFile(copy, record);
+            return result.Outcome == OperationOutcome.Applied
+                ? result with
+                {
+                    Problem = result.Problem ?? lost,
+                }
+                : result;
+        }
+        finally
+        {
+            copy.Discard();
+        }
+    }
+
+    private OperationResult RestoreDirectory(VersionRecord record, FormerEntry former)
+    {
+        var lost = EnsureDirectories(record);
+        var own = EnsureDirectory(record.Path, former.Metadata, record.Volume);
+        using var restored = root.OpenDirectory(record.Path);
+        return new(OperationOutcome.Applied, Problem: lost ?? own);
+    }
+
+    private OperationResult RestorePermissions(VersionRecord record, FormerEntry former)
+    {
+        using var parent = root.TryOpenDirectory(record.Path.Parent);
+        var target = new Location(parent!, record.Path.Name);
+        if (parent is null || target.TryStat() is not { } stat || stat.Kind != former.Kind)
+            return new(OperationOutcome.Stale);
+
+        var current = MetadataReader.Read(target, stat);
+        var wanted = former.Metadata with { ModifiedNanoseconds = current.ModifiedNanoseconds };
+        var safe = stat.Kind == EntryKind.File ? MetadataReader.WithoutUnstoredPrivileges(wanted, current) : wanted;
+        _keeper.Reserve([record with { Former = former with { Metadata = current } }]);
+        _touched.Add(record.Path, record.Volume);
+        var lost = MetadataApplier.Apply(target, stat.Identity.Inode, safe);
+        return new(
+            OperationOutcome.Applied,
+            Problem: lost ?? (safe == wanted ? null : SyncProblems.PrivilegesNotRestored)
+        );
+    }
+
+    private OperationResult Place(Location kept, VersionRecord record)
     {
         using var parent = new WritableDirectory(root, record.Path.Parent);
         _touched.AddDirectory(record.Path.Parent, record.Volume, parent.Stat);
@@ -86,7 +153,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
         if (current.Kind is not (EntryKind.File or EntryKind.Symlink))
             return SyncProblems.Failed(SyncProblems.RestoreBlocked);
 
-        var slot = _keeper.Reserve([record with { WasDeleted = false }])[0];
+        var slot = _keeper.Reserve([record with { WasDeleted = false, Former = null }])[0];
         using var bucket = _keeper.OpenBucket(record.Volume, slot.Bucket);
         using var replacer = new FileReplacer(record.Path, target, current.Identity, new(bucket, slot.FileName));
         var outcome = replacer.Replace(kept, isPrivate: true) ? OperationOutcome.Applied : OperationOutcome.Stale;
@@ -109,7 +176,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
         }
     }
 
-    // Returns a warning if a new directory did not get its owner or mode.
+    // Returns a warning if a new directory did not get its owner, mode or attributes.
     private SyncProblem? EnsureDirectories(VersionRecord record)
     {
         SyncProblem? warning = null;
@@ -133,13 +200,10 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
             return null;
         _touched.AddDirectory(path.Parent, volume, parent.Stat);
         var stat = location.Stat();
-        return MetadataApplier.Apply(
-            location,
-            stat.Identity.Inode,
-            metadata with
-            {
-                ModifiedNanoseconds = stat.Identity.Modified,
-            }
-        );
+        _touched.Add(path, volume);
+
+        // Records of release c1d8ed89 have no time.
+        var modified = metadata.ModifiedNanoseconds == 0 ? stat.Identity.Modified : metadata.ModifiedNanoseconds;
+        return MetadataApplier.Apply(location, stat.Identity.Inode, metadata with { ModifiedNanoseconds = modified });
     }
 }

@@ -37,6 +37,28 @@ internal static class VersionStore
     public static bool HasExpired(string bucket, DateTimeOffset now) =>
         ParseBucket(bucket) is var (end, days) && end.AddDays(days) <= now;
 
+    /// <summary>The records of all buckets that this account wrote, oldest first.</summary>
+    public static List<(VersionSlot Slot, VersionRecord Record)> ReadRecords(TreeRoot root)
+    {
+        List<(VersionSlot Slot, VersionRecord Record)> records = [];
+        using var store = OwnDirectory.TryOpen(root.Directory, PathOf(SyncPath.Root));
+        foreach (
+            var name in (store is null ? [] : DirectoryListing.Read(store)).Where(name => ParseBucket(name) is not null)
+        )
+        {
+            using var bucket = OwnDirectory.TryOpen(store!, name);
+            if (bucket is not null && OwnDirectory.IsOwn(bucket))
+                records.AddRange(
+                    VersionManifest.Read(bucket).Select(pair => (new VersionSlot(name, pair.Key), pair.Value))
+                );
+        }
+
+        return [.. records.OrderBy(one => one.Record.KeptAt)];
+    }
+
+    public static Descriptor? TryOpenBucket(TreeRoot root, SyncPath volume, string bucket) =>
+        OwnDirectory.TryOpen(root.Directory, $"{PathOf(volume)}/{bucket}");
+
     /// <summary>Removes the buckets of one volume whose own retention has passed.</summary>
     public static void RemoveExpired(
         TreeRoot root,

@@ -148,6 +148,8 @@ internal static class HoldfastCommandLine
             var only = isVolumeWorker ? VolumeWorkerCommand.Create() : arguments is [HelperHandler.Command, _, ['/', ..]] ? HelperCommand.Create() : null;
             parsed = Parse(only is null ? Build() : [only, GlobalOptions.Json, GlobalOptions.RunDirectory], arguments);
             using var run = Invocation.Begin(parsed, surroundings);
+            if (parsed.Action is HelpWithExamples || parsed.Errors.Count > 0) Syncs.RsyncOptions.RefuseForeignFlags(parsed, arguments);
+
             // Help asked for anywhere wins over whatever else is wrong with the line.
             if (parsed.Action is not HelpWithExamples && UsageErrors.Of(parsed) is { } usage) throw usage;
 

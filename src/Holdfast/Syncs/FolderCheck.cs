@@ -17,7 +17,10 @@ internal sealed record FolderCheck(bool MustExist, bool MustBeWritable)
         if (!found.Exists && found.Lineage.Count < found.Root.AsSpan().Count('/'))
             throw NotFound($"Cannot create {name}, because its parent directory does not exist.");
 
-        // A description does not tell a file from an unreadable directory.
+        if (found.IsFile)
+            throw NotADirectory($"{name} is not a directory.");
+
+        // An older server does not tell a file from an unreadable directory.
         if (found is { Exists: true, CanRead: false })
         {
             throw location.Host is null
@@ -39,7 +42,7 @@ internal sealed record FolderCheck(bool MustExist, bool MustBeWritable)
             ErrorKind.Invalid,
             "sync.not-a-directory",
             message,
-            "A sync works on directories. Name the directory that contains the file."
+            "Name the directory that contains the file. Only a one-way SOURCE can be a file."
         );
 
     private static HoldfastException NotFound(string message) =>

@@ -12,8 +12,12 @@ internal sealed class SyncFolder(SyncLocation location, FolderSettings settings,
 {
     private ISyncEndpoint? _prepared;
     private LockGuardProcess? _guard;
+    private EndpointDescription? _description;
 
-    public string Name { get; } = NameOf(location);
+    public string Name { get; init; } = NameOf(location);
+
+    /// <summary>Gets what stands between the session and each connection.</summary>
+    public Func<ISyncEndpoint, ISyncEndpoint> Wrap { get; init; } = endpoint => endpoint;
 
     public static string NameOf(SyncLocation location) => NameText.ForPeople(location.ToString());
 
@@ -21,23 +25,38 @@ internal sealed class SyncFolder(SyncLocation location, FolderSettings settings,
     /// Makes the first connection before the session starts, so that ssh can prompt undisturbed and a mistyped folder
     /// fails at once.
     /// </summary>
-    public async Task PrepareAsync(FolderCheck check, CancellationToken cancellationToken)
+    public async Task<EndpointDescription> PrepareAsync(FolderCheck check, CancellationToken cancellationToken)
     {
         if (location.Host is null && File.Exists(location.Path))
             throw FolderCheck.NotADirectory($"{Name} is not a directory.");
 
         if (location.Host is null && settings.Locking)
             _guard = await LockGuardProcess.StartAsync(settings.ForLockGuard(location.Path, warn), cancellationToken);
-        _prepared = await OpenAsync(ssh, cancellationToken);
-        check.Verify(location, await _prepared.DescribeAsync(cancellationToken));
+        var found = await DescribeAsync(cancellationToken);
+        check.Verify(location, found);
+        if (found.Revision < 1 && settings.NeedsRevision1)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "sync.remote-too-old",
+                $"Holdfast on {location.Host} supports neither --one-file-system nor --keep-size.",
+                "Upgrade it, or remove the option."
+            );
+        }
+
+        return found;
     }
+
+    /// <summary>Looks at the path, once. The connection is kept for the session.</summary>
+    public async Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        _description ??= await (_prepared ??= await OpenAsync(ssh, cancellationToken)).DescribeAsync(cancellationToken);
 
     /// <summary>Returns a connection, which the caller disposes.</summary>
     public async Task<ISyncEndpoint> ConnectAsync(LockCoordinator? locks, CancellationToken cancellationToken)
     {
         var endpoint = Interlocked.Exchange(ref _prepared, null)
             ?? await OpenAsync(ssh with { OnLoginMessage = null }, cancellationToken);
-        return locks?.Attach(Name, endpoint, _guard ?? (ILockPeer)endpoint) ?? endpoint;
+        return locks?.Attach(Name, endpoint, _guard ?? (ILockPeer)endpoint) ?? Wrap(endpoint);
     }
 
     public async ValueTask DisposeAsync()

@@ -49,7 +49,8 @@ internal sealed record SyncVersionLine(
     long Size,
     DateTimeOffset Modified,
     DateTimeOffset KeptAt,
-    bool WasDeleted
+    bool WasDeleted,
+    string Reason
 );
 
 /// <summary>The lines that <c>sync run</c> and <c>sync undo</c> print with <c>--json</c>.</summary>

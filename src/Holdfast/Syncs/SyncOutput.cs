@@ -24,6 +24,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
     private readonly HashSet<string> _foldersWithVersions = new(StringComparer.Ordinal);
     private SyncStateLine? _state;
 
+    public SyncRunRequest Request { get; set; } = request;
+
     private TimeSpan Elapsed => run.Surroundings.Time.GetElapsedTime(_started);
 
     public Task<T> WithProgressAsync<T>(SyncSession session, Func<Task<T>> work) =>
@@ -33,7 +35,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
 
     public void Action(SyncAction action)
     {
-        var isListed = request.ListChanges;
+        var isListed = Request.ListChanges;
         if (
             action.Kind
             is SyncActionKind.Update
@@ -108,7 +110,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
     {
         var line = new SyncSummaryLine(
             "summary",
-            request.DryRun,
+            Request.DryRun,
             isFinished && status.FailedPaths == 0 && status.Hold is null,
             status.Totals,
             status.FailedPaths,
@@ -154,7 +156,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
     {
         var (report, totals) = (run.Report, summary.Totals);
         if (
-            !request.ListChanges && _notable.Values.Sum(count => Math.Max(0, count - ListedPerKind)) is > 0 and var more
+            !Request.ListChanges && _notable.Values.Sum(count => Math.Max(0, count - ListedPerKind)) is > 0 and var more
         )
             report.Line($"... and {more} more. --verbose lists every change.");
 
@@ -174,7 +176,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.What}")
         );
         report.Line(changes.Length > 0 ? $"Changes: {changes}." : "No changes.");
-        if (request.DryRun)
+        if (Request.DryRun)
         {
             report.Line("Dry run: nothing was written.");
             return;
@@ -191,7 +193,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             );
         }
 
-        foreach (var folder in (SyncLocation[])[request.Source, request.Destination])
+        foreach (var folder in (SyncLocation[])[Request.Source, Request.Destination])
         {
             if (_foldersWithVersions.Contains(SyncFolder.NameOf(folder)))
                 report.Line(UndoHint(folder));
@@ -200,9 +202,9 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
 
     private string UndoHint(SyncLocation folder)
     {
-        if (request.Settings.KeepVersionsDays is not (> 0 and var days))
+        if (Request.Settings.KeepVersionsDays is not (> 0 and var days))
             return $"The old files in {SyncFolder.NameOf(folder)} were not kept, because of --keep-days 0.";
-        string[] words = [SyncFolder.NameOf(folder), .. folder.Host is null ? [] : request.SshArguments];
+        string[] words = [SyncFolder.NameOf(folder), .. folder.Host is null ? [] : Request.SshArguments];
         return $"The old files are kept for {Phrases.Count(days, "day", "days")}. To restore them: "
             + ShellCommand.Format(["holdfast", "sync", "undo", .. words, "--last"]);
     }

@@ -1,6 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
 
@@ -17,6 +18,7 @@ internal static class SyncRunCommand
             "Make the contents of DEST match SOURCE, locally or over ssh. No cluster is needed.",
             "holdfast sync run /srv/files /mnt/copy",
             "holdfast sync run /srv/files backup:/srv/files --delete --exclude '*.tmp' --dry-run",
+            "holdfast sync run -az --delete --exclude-from rules build/ web:/srv/www",
             "holdfast sync run /srv/files admin@branch:/srv/files --two-way --watch --remote-program 'sudo holdfast'"
         );
         options.AddTo(verb);
@@ -28,21 +30,10 @@ internal static class SyncRunCommand
         var request = options.Read(run);
         var time = run.Surroundings.Time;
         var output = new SyncOutput(run, request);
-        await using var source = new SyncFolder(request.Source, request.Settings, request.Ssh, output.Warn);
-        await using var destination = new SyncFolder(request.Destination, request.Settings, request.Ssh, output.Warn);
-        foreach (var folder in (SyncFolder[])[source, destination])
-        {
-            var receives = folder == destination || request.Rule == SyncRule.MultiWay;
-            var check = new FolderCheck(MustExist: folder == source, MustBeWritable: receives && !request.DryRun);
-            try
-            {
-                await folder.PrepareAsync(check, cancellationToken);
-            }
-            catch (HoldfastException error) when (request.Watch && RemoteErrors.IsTransient(error))
-            {
-                // The session keeps trying, and says why it waits.
-            }
-        }
+        await using var folders = new SyncFolderPair(request, output.Warn);
+        await folders.PrepareAsync(cancellationToken);
+        var (source, destination) = (folders.Source, folders.Destination);
+        request = output.Request = folders.Request;
 
         using var locks = request.Settings.Locking
             ? new LockCoordinator([source.Name, destination.Name], time, output.Warn)
@@ -57,7 +48,8 @@ internal static class SyncRunCommand
                 ],
                 Rule = request.Rule,
                 BandwidthLimit = request.BandwidthLimit,
-                Brake = new() { Enabled = request.Watch || !request.AllowMassChange },
+                Brake = request.Brake,
+                Transfer = request.Transfer,
 
                 // Rapid logins fill the server's log and trip its rate limits.
                 MaxReconnectDelay = TimeSpan.FromSeconds(10),
@@ -110,6 +102,11 @@ internal static class SyncRunCommand
                 "sync.mass-change",
                 held.Message,
                 $"Review the changes with --dry-run. If they are intended, add {SyncRunOptions.AllowMassChange}."
+                    + (
+                        held.Hold.Reason is HoldReason.MassDeletion or HoldReason.MassOverwrite
+                            ? " In a script, raise --max-deletions and --max-percent instead."
+                            : ""
+                    )
             );
         }
 

@@ -3,7 +3,9 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Protection.Patterns;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
+using Holdfast.Sync.Selecting;
 
 namespace Holdfast.Cli.Syncs;
 
@@ -14,7 +16,7 @@ internal sealed class SyncRunOptions
 
     private readonly Argument<string> _source = new("SOURCE")
     {
-        Description = "The directory whose contents are copied: a path, or [user@]host:path.",
+        Description = "The directory whose contents are copied, or one file: a path, or [user@]host:path.",
     };
     private readonly Argument<string> _destination = new("DEST")
     {
@@ -39,7 +41,7 @@ internal sealed class SyncRunOptions
     );
     private readonly Option<string[]> _excludes = Arguments.Repeated(
         "--exclude",
-        "Exclude paths that match a pattern: *.tmp, /cache, **/old. A leading ! includes them again.",
+        "Exclude paths that match a pattern: *.tmp, /cache, **/old. A leading ! includes them again. Beside an option of rsync, such as -a, its rules apply.",
         "PATTERN"
     );
     private readonly Option<string[]> _excludeFiles = Arguments.Repeated(
@@ -66,6 +68,22 @@ internal sealed class SyncRunOptions
         Description = "Days to keep overwritten and deleted files for 'sync undo'. The default is 30; 0 keeps none.",
         HelpName = "DAYS",
     };
+    private readonly Option<string?> _keepSize = Arguments.Text(
+        "--keep-size",
+        "The most space for kept files, such as 50G. The default is a fifth of the file system.",
+        "SIZE"
+    );
+    private readonly Option<long?> _maxDeletions = new("--max-deletions")
+    {
+        Description = "Hold a run that would delete more files than this. The default is 1000.",
+        HelpName = "N",
+    };
+    private readonly Option<int?> _maxPercent = new("--max-percent")
+    {
+        Description = "Hold a run that would delete or overwrite a larger share of the files. The default is 50.",
+        HelpName = "N",
+    };
+    private readonly RsyncOptions _rsync = new();
     private readonly RemoteShellOptions _shell = new();
 
     public void AddTo(Command command)
@@ -89,10 +107,14 @@ internal sealed class SyncRunOptions
                     _excludeFilesIgnoringCase,
                     _bandwidth,
                     _keepDays,
+                    _keepSize,
+                    _maxDeletions,
+                    _maxPercent,
                 ]
         )
             command.Add(option);
         _shell.AddTo(command);
+        _rsync.AddTo(command);
     }
 
     /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c> or <c>sync.invalid-location</c>.</exception>
@@ -108,8 +130,11 @@ internal sealed class SyncRunOptions
             throw new UsageException("keep-days", "--keep-days is out of range.", "Use a number from 0 to 36500.");
 
         var (source, destination) = (SyncLocation.Parse(run.Get(_source)), SyncLocation.Parse(run.Get(_destination)));
+        var transfer = _rsync.AreGiven(run) ? ReadTransfer(run, destination) : null;
         return new()
         {
+            Transfer = transfer,
+            Brake = ReadBrake(run),
             Source = source,
             Destination = destination,
             Rule =
@@ -119,8 +144,11 @@ internal sealed class SyncRunOptions
                 : SyncRule.Copy,
             Settings = new()
             {
-                Excludes = ReadPatterns(run, _excludes, _excludeFiles),
-                ExcludesIgnoringCase = ReadPatterns(run, _excludesIgnoringCase, _excludeFilesIgnoringCase),
+                Excludes = ReadPatterns(run, transfer is null ? run.Get(_excludes) : [], _excludeFiles),
+                ExcludesIgnoringCase = ReadPatterns(run, run.Get(_excludesIgnoringCase), _excludeFilesIgnoringCase),
+                Selection = transfer?.Selection is { Rules.Count: 0, Files: null } ? null : transfer?.Selection,
+                OneFileSystem = _rsync.StaysOnOneFileSystem(run),
+                KeepVersionsSize = ReadKeepSize(run),
                 KeepVersionsDays = run.Get(_keepDays) ?? EndpointOptions.DefaultKeepVersionsDays,
                 Locking = run.Get(_lock),
             },
@@ -129,7 +157,7 @@ internal sealed class SyncRunOptions
             BandwidthLimit = run.Get(_bandwidth),
             Watch = run.Get(_watch),
             DryRun = run.Get(_dryRun),
-            ListChanges = run.Get(_verbose) || run.Get(_watch) || run.Get(_dryRun),
+            ListChanges = run.Get(_verbose) || _rsync.ShowsProgress(run) || run.Get(_watch) || run.Get(_dryRun),
             AllowMassChange = run.Get(_allowMassChange),
         };
     }
@@ -137,16 +165,67 @@ internal sealed class SyncRunOptions
     private static Option<bool> Flag(string name, string help, params string[] aliases) =>
         new(name, aliases) { Description = help };
 
-    private static string[] ReadPatterns(Invocation run, Option<string[]> patterns, Option<string[]> files)
+    private static string[] ReadPatterns(Invocation run, string[] patterns, Option<string[]> files)
     {
-        string[] all =
-        [
-            .. run.Get(patterns),
-            .. run.Get(files).SelectMany(file => PatternFile.Read(file, run.Report.Warn)),
-        ];
+        string[] all = [.. patterns, .. run.Get(files).SelectMany(ReadFile)];
         _ = new PatternList(all); // Refuses an invalid pattern before anything connects.
         return all;
+
+        // Such a rule would match nothing, and --delete would remove what it protects.
+        IReadOnlyList<string> ReadFile(string file)
+        {
+            var lines = PatternFile.Read(file, run.Report.Warn);
+            return lines.FirstOrDefault(FilterRuleList.LooksLikeRule) is { } rule
+                ? throw new UsageException(
+                    "rsync-rules",
+                    $"{file} has the rsync rule '{rule}', which {files.Name} does not understand.",
+                    $"Use --exclude-from {file}, or --filter 'merge {file}'. For a name that starts so, put a backslash before it."
+                )
+                : lines;
+        }
     }
+
+    private TransferRules ReadTransfer(Invocation run, SyncLocation destination)
+    {
+        var transfer = _rsync.Read(run, _excludes, destination);
+        if (run.Get(_twoWay) && _rsync.FindOneWayOption(run, transfer) is { } option)
+            throw new UsageException(
+                "conflicting-options",
+                $"--two-way and {option} cannot be combined.",
+                "Remove one of them."
+            );
+        if (run.Get(_delete) && transfer.Selection.Files is not null)
+            throw new UsageException(
+                "conflicting-options",
+                "--delete and --files-from cannot be combined.",
+                "Select with --include, or remove --delete."
+            );
+        return transfer;
+    }
+
+    private BrakeOptions ReadBrake(Invocation run)
+    {
+        if (run.Get(_maxDeletions) is < 1)
+            throw new UsageException("max-deletions", "--max-deletions is out of range.", "Use a number from 1 on.");
+        if (run.Get(_maxPercent) is < 1 or > 100)
+            throw new UsageException("max-percent", "--max-percent is out of range.", "Use a number from 1 to 100.");
+        var usual = new BrakeOptions();
+        return usual with
+        {
+            Enabled = run.Get(_watch) || !run.Get(_allowMassChange),
+            MaxDeletions = run.Get(_maxDeletions) ?? usual.MaxDeletions,
+            MaxPercent = run.Get(_maxPercent) ?? usual.MaxPercent,
+        };
+    }
+
+    private long? ReadKeepSize(Invocation run) =>
+        run.Get(_keepSize) is not { } text ? null
+        : ByteSize.TryParse(text, out var bytes) && bytes >= 1 << 20 ? bytes
+        : throw new UsageException(
+            "keep-size",
+            $"--keep-size {text} is not a size of at least 1M.",
+            "Use a size such as 50G."
+        );
 
     private static void Refuse(Invocation run, Option<bool> first, Option<bool> second, string hint)
     {

@@ -1,5 +1,7 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
+using Holdfast.Sync.Selecting;
 
 namespace Holdfast.Cli.Syncs;
 
@@ -13,6 +15,11 @@ internal sealed record SyncRunRequest
     public required SyncRule Rule { get; init; }
 
     public required FolderSettings Settings { get; init; }
+
+    public required BrakeOptions Brake { get; init; }
+
+    /// <summary>Gets rsync's rules; null if none of its options was given.</summary>
+    public TransferRules? Transfer { get; init; }
 
     public required SshOptions Ssh { get; init; }
 

@@ -49,7 +49,7 @@ internal sealed class SyncUndoCommand
         var command = new SyncUndoCommand();
         var verb = new Verb(
             "undo",
-            "List or restore files that a sync overwrote or deleted. What a restore replaces is kept too.",
+            "List or restore what a sync overwrote, deleted, renamed or gave other permissions. What a restore replaces is kept too.",
             "holdfast sync undo /srv/files",
             "holdfast sync undo /srv/files reports/2026.ods",
             "holdfast sync undo backup:/srv/files --last",
@@ -127,7 +127,11 @@ internal sealed class SyncUndoCommand
         )
             failed += ShowResult(run.Report, version, result, run.Get(_dryRun)) ? 0 : 1;
 
-        var files = Phrases.Count(chosen.Count - failed, "file", "files");
+        var files = chosen.TrueForAll(version =>
+            version is { Kind: not EntryKind.Directory, Change: not KeptChange.Permissions }
+        )
+            ? Phrases.Count(chosen.Count - failed, "file", "files")
+            : Phrases.Count(chosen.Count - failed, "item", "items");
         run.Report.Line(
             run.Get(_dryRun) ? $"Dry run: {files} would be restored." : $"Restored {files} in {folder.Name}."
         );
@@ -177,9 +181,9 @@ internal sealed class SyncUndoCommand
             table.Row(
                 version.Id,
                 Phrases.Instant(version.KeptAt),
-                version.WasDeleted ? "deleted" : "overwritten",
+                version.Reason,
                 SizeText.Format(version.Size),
-                NameText.ForPeople(version.Path.ToText())
+                PathOf(version)
             );
         }
 
@@ -189,7 +193,7 @@ internal sealed class SyncUndoCommand
 
     private static bool ShowResult(Report report, KeptVersion version, OperationResult result, bool dryRun)
     {
-        var path = NameText.ForPeople(version.Path.ToText());
+        var path = (version.Change == KeptChange.Permissions ? "the permissions of " : "") + PathOf(version);
         var isRestored = result.Outcome == OperationOutcome.Applied;
         if (isRestored)
         {
@@ -205,6 +209,9 @@ internal sealed class SyncUndoCommand
         return isRestored;
     }
 
+    private static string PathOf(KeptVersion version) =>
+        NameText.ForPeople(version.Path.ToText()) + (version.Kind == EntryKind.Directory ? "/" : "");
+
     private static SyncVersionLine LineOf(string type, KeptVersion version) =>
         new(
             type,
@@ -214,6 +221,7 @@ internal sealed class SyncUndoCommand
             version.Size,
             version.Modified,
             version.KeptAt,
-            version.WasDeleted
+            version.WasDeleted,
+            version.Reason
         );
 }

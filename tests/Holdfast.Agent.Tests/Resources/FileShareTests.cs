@@ -31,6 +31,7 @@ public sealed class FileShareTests
         Assert.Contains("Only_Numeric_Owners = true;", nfs, StringComparison.Ordinal); // Names are as each node's own files say.
         Assert.Contains("interfaces = 10.0.0.5\nbind interfaces only = yes\n", smb, StringComparison.Ordinal);
         Assert.Contains("[data]\npath = /srv/files/data\nread only = no\nvalid users = ann bob\n", smb, StringComparison.Ordinal);
+        Assert.Contains("veto files = /.holdfast-share/.holdfast/\n", smb, StringComparison.Ordinal);
         Assert.Contains("map to guest = never\n", smb, StringComparison.Ordinal);
         Assert.Contains("private dir = /srv/files/.holdfast-share/smb\n", smb, StringComparison.Ordinal);
     }

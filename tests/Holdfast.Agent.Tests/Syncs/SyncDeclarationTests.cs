@@ -36,6 +36,7 @@ public sealed class SyncDeclarationTests
             exclude: ["*.tmp", "yes", "a b"]
             bandwidth: 10MiB
             keep-versions: 7d
+            keep-size: 1.5G
             retries: {"{ transient: 1 }"}
             brake: {"{ max-percent: 20% }"}
             placement: {"{ preferred: [b], required: [a, b] }"}
@@ -83,6 +84,7 @@ public sealed class SyncDeclarationTests
     [InlineData($"{MultiWay}locking: true", "locking", "user: root")]
     [InlineData($"{MultiWay}jitter: 5m", "jitter", "monitor")]
     [InlineData($"{MultiWay}schedule: often", "schedule", "cron")]
+    [InlineData($"{MultiWay}keep-size: 50", "keep-size", "at least 1M")]
     [InlineData($"{MultiWay}keep-versions: 1h", "keep-versions", "1d to")]
     [InlineData($"{MultiWay}brake: {{ max-percent: 101 }}", "brake.max-percent", "1 to 100")]
     [InlineData($"{MultiWay}excludes: [a]", "excludes", "did you mean 'exclude'")]

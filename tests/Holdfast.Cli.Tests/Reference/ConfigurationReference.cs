@@ -179,6 +179,7 @@ internal static class ConfigurationReference
         | `exclude` | Up to 200 patterns, as in backups. | none |
         | `bandwidth` | Limit per second for the whole sync. A lower limit of the session's node applies instead. | unlimited |
         | `keep-versions` | How long overwritten and deleted files can be restored, from `1d` to `3650d`. Frequent versions of a file are [thinned](../guides/sync-folders.md#files-that-are-overwritten-often). | `30d` |
+        | `keep-size` | The most space that kept versions [may take](../guides/sync-folders.md#the-space-of-kept-versions) on each endpoint's file system. Needs record format 3. | a fifth of the file system |
         | `brake` | A map of [limits](#brake). `off` applies every change without confirmation, even if a source is empty. | on |
         | `locking` | [Locks files](../guides/sync-locking.md) across endpoints. Needs a multi-way monitor and `user: root`. | `false` |
         | `schedule` | `monitor`, or a job's schedule. | `monitor` |

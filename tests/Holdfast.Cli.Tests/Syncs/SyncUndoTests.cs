@@ -96,7 +96,7 @@ public sealed class SyncUndoTests : IDisposable
             mkdir -p b/gone; touch a/stays; echo text >b/gone/file; chown 1234 b/gone
             holdfast sync run a b --delete
             setpriv --bounding-set=-chown holdfast sync undo b --last 2>errors
-            grep 'Directory gone: Cannot set the owner.*sync.metadata-lost' errors
+            grep 'gone: Cannot set the owner.*sync.metadata-lost' errors
             test -e b/gone/file
             """,
             _work.Path

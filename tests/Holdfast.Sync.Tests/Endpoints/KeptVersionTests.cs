@@ -20,7 +20,10 @@ public sealed class KeptVersionTests
         await a.ShellAsync("rm -r private; echo second > report");
         await sync.SyncAsync(SyncRule.MultiWay);
         var versions = await b.VersionsAsync();
-        Assert.True(Assert.Single(await b.VersionsAsync(new(SyncPath.Parse("private")))).WasDeleted);
+        Assert.Equal(
+            ["deleted", "deleted"],
+            (await b.VersionsAsync(new(SyncPath.Parse("private")))).Select(one => one.Reason)
+        );
         Assert.Empty(await b.VersionsAsync(new(Since: versions[0].KeptAt.AddSeconds(1))));
         Assert.Single(versions.DistinctBy(version => version.Run));
 
@@ -31,7 +34,7 @@ public sealed class KeptVersionTests
         );
         await sync.SyncAsync(SyncRule.MultiWay);
 
-        Assert.Equal([null, null, "sync.version-not-found"], results.Select(result => result.Problem?.Code));
+        Assert.Equal([null, null, null, "sync.version-not-found"], results.Select(result => result.Problem?.Code));
         Assert.Equal((original, original), (await b.DumpAsync(), await a.DumpAsync()));
         Assert.Equal("second\n".Length, Assert.Single(await b.VersionsAsync()).Size);
     }

@@ -34,14 +34,16 @@ public sealed class LateEditTests : IDisposable
         writer.Write(" and more"u8);
         writer.Flush();
 
-        var kept = Assert.Single(await b.VersionsAsync());
+        var kept = Assert.Single(await b.VersionsAsync(), one =>
+            one is { Kind: EntryKind.File, Change: KeptChange.Content }
+        );
         await using var endpoint = b.Connect();
         await endpoint.RestoreVersionsAsync([kept.Id], default);
         Assert.Equal("first and more", b.Read("share/one"));
 
         share.Unmount();
-        var page = await endpoint.ListVersionsAsync(new(), default).SingleAsync();
-        Assert.Equal("sync.versions-unavailable", Assert.Single(page.Problems).Code);
+        var pages = await endpoint.ListVersionsAsync(new(), default).ToListAsync();
+        Assert.Equal("sync.versions-unavailable", Assert.Single(pages.SelectMany(page => page.Problems)).Code);
     }
 
     [Fact]

@@ -55,11 +55,14 @@ public sealed class PermissionTests : IDisposable
         await _sync.SyncAsync(SyncRule.Mirror);
 
         await using var endpoint = B.Connect();
-        await endpoint.RestoreVersionsAsync([Assert.Single(await B.VersionsAsync()).Id], default);
+        await endpoint.RestoreVersionsAsync(
+            [Assert.Single(await B.VersionsAsync(), one => one.Kind == EntryKind.File).Id],
+            default
+        );
 
         Assert.Equal(
-            "700 700 755 x",
-            await B.ShellAsync("echo $(stat -c %a closed{,/acl{,/open}}; cat closed/*/*/file)")
+            "700 755 user::rwx user:77:rwx group::--- mask::rwx other::--- x",
+            await B.ShellAsync("echo $(stat -c %a closed{,/acl/open}; getfacl -cn closed/acl; cat closed/*/*/file)")
         );
     }
 
@@ -131,7 +134,7 @@ public sealed class PermissionTests : IDisposable
 
         var after = (await B.ShellAsync("stat -c %i owner setuid capability renamed mode")).Split('\n');
         Assert.Equal([true, true, true, true, false], before.Zip(after, (old, now) => old != now));
-        Assert.DoesNotContain(await B.VersionsAsync(), version => version.Path == SyncPath.Parse("owner"));
+        Assert.Equal(KeptChange.Permissions, Assert.Single(await B.VersionsAsync(new(SyncPath.Parse("owner")))).Change);
         Assert.Equal(await A.DumpAsync(), await B.DumpAsync());
     }
 

@@ -17,7 +17,8 @@ public sealed class SyncLocationTests
         var location = SyncLocation.Parse(text);
 
         Assert.Equal((user, host, path), (location.User, location.Host, location.Path));
-        Assert.Equal(location, SyncLocation.Parse(location.ToString()));
+        var again = SyncLocation.Parse(location.ToString());
+        Assert.Equal((user, host, path), (again.User, again.Host, again.Path));
     }
 
     [Theory]

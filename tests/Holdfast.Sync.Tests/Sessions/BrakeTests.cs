@@ -272,6 +272,35 @@ public sealed class BrakeTests
     }
 
     [Fact]
+    public void Files_that_the_source_never_had_count_although_it_has_their_content()
+    {
+        using var sync = new SimulatedSync(SyncRule.Mirror);
+        sync.Write(sync.A, "current", 0, 20);
+        foreach (var (path, node) in sync.A.Disk.Where(item => item.Value.Kind == EntryKind.File))
+            sync.B.Put(SyncPath.Parse($"archive/{path}"), node);
+
+        var hold = Assert.Throws<SyncHeldException>(sync.RunOnce).Hold;
+
+        Assert.Equal((20, "archive/current/0"), (hold.Deletions, hold.Examples[0].ToText()));
+    }
+
+    [Theory]
+    [InlineData(50, 1, null)]
+    [InlineData(8, 5, HoldReason.ReplacedRoot)]
+    public void A_rebuilt_source_is_judged_by_the_share_of_files_that_it_lacks(
+        int files,
+        int lacking,
+        HoldReason? expected
+    )
+    {
+        using var sync = Synced(SyncRule.Mirror, files);
+        SimulatedSync.Delete(sync.A, "d", 0, lacking);
+        sync.A.LoseIndex();
+
+        Assert.Equal(expected, ((SyncHeldException?)Record.Exception(sync.RunOnce))?.Hold.Reason);
+    }
+
+    [Fact]
     public void Renaming_every_file_is_no_mass_deletion()
     {
         using var sync = Synced(SyncRule.Mirror, files: 1500);

@@ -223,7 +223,9 @@ internal sealed class MemoryEndpoint(MemoryTree tree, Random random) : ISyncEndp
             tree.Disk[copy] = current!;
         MaybeCrash();
         if (replaces && entry.Exists)
-            tree.Disk[path] = new(entry.Kind, content, entry.Size);
+            tree.Disk[path] = new(entry.Kind, content, entry.Size, entry.Metadata.Mode);
+        else if (current is not null && entry.Exists)
+            tree.Disk[path] = current with { Mode = entry.Metadata.Mode };
         if (operation.Kind == OperationKind.Move)
             tree.Disk.Remove(operation.Origin!.Value.Path);
         MaybeCrash();

@@ -1,3 +1,4 @@
+using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
 using Holdfast.Vault.Blobs;
@@ -5,7 +6,7 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Sync.Tests.Simulation;
 
 /// <summary>A simulated file, directory or symlink. A number stands for the content.</summary>
-internal sealed record Node(EntryKind Kind, int Content = 0, long Size = 0)
+internal sealed record Node(EntryKind Kind, int Content = 0, long Size = 0, uint Mode = 0)
 {
     public static Node Directory => new(EntryKind.Directory);
 
@@ -134,13 +135,18 @@ internal sealed class MemoryTree(string name, Scheduler scheduler)
             Version = Lookup(path).Version,
             Size = node?.Size ?? 0,
             LinkTarget = node?.Kind == EntryKind.Symlink ? BitConverter.GetBytes(node.Content) : default,
-            Metadata = new() { ModifiedNanoseconds = node?.Content ?? 0 },
+            Metadata = new() { ModifiedNanoseconds = node?.Content ?? 0, Mode = node?.Mode ?? 0 },
         };
-        Record(entry, isLocalChange: true);
+        var before = Index.GetValueOrDefault(path);
+        var hasSameContent = node is not null && before?.Seen?.Content == node.Content;
+        Record(new IndexRow(entry).AsChanged(before?.Entry, hasSameContent).Entry, isLocalChange: true);
     }
 
     public List<string> List() =>
-        [.. Disk.OrderBy(item => item.Key).Select(item => $"{item.Key} {item.Value.Kind} {item.Value.Content}")];
+        [
+            .. Disk.OrderBy(item => item.Key)
+                .Select(item => $"{item.Key} {item.Value.Kind} {item.Value.Content} {item.Value.Mode}"),
+        ];
 
     private void Scan(HashSet<SyncPath> paths)
     {

@@ -3,7 +3,7 @@ using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Sync.Tests.Simulation;
 
-/// <summary>Three endpoints under random edits, renames, deletions, partitions, crashes and lost indexes.</summary>
+/// <summary>Three endpoints under random edits, chmods, renames, deletions, partitions, crashes and lost indexes.</summary>
 [Tier(Tier.Quick), Area(Area.Simulation)]
 public sealed class SimulationTests
 {
@@ -152,6 +152,12 @@ public sealed class SimulationTests
         private void Edit(MemoryTree tree)
         {
             var existing = tree.Disk.Count == 0 ? RandomPath() : Pick([.. tree.Disk.Keys.Order()]);
+            if (_random.Next(5) == 0 && tree.Disk.TryGetValue(existing, out var old) && old.Kind != EntryKind.Symlink)
+            {
+                tree.Disk[existing] = old with { Mode = (uint)_random.Next(8) };
+                return;
+            }
+
             var destroyed = _random.Next(10) switch
             {
                 < 3 => Put(RandomPath(), sync.NewNode(Pick(Sizes))),

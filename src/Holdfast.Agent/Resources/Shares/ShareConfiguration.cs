@@ -61,7 +61,7 @@ internal static class ShareConfiguration
             {(users.IsEmpty ? OfEverybody : $"valid users = {string.Join(' ', users)}")}
             strict sync = yes
             sync always = yes
-            veto files = /.holdfast-share/
+            veto files = /.holdfast-share/.holdfast/
 
             """);
     }

@@ -208,6 +208,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             NoSymlinksInRoot = true,
             Excludes = Config.Spec.Exclude,
             KeepVersionsDays = (int)Math.Ceiling(Config.Spec.KeepVersions.TotalDays),
+            KeepVersionsSize = Config.Spec.KeepSize,
             DryRunOnly = Config.IsTrial,
             ChecksLocking = Config.IsTrial && Config.Spec.Locking,
             OnWarning = problem => Log($"warning: {problem.Message} [{problem.Code}]"),

@@ -78,7 +78,7 @@ internal sealed class VersionRequests(ISyncEndpoint tree, string endpoint, TimeP
     }
 
     private static SyncVersionInfo InfoOf(KeptVersion version) =>
-        new(version.Path.ToString(), version.KeptAt, version.Size, version.WasDeleted ? "deleted" : "overwritten");
+        new(version.Path.ToString(), version.KeptAt, version.Size, version.Reason);
 
     private IEnumerable<SyncFailureInfo> FailuresOf(IEnumerable<SyncProblem> problems) =>
         problems.Select(problem => FailureOf(SyncPath.Root, problem));

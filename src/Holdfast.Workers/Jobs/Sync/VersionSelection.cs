@@ -37,13 +37,16 @@ internal sealed record VersionSelection
 
     /// <summary>
     /// Picks one version of each file: the oldest for a run or a time, which is the file as it was before; otherwise
-    /// the newest. A run or a time leaves out the files that an earlier undo has restored.
+    /// the newest. A run or a time leaves out the files that an earlier undo has restored. Older permissions follow
+    /// their file. A path alone restores permissions only if it is named exactly and has no other version.
     /// </summary>
     /// <exception cref="HoldfastException">A path or an ID matches nothing, or two IDs are of one file.</exception>
     public List<KeptVersion> Choose(VersionPage matches, string folder)
     {
         var wantsOldest = LastRun || Since is not null;
         var versions = matches.Versions.Where(version => !(wantsOldest && version.IsUndone)).ToList();
+        if (!wantsOldest && Ids.Count == 0)
+            versions.RemoveAll(version => version.Change == KeptChange.Permissions && !Paths.Contains(version.Path));
         var unmatched = Ids.Where(id => !versions.Exists(version => version.Id == id))
             .Concat(Paths.Where(path => !versions.Exists(version => Contains(path, version))).Select(path => $"{path}"))
             .FirstOrDefault();
@@ -60,7 +63,7 @@ internal sealed record VersionSelection
             );
         }
 
-        return files.ConvertAll(file => wantsOldest ? file.Last() : file.First());
+        return [.. files.SelectMany(file => Choose([.. file], wantsOldest))];
     }
 
     /// <summary>Restores the chosen versions, and returns each with its result. A dry run changes nothing.</summary>
@@ -79,6 +82,15 @@ internal sealed record VersionSelection
             foreach (var pair in batch.Zip(results))
                 yield return pair;
         }
+    }
+
+    private static List<KeptVersion> Choose(List<KeptVersion> newestFirst, bool wantsOldest)
+    {
+        var contents = newestFirst.FindAll(version => version.Change != KeptChange.Permissions);
+        if (!wantsOldest)
+            return [contents.FirstOrDefault() ?? newestFirst[0]];
+        var oldest = newestFirst[^1];
+        return contents is [.., var content] && content != oldest ? [content, oldest] : [oldest];
     }
 
     private HoldfastException NotFound(string folder, string? unmatched, IReadOnlyList<SyncProblem> problems)

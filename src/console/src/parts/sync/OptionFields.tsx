@@ -114,6 +114,7 @@ export function OptionFields(form: FormProps) {
               disabled={!isOn('brake', true)}
             />
             <Field form={form} keys={['keep-versions']} label="Keep versions for" placeholder="30d" />
+            <Field form={form} keys={['keep-size']} label="Size limit of versions" placeholder="20% of the disk" />
           </SimpleGrid>
         </Stack>
       </Fieldset>

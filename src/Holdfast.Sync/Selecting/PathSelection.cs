@@ -1,0 +1,72 @@
+using Holdfast.Sync.Model;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Sync.Selecting;
+
+/// <summary>What rsync's rules and a list of files select. The first rule that matches a path decides.</summary>
+public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? files = null)
+{
+    // Paths come in order, so most ask about the directories of the one before.
+    private readonly DirectoryCache _hidden = new();
+    private readonly DirectoryCache _ignored = new();
+
+    public IReadOnlyList<FilterRule> Rules => rules;
+
+    public FileList? Files => files;
+
+    public string Id =>
+        field ??= BlobId
+            .Of(
+                ByteText.Encode(
+                    $"{string.Join('\0', rules)}\0\0{files?.IsRecursive}{string.Join('\0', files?.Lines ?? [])}"
+                )
+            )
+            .ToString();
+
+    /// <summary>Whether the source does not send the path, because of its own name or a directory above it.</summary>
+    public bool Hides(SyncPath path, bool isDirectory) =>
+        Excludes(RuleSides.Sender, path, isDirectory)
+        || path.Ancestors().Any(parent => _hidden.Get(parent, one => Excludes(RuleSides.Sender, one, true)));
+
+    /// <summary>Whether the destination keeps the path although the source lacks it.</summary>
+    public bool Protects(SyncPath path, bool isDirectory) => Excludes(RuleSides.Receiver, path, isDirectory);
+
+    /// <summary>Whether neither side needs to know the path, whatever its kind.</summary>
+    public bool Ignores(SyncPath path) => Ignores(path, isDirectory: false) && IgnoresContents(path);
+
+    public bool IgnoresContents(SyncPath directory) => _ignored.Get(directory, one => Ignores(one, isDirectory: true));
+
+    private bool Ignores(SyncPath path, bool isDirectory) =>
+        Excludes(RuleSides.Sender, path, isDirectory) && Excludes(RuleSides.Receiver, path, isDirectory);
+
+    private bool Excludes(RuleSides side, SyncPath path, bool isDirectory)
+    {
+        if (files?.Selects(path) == false)
+            return true;
+        foreach (var rule in rules)
+        {
+            if (rule.Sides.HasFlag(side) && rule.AppliesTo(path, isDirectory))
+                return !rule.Includes;
+        }
+
+        return false;
+    }
+
+    private sealed class DirectoryCache
+    {
+        private readonly Answer?[] _answers = new Answer?[1024];
+
+        public bool Get(SyncPath directory, Func<SyncPath, bool> compute)
+        {
+            ref var slot = ref _answers[directory.GetHashCode() & (_answers.Length - 1)];
+            return (
+                Volatile.Read(ref slot) is { } known && known.Directory == directory
+                    ? known
+                    : slot = new(directory, compute(directory))
+            ).Value;
+        }
+
+        private sealed record Answer(SyncPath Directory, bool Value);
+    }
+}
