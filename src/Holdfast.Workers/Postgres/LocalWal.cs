@@ -12,6 +12,23 @@ namespace Holdfast.Workers.Postgres;
 /// <param name="End">Where that record ends, not counting page headers within it.</param>
 internal sealed partial record LocalWal(ControlData Control, TimelineHistory History, long LastRecord, long End)
 {
+    /// <summary>Gets where the next record would begin, which is where a promotion leaves the timeline.</summary>
+    public long NextRecord
+    {
+        get
+        {
+            const int Page = 8192;
+            var end = End;
+            for (
+                var page = ((LastRecord / Page) + 1) * Page;
+                page < end && End % Control.SegmentBytes != 0;
+                page += Page
+            )
+                end += page % Control.SegmentBytes == 0 ? 40 : 24; // The page's header.
+            return (end + 7) & ~7;
+        }
+    }
+
     public static async Task<LocalWal> ReadAsync(
         MemberStorage directory,
         MemberPrograms programs,

@@ -162,7 +162,11 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
         var (history, bytes) = (primary.History, wal.Control.SegmentBytes);
         if (FindFork(wal, primary) is not null)
             return Lineage.Diverged;
-        if (!primary.HasSegment((ulong)(wal.End / bytes), bytes) || LacksRecoveryStart(bytes))
+        if (
+            !primary.HasSegment((ulong)(wal.End / bytes), bytes)
+            || !primary.HasTimelineEndsAfter(wal.NextRecord, bytes)
+            || LacksRecoveryStart(bytes)
+        )
             return Lineage.WalRemoved;
         var isAbandoned = LocalWal
             .Histories(directory.Wal)

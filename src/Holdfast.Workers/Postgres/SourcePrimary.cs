@@ -17,7 +17,7 @@ internal sealed class SourcePrimary
             'checkpointed', (SELECT timeline_id FROM pg_control_checkpoint()),
             'major', current_setting('server_version_num')::int / 10000,
             'history', encode(pg_read_binary_file('pg_wal/' || :'history', 0, 16777216, true), 'hex'),
-            'oldest', (SELECT min(right(name, 16) COLLATE "C") FROM pg_ls_dir('pg_wal', true, false) name WHERE name ~ '^[0-9A-F]{24}$'),
+            'segments', ARRAY(SELECT name FROM pg_ls_dir('pg_wal', true, false) name WHERE name ~ '^[0-9A-F]{24}$'),
             'tablespaces', ARRAY(SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'))
         """;
 
@@ -49,6 +49,9 @@ internal sealed class SourcePrimary
             Encoding.UTF8.GetString(Convert.FromHexString(_facts.GetProperty("history").GetString() ?? ""))
         );
 
+    private IEnumerable<string> Segments =>
+        _facts.GetProperty("segments").EnumerateArray().Select(name => name.GetString()!);
+
     public static async Task<SourcePrimary> ConnectAsync(MemberRequest request, CancellationToken cancellationToken)
     {
         var source = request.Source!;
@@ -77,11 +80,27 @@ internal sealed class SourcePrimary
             throw NotReady("has not finished its first checkpoint since the promotion");
     }
 
-    public bool HasSegment(ulong number, long segmentBytes) =>
-        string.CompareOrdinal(
-            _facts.GetProperty("oldest").GetString(),
-            new WalSegment(1, number).Name(segmentBytes)[8..]
-        ) <= 0;
+    public bool HasSegment(ulong number, long segmentBytes)
+    {
+        var wanted = new WalSegment(1, number).Name(segmentBytes)[8..];
+        return Segments.Any(name => string.CompareOrdinal(name[8..], wanted) <= 0);
+    }
+
+    /// <summary>
+    /// Whether it can send the end of each timeline that was left after a position. It reads that from the next
+    /// timeline's first segment, which a second promotion within the same segment renames to <c>.partial</c>.
+    /// </summary>
+    public bool HasTimelineEndsAfter(long lsn, long segmentBytes)
+    {
+        var history = History;
+        var successors = history.Switches.Skip(1).Select(step => step.Timeline).Append(history.Timeline);
+        return history
+            .Switches.Zip(successors, (step, next) => (End: step.Until.ToInt64(), Next: next))
+            .Where(step => step.End > lsn && step.End % segmentBytes != 0)
+            .All(step =>
+                Segments.Contains(new WalSegment(step.Next, (ulong)(step.End / segmentBytes)).Name(segmentBytes))
+            );
+    }
 
     /// <summary>The size of the databases that the replication account may connect to.</summary>
     public async Task<long> MeasureAsync(CancellationToken cancellationToken)

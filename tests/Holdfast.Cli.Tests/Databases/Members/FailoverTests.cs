@@ -226,6 +226,46 @@ public sealed class FailoverTests
         Assert.Equal(first.Diverged[0], Assert.Single((await a.Server.InspectAsync(default)).Diverged));
     }
 
+    [RootFact]
+    [Slow]
+    public async Task A_standby_that_missed_the_end_of_a_timeline_is_cloned_after_two_promotions_in_one_segment()
+    {
+        await using var lab = await MemberLab.StartAsync();
+        var (a, behind, current) = (lab.Add("a"), lab.Add("b"), lab.Add("c"));
+        a.Configuration = a.Configuration with
+        {
+            Managed = new Dictionary<string, string> { ["archive_mode"] = "always", ["archive_command"] = ":" },
+        };
+        await a.CreatePrimaryAsync();
+        await behind.CloneAndStartAsync(a);
+        await current.CloneAndStartAsync(a);
+        await behind.CatchUpAsync(a);
+        await behind.Server.StopAsync(TestMember.Patience, default);
+        await a.SqlAsync("INSERT INTO t VALUES ('1')");
+        await a.CrashAsync();
+        await a.StartAsync();
+        await current.ConfigureAsync(settings => settings with { Upstream = a.AsUpstream });
+        var end = (await a.UntilAsync(seen => !seen.IsReplaying)).Position.Lsn;
+        await current.UntilAsync(seen => seen.ReplayLsn >= end);
+        await current.Server.StopAsync(TestMember.Patience, default);
+
+        await a.PromoteAsync(3);
+        await a.CrashAsync();
+        await a.StartAsync();
+        await a.PromoteAsync(4);
+        var source = await a.AsSourceAsync();
+
+        Assert.Equal(Lineage.WalRemoved, await behind.Server.CompareAsync(source, default));
+        Assert.Equal(Lineage.Follows, await current.Server.CompareAsync(source, default));
+        await behind.Server.RejoinAsync(source, default);
+        foreach (var member in new[] { behind, current })
+        {
+            await member.StartAsync(a);
+            await member.CatchUpAsync(a);
+            Assert.Equal("1", await member.RowsAsync());
+        }
+    }
+
     private static async Task AssertRefusedAsync(string code, TestMember member, SourceServer source)
     {
         var marker = await File.ReadAllTextAsync($"{member.Data}/{MemberFiles.Marker}");

@@ -34,8 +34,10 @@ internal static partial class ServerLog
     /// <summary>A log line without its prefix and severity.</summary>
     public static string Message(string line) => Prefix().Replace(line, "");
 
-    // The agent's own attempts to connect to a starting server explain nothing.
-    [GeneratedRegex(@"(FATAL|PANIC):  (?!the database system is)|terminated by signal|could not bind")]
+    // Refused connections, also the agent's own to a starting server, explain nothing.
+    [GeneratedRegex(
+        @"(FATAL|PANIC):  (?!the database system is|no pg_hba\.conf entry|password authentication failed)|terminated by signal|could not bind"
+    )]
     private static partial Regex Error();
 
     [GeneratedRegex(@"^.*?\b(LOG|FATAL|PANIC):  ")]
