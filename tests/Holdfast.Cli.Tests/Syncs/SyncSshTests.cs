@@ -70,7 +70,7 @@ public sealed class SyncSshTests
             fails 'sync.remote-too-old' run a server:b --remote-program 'holdfast unknown #'
             fails "printed 'Welcome'.*sync.unexpected-output" run a server:b --remote-program 'echo Welcome; holdfast'
             fails 'Permission denied.*sync.ssh-failed' run a no-such-user@server:b
-            fails sync.not-a-directory run "server:$PWD/a/sub/numbers" b
+            fails sync.not-a-directory run "server:$PWD/a/sub/numbers" b --two-way
             fails 'create server:.*sync.folder-not-found' run a "server:$PWD/b/inside"
             test ! -e b -a ! -e a/.holdfast
             """
