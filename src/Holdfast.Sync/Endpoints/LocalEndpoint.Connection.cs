@@ -69,6 +69,7 @@ public sealed partial class LocalEndpoint
                 : _owned = Replica.Open(_options, request, watch: request is { Watch: true, DryRun: false });
         using var call = replica.Calls.Enter();
         _connection = new(replica, request, request.DryRun ? default : replica.Admit(request.Epoch));
+        replica.NarrowsLostGroups = request.NarrowsLostGroups;
         return new(replica.Read(index => index.Replica), replica.FilterId) { Warning = replica.Warning };
     }
 

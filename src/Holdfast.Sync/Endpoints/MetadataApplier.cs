@@ -21,12 +21,14 @@ internal static unsafe class MetadataApplier
     private const uint Unchanged = uint.MaxValue;
 
     /// <summary>For a file that the endpoint has just created and still has open.</summary>
-    public static SyncProblem? ApplyToNew(Descriptor file, EntryMetadata wanted)
+    public static SyncProblem? ApplyToNew(Descriptor file, EntryMetadata wanted, bool narrowsLostGroup = false)
     {
         SyncProblem? lost = null;
         var mode = SetOwner(file, wanted, ref lost);
         if (wanted.Attributes.Count > 0 && !SetAttributes(file, wanted, EntryMetadata.None, ref lost))
             mode = WithoutAcl(mode, wanted);
+        if (narrowsLostGroup && lost is not null)
+            mode = ForActualGroup(file, mode, wanted);
         Check(LibC.fchmod(file.Number, mode), "the mode", ref lost);
         var times = stackalloc long[4];
         Location.FillTimes(times, wanted.ModifiedNanoseconds);
@@ -35,7 +37,12 @@ internal static unsafe class MetadataApplier
     }
 
     /// <summary>Changes what differs, provided that the name still belongs to the expected inode.</summary>
-    public static SyncProblem? Apply(Location location, ulong inode, EntryMetadata wanted)
+    public static SyncProblem? Apply(
+        Location location,
+        ulong inode,
+        EntryMetadata wanted,
+        bool narrowsLostGroup = false
+    )
     {
         using var file = location.Open(LibC.PathOnly);
         var stat = DiskStat.Of(file);
@@ -53,6 +60,8 @@ internal static unsafe class MetadataApplier
                 _ = SetMode(file, stat.Mode | 0b010_000_000);
             if (!SetAttributes(file, wanted, current, ref lost))
                 mode = WithoutAcl(mode, wanted);
+            if (narrowsLostGroup && lost is not null)
+                mode = ForActualGroup(file, mode, wanted);
             Check(SetMode(file, mode), "the mode", ref lost);
         }
 
@@ -78,6 +87,15 @@ internal static unsafe class MetadataApplier
             return wanted.Mode;
         var stat = DiskStat.Of(file);
         return wanted.Mode & ~(stat.Uid == wanted.Uid ? 0 : SetUid) & ~(stat.Gid == wanted.Gid ? 0 : SetGid);
+    }
+
+    // The wanted group's members are now others, and others are in the group. An owner's private group has no members.
+    private static uint ForActualGroup(Descriptor file, uint mode, EntryMetadata wanted)
+    {
+        if (wanted.Gid == wanted.Uid || DiskStat.Of(file).Gid == wanted.Gid)
+            return mode;
+        var shared = (uint)PosixAcl.Of(wanted).Group & mode & 7;
+        return (mode & ~0b111_111u) | (mode & (shared << 3)) | shared;
     }
 
     // With an ACL, the group bits are its mask, and entries can deny what the mode allows.

@@ -59,6 +59,9 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Gets the size limit of kept versions. Use it under the lock.</summary>
     public VersionQuota Quota { get; }
 
+    /// <summary>Gets or sets <see cref="OpenRequest.NarrowsLostGroups"/> of the latest connection.</summary>
+    public bool NarrowsLostGroups { get; set; }
+
     public GrowingFiles GrowingFiles { get; } = new();
 
     public NestedRoots NestedRoots { get; }

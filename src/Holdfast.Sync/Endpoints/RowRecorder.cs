@@ -41,7 +41,7 @@ internal sealed class RowRecorder(Replica replica, FileIndex index)
         if (before.Kind == EntryKind.File && (target.TryStat() is not { } found || !IsUntouched(target, found, before)))
             return (Append(before with { Entry = entry, Observed = before.OnDisk }, isResolution), null);
 
-        var warning = MetadataApplier.Apply(target, before.Stat.Inode, entry.Metadata);
+        var warning = MetadataApplier.Apply(target, before.Stat.Inode, entry.Metadata, replica.NarrowsLostGroups);
         var stat = target.Stat();
         var observed = MetadataReader.Read(target, stat);
 

@@ -207,7 +207,7 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
                 // A file server sets the mtime when cached data reaches it.
                 if (!isNative)
                     FileSync.Flush(file);
-                warning = MetadataApplier.ApplyToNew(file, item.Entry.Metadata);
+                warning = MetadataApplier.ApplyToNew(file, item.Entry.Metadata, replica.NarrowsLostGroups);
                 if (_flushesEach || !isNative)
                     FileSync.Flush(file);
             }
@@ -247,7 +247,7 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
             return Describe(
                 location,
                 item.Entry,
-                MetadataApplier.Apply(location, location.Stat().Identity.Inode, metadata)
+                MetadataApplier.Apply(location, location.Stat().Identity.Inode, metadata, replica.NarrowsLostGroups)
             );
         }
         catch

@@ -160,6 +160,12 @@ internal static class SyncProblems
             $"The sync renamed it to {movedTo}, which has been edited or removed since. Look there, or in a backup."
         );
 
+    public static SyncProblem RestoredMoreOpen { get; } =
+        new(
+            "sync.permissions-widened",
+            "It has its old permissions again, which allow more than the replaced file's. Check them."
+        );
+
     public static SyncProblem PrivilegesNotRestored { get; } =
         new(
             "sync.metadata-lost",

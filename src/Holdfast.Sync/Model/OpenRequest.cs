@@ -15,6 +15,9 @@ public sealed record OpenRequest
     /// <summary>Gets whether the session changes files here. The source of a one-way sync may be read-only.</summary>
     public bool Writable { get; init; }
 
+    /// <summary>Gets whether a file whose group cannot be set loses that group's permissions, so that no other gets them.</summary>
+    public bool NarrowsLostGroups { get; init; }
+
     /// <summary>Gets whether a missing root is created. Its parent must exist. A dry run treats it as empty.</summary>
     public bool CreateRoot { get; init; }
 

@@ -52,6 +52,7 @@ internal static class WireDecoder
             SyncId = Name(opening.SyncId),
             Epoch = NotNegative(opening.Epoch),
             Writable = opening.Writable,
+            NarrowsLostGroups = opening.NarrowsLostGroups,
             CreateRoot = opening.CreateRoot,
             RootMetadata = Decode(opening.RootMetadata),
             DryRun = opening.DryRun,

@@ -99,6 +99,7 @@ internal static class WireEncoder
             SyncId = request.SyncId,
             Epoch = request.Epoch,
             Writable = request.Writable,
+            NarrowsLostGroups = request.NarrowsLostGroups,
             CreateRoot = request.CreateRoot,
             RootMetadata = Encode(request.RootMetadata),
             DryRun = request.DryRun,

@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
@@ -42,6 +43,24 @@ internal sealed record Comparison(Pair<SyncEntry> Entries, Decision Decision)
             _ => Loss.None,
         };
 
+    /// <summary>Narrows what arrives. That is a new change, which then returns to the other side.</summary>
+    public Comparison LimitedTo(EntryMetadata? limit)
+    {
+        var metadata = limit is null
+            ? Incoming.Metadata
+            : AccessIntersection.Of(Incoming.Metadata, limit, Incoming.Kind)
+                ?? limit with
+                {
+                    ModifiedNanoseconds = Incoming.Metadata.ModifiedNanoseconds,
+                };
+        return metadata == Incoming.Metadata
+            ? this
+            : this with
+            {
+                Decision = Decision with { Metadata = metadata, IsResolution = true },
+            };
+    }
+
     /// <summary>Gets a digest that identifies this change in any session and on any link.</summary>
     public ulong Fingerprint =>
         Digest.Of([.. Current.Path.Bytes, 0, .. Current.Version.Bytes, 0, .. Incoming.Version.Bytes]);
@@ -71,6 +90,14 @@ internal sealed class PlanItem(Comparison comparison, Veto veto)
     /// <summary>Gets whether it narrows a directory that the other side has yet to narrow too.</summary>
     public bool NarrowsBothSides { get; } =
         comparison is { Decision.Metadata: not null, Current.Kind: EntryKind.Directory };
+
+    /// <summary>Gets whether it brings back what the target removed without having seen its new permissions.</summary>
+    public bool RevivesAccessChange { get; } =
+        comparison is { Decision: { Verdict: Verdict.Put, IsResolution: true }, Current.Exists: false }
+        && !comparison.Current.Version.Includes(comparison.Incoming.AccessVersion);
+
+    /// <summary>Gets or sets the most that the new path may allow.</summary>
+    public EntryMetadata? AccessLimit { get; set; }
 
     public bool TargetExists { get; } = comparison.Current.Exists;
 

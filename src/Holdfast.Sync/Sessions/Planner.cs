@@ -47,6 +47,7 @@ internal sealed class Planner(SessionContext context, Pair<Connection> ends, Pen
         {
             await RenameMatcher.MatchFilesAsync(_items, target, ends, pending, cancellationToken);
             await RenameMatcher.MatchSymlinksAsync(_items, target, ends, cancellationToken);
+            await new RenamedRestrictions(context, ends, target).ApplyAsync(_items, cancellationToken);
         }
 
         return _items;

@@ -124,6 +124,7 @@ internal sealed class RouteRunner(SessionContext context, Route route)
             SyncId = options.SyncId ?? SyncSession.DeriveSyncId(ends.Left.Description, ends.Right.Description),
             Epoch = options.Epoch,
             Writable = options.Rule == SyncRule.MultiWay || side == Side.Right,
+            NarrowsLostGroups = options.Rule == SyncRule.MultiWay,
             CreateRoot = options.CreateRoots && ends[side].Slot.Index > 0,
             RootMetadata = root,
             DryRun = context.Mode == SessionMode.Preview,

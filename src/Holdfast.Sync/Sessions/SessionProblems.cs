@@ -72,6 +72,12 @@ internal static class SessionProblems
     public static SyncProblem BeneathAccessClash { get; } =
         new(AccessClash.Code, "It is not copied while a directory above it has different ACLs on the two sides.");
 
+    public static SyncProblem AccessChangedWhileRemoved { get; } =
+        new(
+            AccessClash.Code,
+            "Its permissions changed here, and the other side deleted or renamed it, so it is kept. If it was renamed, check the permissions of the new name."
+        );
+
     public static SyncProblem NotFound { get; } =
         new("sync.file-not-found", "It was named, but does not exist or is behind a symlink. Correct the name.");
 
@@ -104,6 +110,7 @@ internal static class SessionProblems
         $"{Convert.ToString(metadata.Mode, 8)} {metadata.Uid}:{metadata.Gid}"
         + (
             metadata.Find(PosixAcl.AccessName) is not null ? " with an ACL"
+            : metadata.Find(PosixAcl.DefaultName) is not null ? " with a default ACL"
             : metadata.Attributes.Count > 0 ? " with attributes"
             : ""
         );

@@ -36,7 +36,7 @@ internal sealed class StepBuilder(
                 continue;
             }
 
-            var step = new Step(item, comparison);
+            var step = new Step(item, comparison.LimitedTo(item.AccessLimit));
             if (
                 item.MovedFrom is { } origin
                 && comparisons.TryGetValue(origin, out var deletion)

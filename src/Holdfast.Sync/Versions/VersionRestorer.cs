@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Versions;
@@ -91,7 +92,7 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
             return SyncProblems.Failed(SyncProblems.VersionNotFound);
         var lost = EnsureDirectories(record);
         var result = Place(kept, record);
-        return result.Outcome == OperationOutcome.Applied ? result with { Problem = lost } : result;
+        return result.Outcome == OperationOutcome.Applied ? result with { Problem = lost ?? result.Problem } : result;
     }
 
     private OperationResult RestoreRenamed(VersionSlot slot, VersionRecord record, FormerEntry former)
@@ -153,12 +154,19 @@ internal sealed class VersionRestorer(TreeRoot root, EndpointOptions options, st
         if (current.Kind is not (EntryKind.File or EntryKind.Symlink))
             return SyncProblems.Failed(SyncProblems.RestoreBlocked);
 
+        var opens = current.Kind == EntryKind.File && IsMoreOpen(kept, MetadataReader.Read(target, current));
         var slot = _keeper.Reserve([record with { WasDeleted = false, Former = null }])[0];
         using var bucket = _keeper.OpenBucket(record.Volume, slot.Bucket);
         using var replacer = new FileReplacer(record.Path, target, current.Identity, new(bucket, slot.FileName));
         var outcome = replacer.Replace(kept, isPrivate: true) ? OperationOutcome.Applied : OperationOutcome.Stale;
-        return SyncProblems.WithRescue(new(outcome), replacer.Rescued);
+        var warning = opens && outcome == OperationOutcome.Applied ? SyncProblems.RestoredMoreOpen : null;
+        return SyncProblems.WithRescue(new(outcome, Problem: warning), replacer.Rescued);
     }
+
+    private static bool IsMoreOpen(Location kept, EntryMetadata replaced) =>
+        kept.Stat() is { Kind: EntryKind.File } stat
+        && MetadataReader.Read(kept, stat) is var restored
+        && AccessIntersection.Restrict(restored, replaced) != restored;
 
     private SyncProblem? MarkRestored(Descriptor bucket, VersionSlot slot)
     {

@@ -28,8 +28,8 @@ internal static class SyncOutcomes
             "sync.undo-incomplete",
             failed > 0
                 ? $"{Phrases.Count((int)failed, "file", "files")} could not be restored."
-                : "Some kept versions cannot be read, so files may be missing above.",
-            "Fix the problems listed above, then restore those files by name."
+                : "Some kept versions are gone or cannot be read, so files may be missing above.",
+            "See the problems listed above. Once one is fixed, restore its files by name."
         );
     }
 }

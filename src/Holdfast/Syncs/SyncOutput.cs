@@ -23,6 +23,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
     private readonly Dictionary<SyncActionKind, int> _notable = [];
     private readonly HashSet<string> _foldersWithVersions = new(StringComparer.Ordinal);
     private SyncStateLine? _state;
+    private volatile bool _hasRemovedVersions;
 
     public SyncRunRequest Request { get; set; } = request;
 
@@ -75,6 +76,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
 
     public void Failure(SyncFailure failure)
     {
+        if (failure.Code is "sync.versions-removed" or "sync.last-copy-removed")
+            _hasRemovedVersions = true;
         var type = failure.IsWarning ? "warning" : "error";
         var line = new SyncProblemLine(
             type,
@@ -136,6 +139,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             SyncActionKind.Metadata => $"metadata   {path}",
             SyncActionKind.Rename => $"rename     {path} (was {other})",
             SyncActionKind.Delete => $"delete     {path}",
+            SyncActionKind.Conflict when action.OtherPath is null =>
+                $"conflict   {path} (this version would become a conflict copy)",
             SyncActionKind.Conflict => $"conflict   {path} (the other version is {other})",
             _ => $"skip       {path} (newer there)",
         };
@@ -205,7 +210,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         if (Request.Settings.KeepVersionsDays is not (> 0 and var days))
             return $"The old files in {SyncFolder.NameOf(folder)} were not kept, because of --keep-days 0.";
         string[] words = [SyncFolder.NameOf(folder), .. folder.Host is null ? [] : Request.SshArguments];
-        return $"The old files are kept for {Phrases.Count(days, "day", "days")}. To restore them: "
+        var subject = _hasRemovedVersions ? "Old files that were not removed for space" : "The old files";
+        return $"{subject} are kept for {Phrases.Count(days, "day", "days")}. To restore them: "
             + ShellCommand.Format(["holdfast", "sync", "undo", .. words, "--last"]);
     }
 }

@@ -79,6 +79,19 @@ public sealed class SyncHistoryTests
             """
         );
 
+    [RootFact, Tier(Tier.Integration)]
+    public Task A_group_that_cannot_be_set_passes_its_permissions_to_no_other_and_undo_says_when_it_widens() =>
+        ProductShell.RunAsync(
+            """
+            mkdir a b; echo text | tee a/{shared,denied} >a/k; chgrp 3000 a/{shared,denied}; chmod 640 a/shared; chmod 604 a/denied
+            setpriv --bounding-set=-chown holdfast sync run a b --two-way
+            test "$(stat -c %a b/{shared,denied} a/{shared,denied} | xargs)" = '600 600 640 604'
+
+            echo new >a/k; chmod 600 a/k; holdfast sync run a b --two-way
+            holdfast sync undo b k 2>&1 | grep sync.permissions-widened
+            """
+        );
+
     [Fact, Tier(Tier.Integration)]
     public Task Git_ignores_the_index_and_the_kept_versions() =>
         ProductShell.RunAsync(

@@ -61,6 +61,19 @@ public sealed class TwoWayAccessTests : IDisposable
     }
 
     [Fact]
+    public async Task A_restriction_follows_a_rename_on_the_other_side()
+    {
+        await StartAsync("mkdir -m 755 d; echo inside > d/x; echo text > f; chmod 644 f");
+        await A.ShellAsync("chmod 700 d; chmod 600 f");
+        await B.ShellAsync("mv d d2; mv f f2; echo other > new; chmod 644 new");
+
+        var status = await SyncAsync();
+
+        Assert.Equal([Conflict, Conflict], status.Failures.Select(one => one.Code));
+        Assert.Equal("700 600 644 inside", await B.ShellAsync("echo $(stat -c %a d2 f2 new; cat d2/x)"));
+    }
+
+    [Fact]
     public async Task An_edit_does_not_gain_a_setuid_bit_from_the_other_side()
     {
         await StartAsync("echo old > tool; chmod 755 tool");
@@ -140,11 +153,13 @@ public sealed class TwoWayAccessTests : IDisposable
         Assert.Equal("700 700", await B.ShellAsync("echo $(stat -c %a d f)"));
     }
 
-    [Fact]
-    public async Task A_top_folder_that_is_more_open_than_the_other_is_reported_once()
+    [Theory]
+    [InlineData("chmod 755 .")]
+    [InlineData("chmod 700 .; setfacl -m g:77:rx .")]
+    public async Task A_top_folder_that_is_more_open_than_the_other_is_reported_once(string script)
     {
         await A.ShellAsync("chmod 700 .; echo x > file");
-        await B.ShellAsync("chmod 755 .");
+        await B.ShellAsync(script);
 
         Assert.Equal(
             ("b", "sync.root-permissions"),
