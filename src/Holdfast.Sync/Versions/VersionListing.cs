@@ -10,7 +10,7 @@ namespace Holdfast.Sync.Versions;
 internal sealed class VersionListing(TreeRoot root, VersionQuery query)
 {
     private readonly List<KeptVersion> _versions = [];
-    private readonly List<(SyncPath Path, DateTimeOffset KeptAt, DateTimeOffset RestoredAt)> _restored = [];
+    private readonly List<(VersionRecord Record, DateTimeOffset At)> _restored = [];
     private readonly HashSet<SyncProblem> _problems = [];
 
     // Permissions that matter only for a file that is restored first.
@@ -96,7 +96,7 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
         if (new Location(bucket, slot.FileName).TryStat() is { Kind: EntryKind.File or EntryKind.Symlink } stat)
             _versions.Add(Describe(slot, record, stat.Kind, stat.Identity.Size, stat.Identity.Modified));
         else if (UndoMarks.ReadRestored(bucket, slot) is { } restoredAt)
-            _restored.Add((record.Path, record.KeptAt, restoredAt));
+            _restored.Add((record, restoredAt));
         else if ((query.LastRun || query.Since is not null) && UndoMarks.WasRemoved(bucket, slot))
             _removed++;
     }
@@ -106,7 +106,7 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
     {
         if (UndoMarks.ReadRestored(home, slot) is { } restoredAt)
         {
-            _restored.Add((record.Path, record.KeptAt, restoredAt));
+            _restored.Add((record, restoredAt));
             return;
         }
 
@@ -128,6 +128,12 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
             );
     }
 
+    // Old permissions say nothing about the content.
+    private static bool Undoes(VersionRecord restored, DateTimeOffset at, KeptVersion later) =>
+        restored.KeptAt <= later.KeptAt
+        && later.KeptAt <= at
+        && (restored.Former?.Change != KeptChange.Permissions || later.Change == KeptChange.Permissions);
+
     private VersionPage ToPage()
     {
         var contents = _versions
@@ -139,9 +145,9 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
         if (_removed > 0)
             _problems.Add(SyncProblems.VersionsMissing(_removed));
 
-        var restored = _restored.ToLookup(one => one.Path);
+        var restored = _restored.ToLookup(one => one.Record.Path);
         var versions = _versions.Select(version =>
-            restored[version.Path].Any(one => one.KeptAt <= version.KeptAt && version.KeptAt <= one.RestoredAt)
+            restored[version.Path].Any(one => Undoes(one.Record, one.At, version))
                 ? version with
                 {
                     IsUndone = true,

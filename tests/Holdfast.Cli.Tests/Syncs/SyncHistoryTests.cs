@@ -57,11 +57,13 @@ public sealed class SyncHistoryTests
             mv a/moved.2 a/moved.3; echo REPLACED >a/replaced.2; echo new >a/secret
             holdfast sync run a b --delete
             echo EDITED >b/edited.2
+            chmod 640 a/moved.3; holdfast sync run a b --exclude edited.2; echo MOVED >a/moved.3; holdfast sync run a b --exclude edited.2
+            holdfast sync undo b --id "$(holdfast sync undo b moved.3 --since 1h --list | awk '/permissions/ {print $1}')"
 
             holdfast sync undo b --since 1h 2>errors || test $? = 4
 
             grep 'edited: The sync renamed it to edited.2' errors
-            test "$(cat b/moved b/replaced b/secret | xargs) $(stat -c %a b/secret)" = 'moved replaced old 600'
+            test "$(cat b/moved b/moved.3 b/replaced b/secret | xargs) $(stat -c %a b/secret)" = 'moved moved replaced old 600'
             test ! -e b/edited
             """
         );

@@ -56,15 +56,11 @@ public sealed class GrowingFileTests : IDisposable
     [InlineData(true)]
     public async Task A_session_delivers_a_file_that_grows_between_every_plan_and_its_transfer(bool watches)
     {
+        ISyncEndpoint? source = null;
+        _sync.A.Wrap = inner => source = inner;
         _sync.B.Wrap = inner => new InterceptedEndpoint(inner)
         {
-            BeforeApply = _ =>
-            {
-                Append();
-
-                // Gives the source's watcher the chance to record a newer entry than the plan has.
-                Thread.Sleep(watches ? 200 : 0);
-            },
+            BeforeApply = _ => AppendAndRescan(watches ? source : null),
         };
 
         if (watches)
@@ -90,6 +86,13 @@ public sealed class GrowingFileTests : IDisposable
             (await from.SendAsync(to, "log", _ => onBlock())).Outcome,
             (await from.SendAsync(to, "log", _ => onBlock())).Outcome,
         ];
+
+    // A watcher records a newer entry than the plan has.
+    private void AppendAndRescan(ISyncEndpoint? watcher)
+    {
+        Append();
+        watcher?.RefreshAsync([SyncPath.Parse("log")], default).GetAwaiter().GetResult();
+    }
 
     private void Append() => File.AppendAllText(Log, "one more line\n");
 }
