@@ -196,6 +196,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_token_is_limited_to_areas_and_the_list_shows_them()
     {
         await using var window = await browser.SignedInAsync();
@@ -216,6 +217,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task A_policy_is_shown_with_its_jobs_before_it_is_applied()
     {
         await browser.Service.Admin.SetAsync(HttpMethod.Put, "vaults/shed", new { location = "/srv/shed", passwordFile = "/etc/shed.key" }); // An only vault is preselected.
@@ -273,6 +275,7 @@ public sealed class StepTests(Browser browser)
     }
 
     [ConsoleFact]
+    [Slow]
     public async Task Forms_warn_before_anything_is_entered_in_vain()
     {
         await using var window = await browser.SignedInAsync();

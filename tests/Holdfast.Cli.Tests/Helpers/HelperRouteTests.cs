@@ -72,6 +72,7 @@ public sealed class HelperRouteTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Previews_equal_the_dry_runs_of_their_commands_and_change_nothing()
     {
         var before = VaultFiles();

@@ -50,6 +50,7 @@ public sealed class SeedTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_copy_says_how_far_it_is_to_who_watches_and_to_the_job_that_it_is_the_work_of()
     {
         await BackUpAsync("films", "node1", "films");

@@ -214,6 +214,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    [Slow]
     public async Task A_check_job_gets_round_to_all_packs_goes_on_where_it_was_and_names_what_is_damaged()
     {
         await using var own = new OwnVault();

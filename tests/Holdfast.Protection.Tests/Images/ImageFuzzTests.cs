@@ -12,6 +12,7 @@ public sealed class ImageFuzzTests
     private const int Texts = 10_000;
 
     [Fact]
+    [Slow]
     public async Task What_an_image_says_of_itself_is_read_or_refused()
     {
         var vault = new MemoryBlobs();

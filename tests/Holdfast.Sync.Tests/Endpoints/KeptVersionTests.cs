@@ -99,6 +99,7 @@ public sealed class KeptVersionTests
     [InlineData(1L << 20, 50, 128)]
     [InlineData(16L << 20, 10, 49)]
     [InlineData(1L << 30, 3, 11)]
+    [Slow]
     public void A_month_of_rewrites_leaves_the_oldest_the_newest_and_one_of_each_week(long size, int newest, int most)
     {
         List<DeliveredVersion> all = [];

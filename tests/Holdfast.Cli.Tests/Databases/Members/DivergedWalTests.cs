@@ -10,6 +10,7 @@ public sealed class DivergedWalTests
     private const string Segment = "000000010000000000000003";
 
     [RootFact]
+    [Slow]
     public async Task A_member_with_200_directories_starts_and_retention_deletes_only_their_expired_WAL()
     {
         await using var lab = await MemberLab.StartAsync();
