@@ -3,11 +3,9 @@ namespace Holdfast.Sync.Model;
 /// <summary>An endpoint's identity and permissions: the answer to Test Connection.</summary>
 public sealed record EndpointDescription
 {
-    /// <summary>The first revision that can stay on one file system and limit the size of kept versions.</summary>
-    public const int CurrentRevision = 1;
-
-    /// <summary>Gets which optional settings the endpoint's program understands; 0 for release c1d8ed89.</summary>
-    public int Revision { get; init; } = CurrentRevision;
+    /// <summary>Gets which optional settings the endpoint's program understands.</summary>
+    /// <value>0 for release c1d8ed89. Revision 1 can stay on one file system and limit the size of kept versions.</value>
+    public int Revision { get; init; } = 1;
 
     public required string HostName { get; init; }
 
