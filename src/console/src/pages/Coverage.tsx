@@ -70,8 +70,10 @@ export function Coverage() {
       ))}
       {data?.items.some(needsVault) && (
         <Alert color="yellow" variant="outline">
-          Some gaps need a new vault outside the nodes. <Link to="/vaults">Create it</Link> once, or replace LOCATION in
-          one command. The other commands then use that vault.
+          <Text size="sm">
+            Some gaps need a new vault outside the nodes. <Link to="/vaults">Create it</Link> once, or replace LOCATION
+            in one command. The other commands then use that vault.
+          </Text>
         </Alert>
       )}
       <div className="panel">
