@@ -69,11 +69,11 @@ public sealed class SyncTests(ThreePatientNodes lab) : IAsyncLifetime
         string[] undo = ["sync", "undo", "--sync", "offices", "z", "old"];
         await Safety.CheckAsync(() =>
             sync.UntilAsync(
-                async () => (await lab.Cluster.QueryAsync(a, [.. undo, "--list"])).Number("total") == 20,
-                "z has kept all deleted files"
+                async () => (await lab.Cluster.QueryAsync(a, [.. undo, "--list"])).Number("total") == 21,
+                "z has kept all deleted files and their directory"
             )
         );
-        Assert.Equal(20, (await lab.Cluster.QueryAsync(a, undo)).Number("total"));
+        Assert.Equal(21, (await lab.Cluster.QueryAsync(a, undo)).Number("total"));
         await sync.ArrivesAsync(b, $"{y}/old/7", "7");
         await sync.ArrivesAsync(a, $"{x}/old/7", "7");
     }
