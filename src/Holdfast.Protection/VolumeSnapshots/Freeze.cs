@@ -1,27 +1,23 @@
 using Holdfast.Linux.Native;
-using Holdfast.Linux.Processes;
 using Holdfast.Protection.Native;
 
 namespace Holdfast.Protection.VolumeSnapshots;
 
 /// <summary>Holds a file system still: whoever writes to it waits. A guard of its own thaws it whatever becomes of this process.</summary>
 /// <remarks>
-/// The guard is a child in a session of its own, started before the freeze. It thaws when its input ends, which the kernel sees to when this process dies, and at the deadline.
+/// The <see cref="ThawGuard"/> starts before the freeze.
 /// Should both be killed at once (a cgroup, a PID namespace), the note that was made before the freeze lets the next start thaw: <see cref="FreezeNotes"/>.
 /// </remarks>
 public sealed class Freeze : IAsyncDisposable
 {
-    // Signals that a service manager sends to a whole group must not end the guard before its work is done. The program must come from the page cache: its disk may be frozen.
-    private const string Guard = """trap "" HUP INT TERM; cat /usr/sbin/fsfreeze /sbin/fsfreeze >/dev/null 2>&1; echo ready; timeout "$2" cat >/dev/null; fsfreeze --unfreeze "$1" 2>/dev/null; rm -f "$3" """;
-
-    private readonly ChildProcess _guard;
+    private readonly ThawGuard _guard;
     private readonly FileStream _note;
 
-    private Freeze(ChildProcess guard, FileStream note) => (_guard, _note) = (guard, note);
+    private Freeze(ThawGuard guard, FileStream note) => (_guard, _note) = (guard, note);
 
     /// <summary>Freezes the file system mounted at a place.</summary>
     /// <param name="mount">Where it is mounted.</param>
-    /// <param name="deadline">When it is thawed at the latest.</param>
+    /// <param name="deadline">When it is thawed. It counts from this call, not from its return.</param>
     /// <param name="notes">Where a note is made for the next start; never on the file system itself.</param>
     /// <param name="cancellationToken">Ends the wait for the guard.</param>
     /// <exception cref="HoldfastException"><c>freeze.unsafe</c>: something this process needs is on it; <c>freeze.failed</c>.</exception>
@@ -29,20 +25,17 @@ public sealed class Freeze : IAsyncDisposable
     {
         RefuseOwnGround(mount, notes);
         var note = notes.Write(mount);
-        var spec = new ProcessSpec("setsid", ["sh", "-c", Guard, "holdfast-thaw", mount, Math.Max(1, (int)deadline.TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture), note.Name])
-        {
-            WorkingDirectory = "/", Environment = new Dictionary<string, string?> { ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin" },
-        };
-        var guard = ChildProcess.Start(spec, inheritError: true);
+        var guard = ThawGuard.Start(mount, deadline, note.Name);
         var freeze = new Freeze(guard, note);
         try
         {
-            if (await guard.StandardOutput.ReadLineAsync(cancellationToken) != "ready") throw new HoldfastException(ErrorKind.Unavailable, "freeze.failed", $"'{mount}' was not frozen, because the process that guarantees its thaw did not start.");
+            if (!await guard.WaitUntilReadyAsync(cancellationToken)) throw new HoldfastException(ErrorKind.Unavailable, "freeze.failed", $"'{mount}' was not frozen, because the process that guarantees its thaw did not start.");
             await Task.Run(() => Apply(mount, LibC.FIFREEZE, $"'{mount}' cannot be frozen"), CancellationToken.None);
             return freeze;
         }
         catch
         {
+            guard.Cancel();
             await freeze.DisposeAsync();
             throw;
         }
@@ -54,9 +47,7 @@ public sealed class Freeze : IAsyncDisposable
     /// <summary>Thaws, and returns when it is thawed.</summary>
     public async ValueTask DisposeAsync()
     {
-        _guard.StandardInput.Close();
-        await _guard.WaitForExitAsync(CancellationToken.None);
-        _guard.Dispose();
+        await _guard.DisposeAsync();
         await _note.DisposeAsync();
     }
 

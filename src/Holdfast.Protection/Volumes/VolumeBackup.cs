@@ -123,12 +123,14 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
 
         if (mount is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is in use: a partition is mounted, or it belongs to another device. Its image would be inconsistent.", "Back up its partitions, logical volumes or files instead.");
         if (options.FreezeNotes is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is mounted at '{mount}' and could change during the backup.", "Use --freeze, unmount it, or back up its files instead.");
+        var began = time.GetTimestamp();
         var freeze = await Freeze.BeginAsync(mount, options.FreezeLimit, options.FreezeNotes, cancellationToken);
         await using var held = new VolumeSnapshot(SnapshotKind.Freeze, device, options.FreezeLimit, async () => await freeze.DisposeAsync(), time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, cancellationToken);
         try
         {
             var result = await RunAsync(device, null, SnapshotKind.Freeze, parent, noMap, null, null, options, linked.Token);
+            if (time.GetElapsedTime(began) >= options.FreezeLimit) await held.DropAsync(); // The guard's deadline is earlier than that of held.
             held.Lost.ThrowIfCancellationRequested(); // Thawed while the last blob was read.
             return result;
         }

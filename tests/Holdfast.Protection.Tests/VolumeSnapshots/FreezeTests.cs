@@ -49,6 +49,32 @@ public sealed class FreezeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_freeze_that_begins_after_its_deadline_is_thawed_too()
+    {
+        var note = Path.Combine(Notes.Folder, "note");
+        await File.WriteAllTextAsync(note, _volume.Mount);
+        await using var guard = ThawGuard.Start(_volume.Mount, TimeSpan.FromSeconds(1), note);
+        Assert.True(await guard.WaitUntilReadyAsync(default));
+        await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System);
+
+        LoopVolume.Run("fsfreeze", "--freeze", _volume.Mount);
+        await Wait.UntilAsync(() => !File.Exists(note), "the guard's end");
+
+        Assert.NotEqual(0, TestProcess.Run("fsfreeze", "--unfreeze", _volume.Mount).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_second_freeze_fails_and_does_not_thaw_the_first()
+    {
+        await using var first = await Freeze.BeginAsync(_volume.Mount, TimeSpan.FromMinutes(1), Notes, default);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => Freeze.BeginAsync(_volume.Mount, TimeSpan.FromMinutes(1), Notes, default));
+
+        Assert.Equal("freeze.failed", error.Code);
+        Assert.True(IsFrozen());
+    }
+
+    [Fact]
     public async Task When_the_guard_was_killed_as_well_the_next_start_thaws()
     {
         var freeze = await Freeze.BeginAsync(_volume.Mount, TimeSpan.FromMinutes(1), Notes, default);
