@@ -12,16 +12,8 @@ public static class PatternFile
     /// <exception cref="HoldfastException"><c>pattern.file</c>: it cannot be read.</exception>
     public static IReadOnlyList<string> Read(string path, Action<string> warn)
     {
-        try
-        {
-            var text = ListEncoding.Decode(BytePaths.ReadAllBytes(path));
-            if (text.Contains('\0')) throw new IOException("it contains zero bytes.");
-            return [.. Parse(text, Variable).SelectMany(Readings)];
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new HoldfastException(ErrorKind.Invalid, "pattern.file", $"Cannot read exclude file '{path}': {refused.Message}", "Use a UTF-8 text file with one pattern per line.", refused);
-        }
+        var text = LineFile.ReadText(() => BytePaths.ReadAllBytes(path), $"exclude file '{path}'", "pattern");
+        return [.. Parse(text, Variable).SelectMany(Readings)];
 
         string? Variable(string name)
         {
