@@ -107,7 +107,12 @@ public sealed class PowerCutTests : IDisposable
     private Task<string> RestartAsync()
     {
         ShutDown(flushJournal: false);
-        return Shell.RunAsync(_sync.Root, $"until umount b; do sleep 0.1; [ $SECONDS -lt 60 ]; done; {Mount}");
+
+        // Another test's mount namespace can keep the dead file system alive, and mount would reuse it for the same file.
+        return Shell.RunAsync(
+            _sync.Root,
+            $"until umount b; do sleep 0.1; [ $SECONDS -lt 60 ]; done; cp disk.img copy; mv copy disk.img; {Mount}"
+        );
     }
 
     private unsafe void ShutDown(bool flushJournal)
