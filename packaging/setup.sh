@@ -23,7 +23,7 @@ declare -A package_of=(
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
   [restic]=restic [rclone]=rclone [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
   [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
-  [smbd]=samba [smbclient]=smbclient [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
+  [smbd]=samba [smbclient]=smbclient [/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so]=samba-vfs-modules [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
   [/usr/lib/python3/dist-packages/aiosmtpd/smtp.py]=python3-aiosmtpd [/lib/x86_64-linux-gnu/libnss_systemd.so.2]=libnss-systemd
   [qemu-system-x86_64]=qemu-system-x86 [cpio]=cpio [depmod]=kmod [lvcreate]=lvm2 [iscsid]=open-iscsi [tgtd]=tgt
   [qemu-storage-daemon]=qemu-system-common [qemu-img]=qemu-utils [/usr/share/OVMF/OVMF_CODE_4M.fd]=ovmf [/usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so]=qemu-block-extra
@@ -53,8 +53,8 @@ sync_needs=(rsync git ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server.
 management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
-# What the tests run that need a kernel of their own: a virtual machine, and LVM in it.
-machine_needs=(qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
+# What the tests run that need a kernel of their own: a virtual machine, and LVM and a file server in it.
+machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.
 clock_needs=(/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1)
 # What ./build runs for the console, and what its tests run.

@@ -3,7 +3,7 @@ using Holdfast.Simulation.Campaigns;
 namespace Holdfast.Simulation.Tests;
 
 /// <summary>A slice of the campaign, other seeds than the named ones; <c>./simulate</c> plays as many as you like.</summary>
-[Tier(Tier.Quick), Area(Area.Simulation)]
+[Tier(Tier.Quick), Area(Area.SimulationStorms)]
 public sealed class StormTests
 {
     private static readonly long Slice = Tier.Rounds(inGate: 200, inArea: 20_000);

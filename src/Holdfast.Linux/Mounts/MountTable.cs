@@ -49,6 +49,9 @@ public static class MountTable
                     readOnly || IsReadOnly(fields[5]),
                     readOnly
                 )
+                {
+                    Options = options,
+                }
             );
         }
 

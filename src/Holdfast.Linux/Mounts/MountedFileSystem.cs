@@ -16,4 +16,8 @@ public sealed record MountedFileSystem(
     string Device,
     bool IsReadOnly,
     bool IsFileSystemReadOnly
-);
+)
+{
+    /// <summary>Gets the file system's own options, separated by commas.</summary>
+    public string Options { get; init; } = "";
+}

@@ -8,7 +8,7 @@ namespace Holdfast.Sync.Deltas;
 /// <param name="Payload">Valid until the next record is read.</param>
 internal readonly record struct ContentRecord(RecordKind Kind, long Length, ReadOnlyMemory<byte> Payload)
 {
-    public bool EndsFile => Kind >= RecordKind.End;
+    public bool EndsFile => Kind is RecordKind.End or RecordKind.Stale or RecordKind.Unreadable;
 }
 
 /// <summary>Decodes and validates a content stream. It blocks, so it needs a thread of its own.</summary>
@@ -18,6 +18,9 @@ internal sealed class BlockReader(IAsyncEnumerable<ContentBlock> content, Cancel
     private readonly IAsyncEnumerator<ContentBlock> _blocks = content.GetAsyncEnumerator(cancellationToken);
     private readonly PooledBuffer _buffer = new(MaxRecordsLength);
     private ReadOnlyMemory<byte> _records;
+
+    /// <summary>Gets the range that a record of the kind <see cref="RecordKind.Shared"/> stands for.</summary>
+    public SharedRange? Shared { get; private set; }
 
     public ContentRecord Read()
     {
@@ -31,6 +34,7 @@ internal sealed class BlockReader(IAsyncEnumerable<ContentBlock> content, Cancel
         var payloadLength = kind switch
         {
             RecordKind.Hole or RecordKind.Keep or RecordKind.Stale => 0,
+            RecordKind.Shared when Shared?.Length == length => 0,
             RecordKind.Copy => sizeof(long),
             RecordKind.End => BlobId.Length,
             RecordKind.Data => length,
@@ -62,6 +66,7 @@ internal sealed class BlockReader(IAsyncEnumerable<ContentBlock> content, Cancel
         if (!_blocks.MoveNextAsync().AsTask().GetAwaiter().GetResult())
             return false;
         var block = _blocks.Current.Data;
+        Shared = _blocks.Current.Shared;
         if (block.Length < BlockHeaderLength || block.Span is not [ContentFormat.Version, Plain or Compressed, ..])
             throw SyncErrors.InvalidData("a content block has an unknown format");
         var length = BinaryPrimitives.ReadInt32LittleEndian(block.Span[2..]);

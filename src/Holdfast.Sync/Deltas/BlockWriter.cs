@@ -4,12 +4,13 @@ using static Holdfast.Sync.Deltas.ContentFormat;
 namespace Holdfast.Sync.Deltas;
 
 /// <summary>A finished block. The consumer disposes the buffer.</summary>
-internal readonly record struct EncodedBlock(PooledBuffer Buffer, int Length, long FileBytes);
+internal readonly record struct EncodedBlock(PooledBuffer Buffer, int Length, long FileBytes, SharedRange? Shared);
 
 /// <summary>
 /// Packs records into blocks and compresses each block as a whole, so that small files share a frame.
 /// </summary>
-internal sealed class BlockWriter(Action<EncodedBlock> emit) : IDisposable
+/// <param name="compression">Null if nothing is compressed.</param>
+internal sealed class BlockWriter(Action<EncodedBlock> emit, CompressionPolicy? compression = null) : IDisposable
 {
     private const int Capacity = BlockHeaderLength + MaxRecordsLength;
     private const int SampleLength = 4096;
@@ -66,6 +67,13 @@ internal sealed class BlockWriter(Action<EncodedBlock> emit) : IDisposable
         _fileBytes += length;
     }
 
+    /// <summary>Emits the range at once, so that the receiver copies it while the sender hashes it.</summary>
+    public void WriteShared(SharedRange range)
+    {
+        WriteRange(RecordKind.Shared, range.Length);
+        Flush(range);
+    }
+
     public void EndFile(RecordKind kind, ReadOnlySpan<byte> detail)
     {
         FlushCopy();
@@ -75,19 +83,18 @@ internal sealed class BlockWriter(Action<EncodedBlock> emit) : IDisposable
         _length += detail.Length;
     }
 
-    public void Flush()
+    public void Flush(SharedRange? shared = null)
     {
         if (_length == BlockHeaderLength)
             return;
         var records = _buffer.Bytes.AsSpan(BlockHeaderLength.._length);
         var block = new PooledBuffer(Capacity);
-        var output = block.Bytes.AsSpan(BlockHeaderLength);
-        var length = IsCompressible(records, output) ? Zstd.TryCompress(records, output[..(records.Length - 1)]) : 0;
+        var length = TryCompress(records, block.Bytes.AsSpan(BlockHeaderLength));
         if (length == 0)
             (block, _buffer) = (_buffer, block);
         (block.Bytes[0], block.Bytes[1]) = (ContentFormat.Version, length == 0 ? Plain : Compressed);
         BinaryPrimitives.WriteInt32LittleEndian(block.Bytes.AsSpan(2), records.Length);
-        var encoded = new EncodedBlock(block, length == 0 ? _length : BlockHeaderLength + length, _fileBytes);
+        var encoded = new EncodedBlock(block, length == 0 ? _length : BlockHeaderLength + length, _fileBytes, shared);
         (_length, _fileBytes) = (BlockHeaderLength, 0);
         emit(encoded);
     }
@@ -106,6 +113,17 @@ internal sealed class BlockWriter(Action<EncodedBlock> emit) : IDisposable
         }
 
         return false;
+    }
+
+    // Returns 0 if the block stays plain.
+    private int TryCompress(ReadOnlySpan<byte> records, Span<byte> output)
+    {
+        if (compression is not { Compresses: true } || !IsCompressible(records, output))
+            return 0;
+        var start = TimeProvider.System.GetTimestamp();
+        var length = Zstd.TryCompress(records, output[..(records.Length - 1)]);
+        compression.AddCompressed(records.Length, TimeProvider.System.GetElapsedTime(start));
+        return length;
     }
 
     private void FlushCopy()

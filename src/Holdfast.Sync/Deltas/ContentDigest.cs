@@ -25,22 +25,28 @@ internal sealed class ContentDigest : IDisposable
     public static BlobId? Of(Descriptor file, long size, CancellationToken cancellationToken)
     {
         using var digest = new ContentDigest();
+        return digest.TryAppend(file, size, cancellationToken) ? digest.Finish() : null;
+    }
+
+    /// <summary>Reads a file from <see cref="Length"/> up to an offset. Returns false if it ends first.</summary>
+    public bool TryAppend(Descriptor file, long until, CancellationToken cancellationToken)
+    {
         using var buffer = new PooledBuffer(256 << 10);
-        foreach (var (start, end) in FileExtents.Data(file, 0, size))
+        foreach (var (start, end) in FileExtents.Data(file, Length, until))
         {
-            digest.AppendZeros(start - digest.Length);
-            while (digest.Length < end)
+            AppendZeros(start - Length);
+            while (Length < end)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var data = buffer.Bytes.AsSpan(0, (int)Math.Min(buffer.Bytes.Length, end - digest.Length));
-                if (!FileExtents.TryRead(file, data, digest.Length))
-                    return null;
-                digest.Append(data);
+                var data = buffer.Bytes.AsSpan(0, (int)Math.Min(buffer.Bytes.Length, end - Length));
+                if (!FileExtents.TryRead(file, data, Length))
+                    return false;
+                Append(data);
             }
         }
 
-        digest.AppendZeros(size - digest.Length);
-        return digest.Finish();
+        AppendZeros(until - Length);
+        return true;
     }
 
     public void Append(ReadOnlySpan<byte> data)

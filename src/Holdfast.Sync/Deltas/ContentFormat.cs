@@ -24,6 +24,9 @@ internal enum RecordKind : byte
 
     /// <summary>Ends a file that cannot be read. The cause follows as UTF-8.</summary>
     Unreadable = 7,
+
+    /// <summary>Bytes at the same offset of <see cref="Model.ContentBlock.Shared"/>. Only within one process.</summary>
+    Shared = 8,
 }
 
 /// <summary>The layout of content blocks; see the README in Endpoints.</summary>

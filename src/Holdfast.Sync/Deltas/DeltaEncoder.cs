@@ -4,9 +4,17 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Sync.Deltas;
 
 /// <summary>Turns files into records, leaving out what the receiver has.</summary>
-internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
+/// <param name="isLocal">Whether the receiver is in this process, and can copy from the open file.</param>
+internal sealed class DeltaEncoder(
+    BlockWriter writer,
+    bool isLocal = false,
+    CancellationToken cancellationToken = default
+) : IDisposable
 {
     public const long CheckInterval = 16 << 20;
+
+    // A file up to this size can change without a new timestamp, so the bytes that were hashed must be the ones sent.
+    public const long MaxRacySize = 1 << 20;
 
     private readonly ContentDigest _digest = new();
 
@@ -24,13 +32,11 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
         foreach (var (first, last) in FileExtents.Data(file, _digest.Length, size))
         {
             WriteHole(first);
-            if (
-                !(
-                    signature is { HasChunks: true }
-                        ? WriteDelta(file, last, signature, Proceeds)
-                        : WriteData(file, last, Proceeds)
-                )
-            )
+            var isWritten =
+                signature is { HasChunks: true } ? WriteDelta(file, last, signature, Proceeds)
+                : isLocal && size > MaxRacySize ? Share(file, last, Proceeds)
+                : WriteData(file, last, Proceeds);
+            if (!isWritten)
                 return null;
         }
 
@@ -80,6 +86,24 @@ internal sealed class DeltaEncoder(BlockWriter writer) : IDisposable
                 return false;
             _digest.Append(data);
             writer.CommitData(data.Length);
+        }
+
+        return true;
+    }
+
+    // Each copy ends before this does, so that the caller's check for changes covers it.
+    private bool Share(Descriptor file, long end, Func<bool> proceeds)
+    {
+        while (_digest.Length < end)
+        {
+            if (!proceeds())
+                return false;
+            var until = Math.Min(end, _digest.Length + CheckInterval);
+            var range = new SharedRange(file, _digest.Length, until - _digest.Length);
+            writer.WriteShared(range);
+            if (!_digest.TryAppend(file, until, cancellationToken))
+                return false;
+            range.Consumed.Wait(cancellationToken);
         }
 
         return true;

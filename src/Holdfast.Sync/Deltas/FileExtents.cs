@@ -35,25 +35,29 @@ internal static class FileExtents
         return true;
     }
 
-    /// <summary>Copies a file with its holes, as a reflink or on the server where the file system can.</summary>
-    public static unsafe void Copy(Descriptor from, Descriptor to, long size, Action<long> beforeWrite)
+    /// <summary>Copies a file with its holes.</summary>
+    public static void Copy(Descriptor from, Descriptor to, long size, Action<long> beforeWrite)
+    {
+        if (Data(from, 0, size).All(range => TryCopy(from, to, range.Start, range.End, beforeWrite)))
+            SetLength(to, size);
+    }
+
+    /// <summary>Copies a range, as a reflink or on the server where possible. False if the file ends first.</summary>
+    public static unsafe bool TryCopy(Descriptor from, Descriptor to, long start, long end, Action<long> beforeWrite)
     {
         using var buffer = new PooledBuffer(1 << 20);
-        foreach (var (start, end) in Data(from, 0, size))
+        for (long offset = start, copied; offset < end; offset += copied)
         {
-            for (long offset = start, copied; offset < end; offset += copied)
-            {
-                var (source, target, length) = (offset, offset, Math.Min(end - offset, 8 << 20));
-                beforeWrite(length);
-                if ((copied = LibC.copy_file_range(from.Number, &source, to.Number, &target, (nuint)length, 0)) > 0)
-                    continue;
-                if ((copied = from.Read(buffer.Bytes.AsSpan(0, (int)Math.Min(length, 1 << 20)), offset)) == 0)
-                    return;
-                to.Write(buffer.Bytes.AsSpan(0, (int)copied), offset);
-            }
+            var (source, target, length) = (offset, offset, Math.Min(end - offset, 8 << 20));
+            beforeWrite(length);
+            if ((copied = LibC.copy_file_range(from.Number, &source, to.Number, &target, (nuint)length, 0)) > 0)
+                continue;
+            if ((copied = from.Read(buffer.Bytes.AsSpan(0, (int)Math.Min(length, 1 << 20)), offset)) == 0)
+                return false;
+            to.Write(buffer.Bytes.AsSpan(0, (int)copied), offset);
         }
 
-        SetLength(to, size);
+        return true;
     }
 
     public static void SetLength(Descriptor file, long length)

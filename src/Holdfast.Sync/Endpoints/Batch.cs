@@ -78,12 +78,25 @@ internal static class Batch
         var needsNewFile =
             fits
             && operation.Kind == OperationKind.Move
-            && PrivilegeChange.NeedsNewFile(origin!, operation.Entry, replica.Root);
+            && (
+                PrivilegeChange.NeedsNewFile(origin!, operation.Entry, replica.Root)
+                || InheritsAnotherAcl(index, origin!, operation.Entry)
+            );
         return new(operation, volume, origin, needsNewFile || index.VolumeOf(reference.Path) != volume)
         {
             AppendBase = rewritten,
             Result = fits ? null : new(OperationOutcome.Stale),
         };
+    }
+
+    // A rename keeps the ACL that the file inherited in its old directory.
+    private static bool InheritsAnotherAcl(FileIndex index, IndexRow origin, SyncEntry entry)
+    {
+        return origin.HasWindowsAcl
+            && entry.Metadata.Find(WindowsMetadata.Acl) is null
+            && !AclOf(origin.Path.Parent).SequenceEqual(AclOf(entry.Path.Parent));
+
+        byte[] AclOf(SyncPath directory) => index.Get(directory)?.OnDisk.Find(WindowsMetadata.Acl) ?? [];
     }
 
     // A full version at every append to a log would fill the disk. The first is kept, so that the run can be undone.
@@ -130,15 +143,18 @@ internal static class Batch
             // The session tries these again, now that there is room.
             foreach (var item in refused)
                 item.Result = new(OperationOutcome.Stale);
-            if (
-                volume.FirstOrDefault(item =>
-                    item.Result is { Outcome: OperationOutcome.Applied or OperationOutcome.Stale, Problem: null }
-                ) is
-                { } carrier
-            )
-                carrier.Result = carrier.Result!.Value with { Problem = warning };
-            else
+
+            // Only a result reaches the session's status.
+            var carrier = volume
+                .OrderBy(item => item.Result?.Problem is not null)
+                .FirstOrDefault(item => item.Result?.Outcome is OperationOutcome.Applied or OperationOutcome.Stale);
+            if (carrier?.Result is not { } result)
                 replica.Options.OnWarning?.Invoke(warning);
+            else
+                carrier.Result = result with
+                {
+                    Problem = warning with { Message = $"{result.Problem?.Message} {warning.Message}".TrimStart() },
+                };
         }
         catch (LinuxError error)
         {

@@ -15,9 +15,6 @@ namespace Holdfast.Sync.Endpoints;
 /// </summary>
 internal sealed class ContentSender(Replica replica, CancellationToken cancellationToken)
 {
-    // A larger file is read after its timestamp has settled, because a racy one must be hashed twice.
-    private const long MaxRacySize = 1 << 20;
-
     private readonly ConcurrentQueue<Reading> _readings = new();
 
     public void Hash(IReadOnlyList<SyncPath> paths)
@@ -31,7 +28,7 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
 
     public void Send(IReadOnlyList<ContentRequest> requests, BlockWriter writer)
     {
-        using var encoder = new DeltaEncoder(writer);
+        using var encoder = new DeltaEncoder(writer, requests is [{ IsLocal: true }, ..], cancellationToken);
         Span<byte> digest = stackalloc byte[BlobId.Length];
         foreach (var (request, row) in requests.Zip(GetFiles(requests.Select(request => request.File.Path))))
         {
@@ -99,7 +96,9 @@ internal sealed class ContentSender(Replica replica, CancellationToken cancellat
         var (row, size) = (reading.Row, reading.Size);
         if (!Proceeds())
             return reading;
-        if (size > MaxRacySize)
+
+        // A large file is read after its timestamp has settled, because a racy one must be hashed twice.
+        if (size > DeltaEncoder.MaxRacySize)
             cancellationToken.WaitHandle.WaitOne(RacyFiles.Remaining(row.Stat.Changed, replica.Time));
         var isRacy = RacyFiles.IsRacy(row.Stat.Changed, replica.Time);
 

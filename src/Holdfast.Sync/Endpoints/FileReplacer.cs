@@ -17,7 +17,7 @@ namespace Holdfast.Sync.Endpoints;
 /// <param name="aside">The name on the same file system that the target gets.</param>
 internal sealed class FileReplacer(SyncPath path, Location target, StatIdentity expected, Location aside) : IDisposable
 {
-    private readonly bool _isNative = VolumeStat.Of(target.Directory).IsNative;
+    private readonly VolumeStat _volume = VolumeStat.Of(target.Directory);
     private Descriptor? _probe;
 
     /// <summary>Gets whether <c>aside</c> is a name in the tree, which a user may take at any time.</summary>
@@ -61,9 +61,17 @@ internal sealed class FileReplacer(SyncPath path, Location target, StatIdentity 
     public bool Remove()
     {
         RefuseIfOpenForWriting();
-        if (IsConflict)
-            return target.TryMoveTo(aside);
-        target.MoveToUnused(aside);
+        try
+        {
+            if (IsConflict)
+                return target.TryMoveTo(aside);
+            target.MoveToUnused(aside);
+        }
+        catch (LinuxError error) when (error.Number == Errno.Busy && _volume.IsSmb)
+        {
+            throw new LinuxError(Errno.WouldBlock, "rename"); // A sharing violation
+        }
+
         if (IsUntouched())
             return true;
         PutBack();
@@ -102,7 +110,7 @@ internal sealed class FileReplacer(SyncPath path, Location target, StatIdentity 
     }
 
     private bool Matches(StatIdentity found, StatIdentity wanted) =>
-        (_isNative ? found : found with { Inode = wanted.Inode }).EqualsExceptCtime(wanted);
+        (_volume.IsNative ? found : found with { Inode = wanted.Inode }).EqualsExceptCtime(wanted);
 
     // In this order: no writer can open the file any more, so one that is not there now has finished.
     private bool IsUntouched() => !HasWriter() && aside.TryStat() is { } stat && Matches(stat.Identity, expected);
@@ -125,7 +133,12 @@ internal sealed class FileReplacer(SyncPath path, Location target, StatIdentity 
     private void RefuseIfOpenForWriting()
     {
         // Network file systems refuse leases for other reasons too.
-        if (_probe is null && _isNative && target.TryStat()?.Kind == EntryKind.File && target.Allows(Location.Read))
+        if (
+            _probe is null
+            && _volume.IsNative
+            && target.TryStat()?.Kind == EntryKind.File
+            && target.Allows(Location.Read)
+        )
             _probe = target.OpenToRead();
         if (HasWriter())
             throw new LinuxError(Errno.WouldBlock, "lease");

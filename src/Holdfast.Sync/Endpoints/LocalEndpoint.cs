@@ -15,6 +15,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     private const int MaxSortedChanges = 50_000;
 
     private readonly string _restoreRun = VersionKeeper.NewRun();
+    private readonly CompressionPolicy _compression = new();
 
     public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
         RunUnopenedAsync(
@@ -113,12 +114,22 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     {
         var blocks = Channel.CreateBounded<EncodedBlock>(2);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var sending = SendAsync(requests, blocks.Writer, stop.Token);
+        var compression = requests is [{ IsLocal: true }, ..] ? null : _compression;
+        var sending = SendAsync(requests, blocks.Writer, compression, stop.Token);
+        var offset = 0L;
+        compression?.BeginStream();
         try
         {
             await foreach (var block in blocks.Reader.ReadAllAsync(cancellationToken))
             {
-                yield return new(block.Buffer.Bytes.AsMemory(0, block.Length), block.FileBytes);
+                var start = TimeProvider.System.GetTimestamp();
+                yield return new(block.Buffer.Bytes.AsMemory(0, block.Length), block.FileBytes)
+                {
+                    Shared = block.Shared,
+                };
+                compression?.AddSent(offset, block.Length, TimeProvider.System.GetElapsedTime(start));
+                offset += block.Length;
+                block.Shared?.MarkConsumed();
 
                 // Not in a finally block: a consumer that gave up may still be sending the bytes.
                 block.Buffer.Dispose();
@@ -126,6 +137,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
         }
         finally
         {
+            compression?.EndStream();
             await stop.CancelAsync();
             await sending;
         }
@@ -217,6 +229,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
     private async Task SendAsync(
         IReadOnlyList<ContentRequest> requests,
         ChannelWriter<EncodedBlock> blocks,
+        CompressionPolicy? compression,
         CancellationToken cancellationToken
     )
     {
@@ -225,8 +238,9 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
             await RunAsync(
                 (replica, token) =>
                 {
-                    using var writer = new BlockWriter(block =>
-                        blocks.WriteAsync(block, token).AsTask().GetAwaiter().GetResult()
+                    using var writer = new BlockWriter(
+                        block => blocks.WriteAsync(block, token).AsTask().GetAwaiter().GetResult(),
+                        compression
                     );
                     new ContentSender(replica, token).Send(Limited(requests), writer);
                     return true;

@@ -24,6 +24,7 @@ internal static unsafe class MetadataApplier
     public static SyncProblem? ApplyToNew(Descriptor file, EntryMetadata wanted, bool narrowsLostGroup = false)
     {
         SyncProblem? lost = null;
+        var windows = SplitOffWindows(file, ref wanted);
         var mode = SetOwner(file, wanted, ref lost);
         if (wanted.Attributes.Count > 0 && !SetAttributes(file, wanted, EntryMetadata.None, ref lost))
             mode = WithoutAcl(mode, wanted);
@@ -33,7 +34,7 @@ internal static unsafe class MetadataApplier
         var times = stackalloc long[4];
         Location.FillTimes(times, wanted.ModifiedNanoseconds);
         Check(LibC.futimens(file.Number, times), "the modification time", ref lost);
-        return lost;
+        return (windows is null ? null : WindowsMetadataApplier.Apply(file, windows)) ?? lost;
     }
 
     /// <summary>Changes what differs, provided that the name still belongs to the expected inode.</summary>
@@ -51,6 +52,8 @@ internal static unsafe class MetadataApplier
 
         SyncProblem? lost = null;
         var current = MetadataReader.Read(location, stat);
+        var windows = SplitOffWindows(file, ref wanted);
+        _ = SplitOffWindows(file, ref current);
         var ownerDiffers = (current.Uid, current.Gid) != (wanted.Uid, wanted.Gid);
         var mode = ownerDiffers ? SetOwner(file, wanted, ref lost) : wanted.Mode;
         if (stat.Kind != EntryKind.Symlink && !current.EqualsExceptTime(wanted))
@@ -67,7 +70,7 @@ internal static unsafe class MetadataApplier
 
         if (current.ModifiedNanoseconds != wanted.ModifiedNanoseconds)
             Check(location.TrySetModified(wanted.ModifiedNanoseconds) ? 0 : -1, "the modification time", ref lost);
-        return lost;
+        return (windows is null ? null : WindowsMetadataApplier.Apply(file, windows)) ?? lost;
     }
 
     /// <summary>Also works on an O_PATH descriptor. Returns 0 on success.</summary>
@@ -75,6 +78,16 @@ internal static unsafe class MetadataApplier
     {
         fixed (byte* path = LinuxPath.Of(Location.ProcPath(file)).Terminated)
             return LibC.fchmodat(LibC.AtCurrentDirectory, path, mode, 0);
+    }
+
+    // On an SMB share, these are no extended attributes. Returns the metadata with them, or null if there are none.
+    private static EntryMetadata? SplitOffWindows(Descriptor file, ref EntryMetadata metadata)
+    {
+        var all = metadata;
+        if (!all.Attributes.Any(attribute => WindowsMetadata.Includes(attribute.Name)) || !VolumeStat.Of(file).IsSmb)
+            return null;
+        metadata = all with { Attributes = [.. all.Attributes.Where(own => !WindowsMetadata.Includes(own.Name))] };
+        return all;
     }
 
     // Returns the mode to set: a setuid or setgid bit must not pass to another owner.
@@ -129,6 +142,8 @@ internal static unsafe class MetadataApplier
                 )
                 {
                     var result = LibC.setxattr(path, name, value, (nuint)attribute.Value.Length, 0);
+                    if (result != 0 && attribute.Name == WindowsMetadata.Acl)
+                        lost = SyncProblems.WindowsAclUnstored;
                     keepsAcl &=
                         Check(result, what, ref lost, isAttribute: true) || attribute.Name != PosixAcl.AccessName;
                 }

@@ -241,7 +241,10 @@ internal sealed class OperationApplier(Replica replica, PathExaminer examiner, S
         examiner.Forget(item.Path);
         if (current.Kind == EntryKind.Directory)
         {
-            target.RemoveDirectory();
+            if (current.OnDisk.Find(WindowsMetadata.Flags) is not null)
+                WindowsMetadataApplier.RemoveDirectory(target);
+            else
+                target.RemoveDirectory();
             return replacement?.TryMoveTo(target) ?? true;
         }
 

@@ -26,6 +26,8 @@ internal static class OwnDirectory
                 MakePrivate(directory);
             if (created)
                 FileSync.Flush(parent);
+            if (created && names[0] == Top && VolumeStat.Of(directory).IsSmb)
+                WindowsMetadataApplier.Hide(directory);
             if (names[0] == Top)
                 HideFromGit(directory);
             return names.Length == 1 ? directory : Ensure(directory, names[1..]);

@@ -10,11 +10,13 @@ internal sealed partial class Replica
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AclInterval = TimeSpan.FromMinutes(5);
 
     private readonly Lock _scanLock = new();
     private readonly ConcurrentQueue<SyncPath> _racy = new();
     private ChangeWatcher? _watcher;
     private bool _needsFullScan = true;
+    private long _aclsRead;
 
     public WatchMethod? Detection => _watcher?.Method;
 
@@ -23,7 +25,7 @@ internal sealed partial class Replica
     {
         if (paths is null || paths.Contains(SyncPath.Root))
             return Scan(drain: true, cancellationToken);
-        return Scan(paths, [], cancellationToken);
+        return Scan(paths, [], isRequested: true, cancellationToken);
     }
 
     /// <summary>Has a watching replica examine the file again once its timestamp can be trusted.</summary>
@@ -55,15 +57,18 @@ internal sealed partial class Replica
             cancellationToken.ThrowIfCancellationRequested();
         try
         {
+            lock (_lock)
+                UnstoredAcls.Expire();
             var changes = drain ? _watcher?.Drain() : _watcher?.Take();
             if (Interlocked.Exchange(ref _needsFullScan, false) || changes is not { RescanReason: null })
-                return Scan([], [SyncPath.Root], cancellationToken);
+                return Scan([], [SyncPath.Root], drain, cancellationToken);
 
             // No event says that an unreadable or unmounted path is back.
             var unknown = drain ? Read(index => index.UnknownPaths.ToList()) : [];
             return Scan(
                 changes.Paths.Select(change => change.Path).Concat(unknown),
                 changes.Paths.Where(change => change.IsSubtree).Select(change => change.Path),
+                drain,
                 cancellationToken
             );
         }
@@ -76,13 +81,21 @@ internal sealed partial class Replica
     private IndexState Scan(
         IEnumerable<SyncPath> paths,
         IEnumerable<SyncPath> subtrees,
+        bool isRequested,
         CancellationToken cancellationToken
     )
     {
         try
         {
             Verify();
-            new Scanner(this, cancellationToken).Scan(paths, subtrees);
+            var scanner = new Scanner(this, cancellationToken)
+            {
+                MayBeCached = !isRequested,
+                RereadsAcls = isRequested || Time.GetElapsedTime(Volatile.Read(ref _aclsRead)) >= AclInterval,
+            };
+            scanner.Scan(paths, subtrees);
+            if (scanner.HasRereadAcls)
+                Volatile.Write(ref _aclsRead, Time.GetTimestamp());
             Verify();
             return Publish();
         }

@@ -34,6 +34,7 @@ internal sealed partial class Replica : IAsyncDisposable
         Keeper = new(Root, options.KeepVersionsDays, Time, VersionKeeper.NewRun());
         Quota = new(Root, options.KeepVersionsSize);
         NestedRoots = new(Root, SyncId);
+        UnstoredAcls = new(Time);
     }
 
     public EndpointOptions Options { get; }
@@ -63,6 +64,8 @@ internal sealed partial class Replica : IAsyncDisposable
     public bool NarrowsLostGroups { get; set; }
 
     public GrowingFiles GrowingFiles { get; } = new();
+
+    public UnstoredAcls UnstoredAcls { get; }
 
     public NestedRoots NestedRoots { get; }
 

@@ -17,6 +17,7 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
     private const long MinResumableSize = 2 << 20;
 
     private readonly Dictionary<SyncPath, StagingArea> _areas = [];
+    private readonly AclInheritance _inheritance = new(replica);
     private bool _flushesEach;
 
     /// <summary>Describes the current file and the partial file of a path. What cannot be read is sent whole.</summary>
@@ -50,6 +51,12 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         _flushesEach =
             items.Count(item => item.NeedsCopy || item.Operation.Kind == OperationKind.Write)
             <= FileSync.MaxSingleFlushes;
+        foreach (
+            var item in items.Where(item =>
+                item.Operation.Kind is not (OperationKind.SetMetadata or OperationKind.Delete)
+            )
+        )
+            item.Result ??= CheckName(item);
         if (content is not null)
             Receive(items.Where(item => item.Operation.Kind == OperationKind.Write), content);
         foreach (var item in items.Where(item => item.Result is null))
@@ -133,13 +140,29 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         return true;
     }
 
+    private OperationResult? CheckName(BatchItem item)
+    {
+        try
+        {
+            return
+                (item.Volume.IsRoot && replica.Root.IsNative) || NameProbe.IsKept(AreaOf(item.Volume), item.Path.Name)
+                ? null
+                : SyncProblems.Failed(SyncProblems.NameRefused);
+        }
+        catch (LinuxError error)
+        {
+            return SyncProblems.ResultOf(error);
+        }
+    }
+
     private void Receive(IEnumerable<BatchItem> writes, IAsyncEnumerable<ContentBlock> content)
     {
         using var reader = new BlockReader(content, cancellationToken);
-        using var decoder = new DeltaDecoder(reader);
+        using var decoder = new DeltaDecoder(reader, cancellationToken);
         foreach (var item in writes)
         {
-            Attempt(item, () => Receive(item, decoder));
+            if (item.Result is null)
+                Attempt(item, () => Receive(item, decoder));
             if (decoder.FinishFile() is { Kind: RecordKind.Unreadable } last)
             {
                 var cause = string.Concat(Encoding.UTF8.GetString(last.Payload.Span).Where(c => !char.IsControl(c)));
@@ -192,13 +215,20 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         {
             BlobId? hash;
             SyncProblem? warning;
+            var volume = AreaOf(item.Volume).Volume;
+            if (volume.IsShare && flags == LibC.Exclusive)
+            {
+                _inheritance.Create(item.Entry, location);
+                flags = 0;
+            }
+
             using (var file = location.Open(LibC.ReadWrite | LibC.Create | flags, OwnDirectory.FileMode))
             {
                 if ((hash = fill(file)) is null || (item.Entry.Hash ?? hash) != hash)
                     return null;
 
                 // On a network mount, an undetected writer may have the old file open, so it is always kept.
-                var isNative = AreaOf(item.Volume).IsNative;
+                var isNative = volume.IsNative;
                 if (isNative && item.AppendBase is { } old)
                     item.IsAppend =
                         old.Hash
@@ -207,12 +237,16 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
                 // A file server sets the mtime when cached data reaches it.
                 if (!isNative)
                     FileSync.Flush(file);
-                warning = MetadataApplier.ApplyToNew(file, item.Entry.Metadata, replica.NarrowsLostGroups);
+                warning =
+                    volume.IsSmb && item.Entry.Metadata.Find(WindowsMetadata.Acl) is null
+                        ? KeepAcl(item.Path, file)
+                        : null;
+                warning = MetadataApplier.ApplyToNew(file, item.Entry.Metadata, replica.NarrowsLostGroups) ?? warning;
                 if (_flushesEach || !isNative)
                     FileSync.Flush(file);
             }
 
-            var staged = Describe(location, item.Entry with { Hash = hash }, warning);
+            var staged = Describe(location, item.Entry with { Hash = hash }, warning, volume);
             keep = true;
             return staged;
         }
@@ -229,6 +263,14 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         }
     }
 
+    private SyncProblem? KeepAcl(SyncPath path, Descriptor file)
+    {
+        using var replaced = OwnDirectory.TryOpen(replica.Root.Directory, path.ToText(), LibC.PathOnly);
+        return replaced is not null && DiskStat.Of(replaced).Kind == EntryKind.File
+            ? WindowsMetadataApplier.KeepAcl(replaced, file)
+            : null;
+    }
+
     private StagedFile CreateNode(BatchItem item)
     {
         var area = AreaOf(item.Volume);
@@ -238,6 +280,8 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         {
             if (item.Entry.Kind == EntryKind.Symlink)
                 location.CreateSymlink(item.Entry.LinkTarget.Span);
+            else if (area.Volume.IsShare)
+                _inheritance.Create(item.Entry, location);
             else if (!location.TryCreateDirectory(OwnDirectory.DirectoryMode))
                 throw new LinuxError(Errno.Exists, "mkdir");
 
@@ -247,7 +291,8 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
             return Describe(
                 location,
                 item.Entry,
-                MetadataApplier.Apply(location, location.Stat().Identity.Inode, metadata, replica.NarrowsLostGroups)
+                MetadataApplier.Apply(location, location.Stat().Identity.Inode, metadata, replica.NarrowsLostGroups),
+                area.Volume
             );
         }
         catch
@@ -257,11 +302,20 @@ internal sealed class Stager(Replica replica, CancellationToken cancellationToke
         }
     }
 
-    private StagedFile Describe(Location location, SyncEntry entry, SyncProblem? warning)
+    private StagedFile Describe(Location location, SyncEntry entry, SyncProblem? warning, VolumeStat volume)
     {
-        var stat = location.Stat();
-        var observed =
-            entry.Metadata.Attributes.Count == 0 ? MetadataReader.Of(stat) : MetadataReader.Read(location, stat);
-        return new(location, IndexRow.Of(entry, stat, observed, replica.Root.FileId(stat)), warning);
+        try
+        {
+            var stat = location.Stat();
+            var observed =
+                entry.Metadata.Attributes.Count == 0 && !volume.IsShare
+                    ? MetadataReader.Of(stat)
+                    : MetadataReader.Read(location, stat);
+            return new(location, IndexRow.Of(entry, stat, observed, replica.Root.FileId(stat)), warning);
+        }
+        catch (LinuxError error) when (error.Number == Errno.AccessDenied && volume.IsSmb)
+        {
+            throw new LinuxError(error.Number, "read the copy", "its Windows ACL does not admit the mount's account");
+        }
     }
 }

@@ -41,13 +41,16 @@ internal sealed class StagingArea : IDisposable
             Directory = OwnDirectory.Ensure(top, OwnDirectory.Top, Name, replica.SyncId);
         }
 
-        IsNative = VolumeStat.Of(Directory).IsNative;
+        Volume = VolumeStat.Of(Directory);
     }
 
     public Descriptor Directory { get; }
 
     /// <inheritdoc cref="VolumeStat.IsNative"/>
-    public bool IsNative { get; }
+    public bool IsNative => Volume.IsNative;
+
+    /// <summary>Gets the file system as it was at the start.</summary>
+    public VolumeStat Volume { get; }
 
     /// <summary>Returns null if nothing was ever staged on this volume.</summary>
     public static Descriptor? TryOpen(Replica replica, SyncPath volume) =>
@@ -72,13 +75,26 @@ internal sealed class StagingArea : IDisposable
             foreach (var file in directory is null ? [] : OwnDirectory.List(directory))
             {
                 if (IsPartial(file) ? file.TryStat()?.Identity.Changed < limit : atStart)
-                    file.Discard();
+                    DiscardWithContents(file);
             }
         }
         catch (LinuxError)
         {
             // The first write to this volume reports what is wrong with it.
         }
+    }
+
+    /// <summary>Removes a file, or a directory with the files in it, if possible.</summary>
+    public static void DiscardWithContents(Location location)
+    {
+        if (location.TryStat()?.Kind == EntryKind.Directory && location.Allows(Location.Read))
+        {
+            using var directory = location.OpenDirectory();
+            foreach (var file in OwnDirectory.List(directory))
+                file.Discard();
+        }
+
+        location.Discard();
     }
 
     public Location NewTemporary() =>

@@ -49,6 +49,22 @@ internal static class SyncProblems
             "This file system already has the name in another letter case or Unicode form. Rename one of them."
         );
 
+    public static SyncProblem NameRefused { get; } =
+        new("sync.write-failed", "This file system does not allow its name, or would change it. Rename or exclude it.");
+
+    public static SyncProblem WindowsOwnerLost { get; } =
+        new(
+            "sync.metadata-lost",
+            "Cannot set the Windows owner. This is reported once. To preserve it, mount the share as an administrator."
+        );
+
+    public static SyncProblem WindowsAclUnstored { get; } =
+        new(
+            "sync.metadata-lost",
+            "This file system cannot store Windows ACLs, so only the mode protects the file, and it may admit everybody. "
+                + "This is reported once. Restrict the folder, or mount the share with file_mode and dir_mode."
+        );
+
     public static SyncProblem InUse { get; } =
         new("sync.file-in-use", "A program has the file open for writing. It is updated once the program closes it.");
 
@@ -211,7 +227,11 @@ internal static class SyncProblems
             Errno.ReadOnlyFileSystem => "Remount the file system read-write.",
             Errno.NameTooLong or Errno.InvalidArgument =>
                 "This file system may not allow its name. Rename or exclude it.",
-            Errno.CrossDevice or Errno.Busy =>
+            Errno.NotSupported =>
+                "This file system does not support it. For symlinks, mount an SMB share with mfsymlinks.",
+            Errno.Busy =>
+                "A program may have it open on the file server. If it is a mount point, give it a sync of its own.",
+            Errno.CrossDevice =>
                 "It may be a mount point, or have its own quota or encryption key. Give it a sync of its own.",
             Errno.NotConnected or Errno.Stale => "Check the file server, and mount the share again.",
             _ => "Check the kernel log, and the disk or file server.",

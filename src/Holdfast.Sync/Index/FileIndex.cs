@@ -53,7 +53,12 @@ internal sealed partial class FileIndex
             .Bind(2, row.Entry.Sequence)
             .Bind(3, isFile && row.Entry.Size >= MinSearchedSize ? row.Entry.Size : -1)
             .Bind(4, isFile ? Prefix(row.Entry.Hash) : 0)
-            .Bind(5, isFile ? row.FileId : 0)
+            .Bind(
+                5,
+                isFile ? row.FileId
+                    : row.HasUnstoredAcl ? ~row.FileId
+                    : 0
+            )
             .Bind(6, row.IsMount || row.Unknown is not null ? 1 : 0)
             .Bind(7, _buffer.GetBuffer().AsSpan(0, (int)_buffer.Length))
             .Run();
@@ -116,6 +121,10 @@ internal sealed partial class FileIndex
             "SELECT path, data FROM entries INDEXED BY by_file WHERE file != 0 AND file = ?1 ORDER BY path LIMIT ?2";
         return ReadRows(_database.Prepare(Sql).Bind(1, fileId).Bind(2, limit));
     }
+
+    /// <summary>Some rows of a file, or of a directory that has an unstored ACL. Directories are indexed apart.</summary>
+    public List<IndexRow> NamesOf(long fileId, EntryKind kind) =>
+        LinksOf(kind == EntryKind.File ? fileId : ~fileId, limit: 4);
 
     /// <summary>The problem of an unknown directory above the path, if there is one.</summary>
     public SyncProblem? UnknownAncestor(SyncPath path) =>

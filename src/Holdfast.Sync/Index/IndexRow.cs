@@ -30,6 +30,16 @@ internal sealed record IndexRow(SyncEntry Entry)
 
     public EntryMetadata OnDisk => Observed ?? Entry.Metadata;
 
+    /// <summary>Gets whether its permissions can change while the stat identity stays: Samba reports no ctime.</summary>
+    public bool HasWindowsAcl => OnDisk.Attributes.Count > 0 && OnDisk.Find(WindowsMetadata.Acl) is not null;
+
+    public bool HasUnstoredAcl =>
+        Observed is { } observed
+        && Entry.Metadata.Attributes.Any(attribute =>
+            (MetadataReader.IsAcl(attribute) || MetadataReader.IsForeignAcl(attribute.Name))
+            && observed.Find(attribute.Name) is null
+        );
+
     public EntryKind Kind => Unknown is null ? Entry.Kind : EntryKind.Unknown;
 
     public static IndexRow Of(SyncEntry entry, in DiskStat stat, EntryMetadata observed, long fileId) =>

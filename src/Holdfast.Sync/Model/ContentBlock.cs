@@ -9,6 +9,9 @@ namespace Holdfast.Sync.Model;
 public readonly record struct ContentBlock(ReadOnlyMemory<byte> Data, long FileBytes)
 {
     public const int MaxLength = 2 << 20;
+
+    /// <summary>Gets the part of an open file that its last record stands for. It is never transmitted.</summary>
+    internal Deltas.SharedRange? Shared { get; init; }
 }
 
 /// <summary>Asks for a file's content.</summary>
@@ -17,4 +20,7 @@ public readonly record struct ContentBlock(ReadOnlyMemory<byte> Data, long FileB
 public readonly record struct ContentRequest(EntryReference File, ReadOnlyMemory<byte> Signature, long Size = 0)
 {
     public const int MaxSignatureLength = 4 << 20;
+
+    /// <summary>Gets whether the blocks go straight to an endpoint in this process. It is never transmitted.</summary>
+    internal bool IsLocal { get; init; }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Permissions;
 
@@ -19,7 +20,8 @@ public sealed record AccessOverride(uint? Uid = null, uint? Gid = null, uint? Um
         var model = current ?? Inherit(source.Mode, kind, parent ?? EntryMetadata.None, umask);
         return result
             .With(PosixAcl.AccessName, model.Find(PosixAcl.AccessName))
-            .With(PosixAcl.DefaultName, model.Find(PosixAcl.DefaultName)) with
+            .With(PosixAcl.DefaultName, model.Find(PosixAcl.DefaultName))
+            .With(WindowsMetadata.Acl, model.Find(WindowsMetadata.Acl)) with
         {
             Mode = model.Mode,
         };

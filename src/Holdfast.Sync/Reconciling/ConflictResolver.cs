@@ -110,7 +110,14 @@ internal readonly struct ConflictResolver(Pair<SyncEntry> entries, Pair<bool> la
             left = AccessIntersection.WithOwnerOf(left, right);
         else if (lacksOwners.Right && (!lacksOwners.Left || right.Uid > left.Uid))
             right = AccessIntersection.WithOwnerOf(right, left);
-        return (AccessIntersection.Of(left, right, winner.Kind), default, !left.EqualsExceptTime(right));
+        return (
+            AccessIntersection.Of(left, right, winner.Kind),
+            default,
+            !Access(left).EqualsExceptTime(Access(right))
+        );
+
+        static EntryMetadata Access(EntryMetadata metadata) =>
+            metadata.With(WindowsMetadata.Created, null).With(WindowsMetadata.Flags, null);
     }
 
     // The side that changed the part after it had seen the other side's last change to it.

@@ -16,6 +16,9 @@ internal readonly struct DiskStat(in LibC.Statx stat)
 {
     public const uint Fields = LibC.BasicStats | BirthTimeField;
 
+    /// <summary>AT_STATX_FORCE_SYNC. A network client would otherwise hide other clients' changes for a minute.</summary>
+    public const int Uncached = 0x2000;
+
     private const uint BirthTimeField = 0x800;
     private const ulong MountRootAttribute = 0x2000;
 
@@ -45,6 +48,11 @@ internal readonly struct DiskStat(in LibC.Statx stat)
 
     public ulong Device { get; } = FileStat.Number(stat.DeviceMajor, stat.DeviceMinor);
 
+    /// <summary>Gets the major device number, which is 0 for a share.</summary>
+    public uint DeviceMajor { get; } = stat.DeviceMajor;
+
+    public uint DeviceMinor { get; } = stat.DeviceMinor;
+
     /// <summary>Gets the creation time, or 0 if the file system has none.</summary>
     public long Born { get; } = (stat.Mask & BirthTimeField) != 0 ? Nanoseconds(stat.Born) : 0;
 
@@ -57,7 +65,7 @@ internal readonly struct DiskStat(in LibC.Statx stat)
     {
         LibC.Statx result;
         byte empty = 0;
-        return LibC.statx(file.Number, &empty, LibC.AtEmptyPath, Fields, &result) == 0
+        return LibC.statx(file.Number, &empty, LibC.AtEmptyPath | Uncached, Fields, &result) == 0
             ? new(result)
             : throw LinuxError.Last("stat");
     }

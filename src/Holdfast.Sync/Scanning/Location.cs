@@ -45,12 +45,13 @@ internal readonly unsafe struct Location(Descriptor directory, ReadOnlySpan<byte
     }
 
     /// <summary>Returns null if nothing has this name.</summary>
-    public DiskStat? TryStat()
+    public DiskStat? TryStat(bool mayBeCached = false)
     {
         LibC.Statx stat;
+        var flags = LibC.AtNoFollow | (mayBeCached ? 0 : DiskStat.Uncached);
         fixed (byte* path = _name)
         {
-            if (LibC.statx(Directory.Number, path, LibC.AtNoFollow, DiskStat.Fields, &stat) == 0)
+            if (LibC.statx(Directory.Number, path, flags, DiskStat.Fields, &stat) == 0)
                 return new(stat);
         }
 
@@ -132,12 +133,17 @@ internal readonly unsafe struct Location(Descriptor directory, ReadOnlySpan<byte
     {
         if (Rename(target, NoReplace) == 0)
             return true;
+
+        // The SMB client remembers other spellings of a renamed file. One stat expires such a name, the next drops it.
+        if (LastError == Errno.Exists)
+            return (target.TryStat() ?? target.TryStat()) is null
+                && Check(Rename(target, NoReplace), "rename", tolerated: Errno.Exists);
         if (!LacksRenameFlags())
-            return Check(-1, "rename", tolerated: Errno.Exists);
+            throw LinuxError.Last("rename");
 
         // A link never overwrites either. Without links, only a check immediately before the rename is left.
         if (!TryLinkTo(target))
-            return target.TryStat() is null && Check(Rename(target, 0), "rename");
+            return LastError != Errno.Exists && target.TryStat() is null && Check(Rename(target, 0), "rename");
         try
         {
             Unlink();

@@ -24,6 +24,8 @@ internal static class MetadataReader
             0,
         ];
         var attributes = ExtendedAttributes.Of(path);
+        if (WindowsMetadata.Read(location, stat) is [_, ..] windows)
+            attributes = [.. attributes.Where(listed => !WindowsMetadata.Includes(listed.Name)), .. windows];
         return attributes.Count == 0 ? Of(stat) : Of(stat) with { Attributes = Sorted(attributes.Where(IsSynced)) };
     }
 
@@ -41,13 +43,18 @@ internal static class MetadataReader
     public static bool IsSynced(ExtendedAttribute attribute) =>
         attribute.Name is not ("security.selinux" or "security.ima" or "security.evm")
         && !attribute.Name.StartsWith("trusted.SGI_ACL_", StringComparison.Ordinal) // XFS's own copy of the ACLs
-        && (!attribute.Name.StartsWith("system.", StringComparison.Ordinal) || IsAcl(attribute));
+        && (
+            !attribute.Name.StartsWith("system.", StringComparison.Ordinal)
+            || IsAcl(attribute)
+            || attribute.Name == WindowsMetadata.Acl
+        );
 
     public static bool IsAcl(ExtendedAttribute attribute) =>
         attribute.Name is PosixAcl.AccessName or PosixAcl.DefaultName;
 
     /// <summary>Whether an attribute holds an ACL that is copied but not understood.</summary>
-    public static bool IsForeignAcl(string name) => name is "security.NTACL" or "security.nfs4acl_ndr";
+    public static bool IsForeignAcl(string name) =>
+        name is "security.NTACL" or "security.nfs4acl_ndr" or WindowsMetadata.Acl;
 
     /// <summary>
     /// Applies to the recorded metadata only what changed on disk, so that an owner, an attribute or a precision that

@@ -47,6 +47,8 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
             var mayBeAlias = sighting == Sighting.Unlisted || (sighting == Sighting.None && !unchanged);
             if (mayBeAlias && _open!.Value.Names.IsAlias(path.Name))
                 return RecordMissing(row);
+            if (unchanged && row!.HasWindowsAcl)
+                unchanged = MetadataReader.Read(location, stat).EqualsExceptTime(row.OnDisk);
             return unchanged ? row : RecordPresent(path, row, location, stat, sighting);
         }
         catch (LinuxError error) when (error.IsVanished)
@@ -136,6 +138,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     private IndexRow Delete(IndexRow row)
     {
         Forget(row.Path);
+        replica.UnstoredAcls.NoteDeletion(row);
         var tombstone = SyncEntry.Missing(row.Path) with { Version = row.Entry.Version };
         return index.Append(row, new(tombstone), isChange: row.Entry.Kind != EntryKind.Deleted);
     }
@@ -228,9 +231,14 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     private IndexRow Describe(SyncPath path, IndexRow? old, Location location, DiskStat stat)
     {
         var observed = MetadataReader.Read(location, stat);
+        var earlier =
+            old?.Entry.Kind == stat.Kind
+                ? old
+                : replica.UnstoredAcls.FindOrigin(index, replica.Root.FileId(stat), stat);
         var metadata =
-            old?.Observed is { } before && old.Entry.Kind == stat.Kind
-                ? MetadataReader.Merge(old.Entry.Metadata, before, observed)
+            earlier is not null
+            && (WindowsMetadata.Complete(earlier.OnDisk, observed) ?? earlier.Observed) is { } before
+                ? MetadataReader.Merge(earlier.Entry.Metadata, before, observed)
                 : observed;
         var entry = new SyncEntry
         {

@@ -17,6 +17,14 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
     private readonly Queue<Candidate> _candidates = new();
 
+    /// <summary>Gets whether a walk may use what a network client has cached, as a periodic one does.</summary>
+    public bool MayBeCached { get; init; }
+
+    /// <summary>Gets whether a walk reads the Windows ACLs of files that look unchanged.</summary>
+    public bool RereadsAcls { get; init; }
+
+    public bool HasRereadAcls { get; private set; }
+
     /// <summary>Examines paths, scans subtrees, and scans every directory that turns out to be new.</summary>
     public void Scan(IEnumerable<SyncPath> paths, IEnumerable<SyncPath> subtrees)
     {
@@ -52,7 +60,9 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
         using var rows = RowsBeneath(directory).GetEnumerator();
         var row = rows.MoveNext() ? rows.Current : null;
-        foreach (var found in new TreeWalker(replica.Root, replica.Filter, replica.NestedRoots).Walk(directory))
+        foreach (
+            var found in new TreeWalker(replica.Root, replica.Filter, replica.NestedRoots, MayBeCached).Walk(directory)
+        )
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (found.Problem is not null)
@@ -70,7 +80,9 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
             for (; row is not null && row.Path < found.Path; row = rows.MoveNext() ? rows.Current : null)
                 NominateUnlisted(row);
             var known = row?.Path == found.Path ? row : null;
-            if (known is not { Unknown: null, IsRacy: false } || known.Stat != found.Identity)
+            var rereadsAcl = RereadsAcls && known is { HasWindowsAcl: true };
+            HasRereadAcls |= rereadsAcl;
+            if (rereadsAcl || known is not { Unknown: null, IsRacy: false } || known.Stat != found.Identity)
                 Nominate(new(found.Path, Sighting.Listed));
             if (known is not null)
                 row = rows.MoveNext() ? rows.Current : null;

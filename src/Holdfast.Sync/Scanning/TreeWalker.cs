@@ -13,7 +13,7 @@ namespace Holdfast.Sync.Scanning;
 internal readonly record struct WalkedPath(SyncPath Path, StatIdentity? Identity, SyncProblem? Problem = null);
 
 /// <summary>Walks a subtree in path order. It holds the names of one directory per level in memory.</summary>
-internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots nestedRoots)
+internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots nestedRoots, bool mayBeCached)
 {
     /// <summary>Whether a walk would accept every name in the directory.</summary>
     /// <exception cref="LinuxError">It cannot be listed.</exception>
@@ -61,6 +61,12 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
 
     private static bool IsReserved(byte[] name) => System.Text.Ascii.EqualsIgnoreCase(name, SyncPath.ReservedName);
 
+    // An NFS client gives such a name to a file that was deleted while a program has it open.
+    private static bool IsDeletedButOpen(string name, in DiskStat stat) =>
+        name is ['.', 'n', 'f', 's', .. { Length: 24 } digits]
+        && stat.DeviceMajor == 0
+        && digits.All(char.IsAsciiHexDigitLower);
+
     private WalkedPath? Enter(SyncPath path, Stack<Level> levels)
     {
         Descriptor? directory = null;
@@ -96,7 +102,9 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
             return null;
         try
         {
-            if (new Location(level.Directory, bytes).TryStat() is not { } stat)
+            if (new Location(level.Directory, bytes).TryStat(mayBeCached) is not { } stat)
+                return null;
+            if (IsDeletedButOpen(name, stat))
                 return null;
             filter.Observe(path, stat);
             if (stat.Kind == EntryKind.Directory && !filter.ExcludesContents(path))

@@ -14,6 +14,9 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
     private const uint F2fs = 0xF2F52010;
     private const uint Overlay = 0x794C7630;
     private const uint Proc = 0x9FA0;
+    private const uint Nfs = 0x6969;
+    private const uint Cifs = 0xFF534D42;
+    private const uint Smb2 = 0xFE534D42;
 
     /// <summary>
     /// Gets whether it is a local POSIX file system: inode numbers are stable, leases reveal writers, and syncfs makes
@@ -23,6 +26,10 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
 
     /// <summary>Gets whether different names are different files, unless a directory has the casefold flag.</summary>
     public bool IsCaseSensitive => IsNative && Type != Zfs;
+
+    public bool IsSmb => Type is Cifs or Smb2;
+
+    public bool IsShare => IsSmb || Type == Nfs;
 
     public bool IsProc => Type == Proc;
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 
@@ -145,7 +146,7 @@ internal sealed class Executor(
         var side = steps[0].Item.Target;
         var (source, target) = (ends[side.Other()], ends[side]);
         var writes = steps.FindAll(step => step.Kind == OperationKind.Write);
-        var requests = await RequestAsync(target, writes);
+        var requests = await RequestAsync(source, target, writes);
 
         var (total, relayed) = (writes.Sum(step => step.Incoming.Size), 0L);
         var content = writes.Count == 0 ? null : RelayAsync(tasks.Token);
@@ -165,7 +166,7 @@ internal sealed class Executor(
         {
             await foreach (var block in source.Endpoint.ReadContentAsync(requests, cancellationToken))
             {
-                await context.ThrottleAsync(block.Data.Length, cancellationToken);
+                await context.ThrottleAsync(block.Data.Length + (block.Shared?.Length ?? 0), cancellationToken);
                 var progress = Math.Clamp(block.FileBytes, 0, total - relayed);
                 relayed += progress;
                 route.AddActive(side, new(0, -progress));
@@ -175,17 +176,22 @@ internal sealed class Executor(
         }
     }
 
-    private async Task<List<ContentRequest>> RequestAsync(Connection target, List<Step> writes)
+    private async Task<List<ContentRequest>> RequestAsync(Connection source, Connection target, List<Step> writes)
     {
         var signed = writes.FindAll(MayHaveBasis).ConvertAll(step => step.Incoming);
         var signatures = await target.CallAsync(target.Endpoint.SignAsync, signed, tasks.Token);
         await context.ThrottleAsync(signatures.Sum(signature => (long)signature.Length), tasks.Token);
         var byPath = signed.Select(entry => entry.Path).Zip(signatures).ToDictionary();
+        var isLocal =
+            (source.Endpoint, target.Endpoint, context.BandwidthLimit) is (LocalEndpoint, LocalEndpoint, null);
         return writes.ConvertAll(step => new ContentRequest(
             step.Incoming.Reference,
             byPath.GetValueOrDefault(step.Path),
             step.Incoming.Size
-        ));
+        )
+        {
+            IsLocal = isLocal,
+        });
     }
 
     // A large file may be partly there. A small one is not worth reading a much larger basis.

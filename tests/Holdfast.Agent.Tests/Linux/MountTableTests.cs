@@ -19,10 +19,10 @@ public sealed class MountTableTests
 
         Assert.Equal(
             [
-                new("22", "8:1", @"/a 📁\040", "ext4", "/dev/x#y", false, false),
-                new("23", "8:2", "/view", "xfs", "/dev/sda2", true, false),
-                new("24", "8:3", "/damaged", "ext4", "/dev/sda3", true, true),
-                new("25", "0:40", "/unnamed", "tmpfs", "", false, false),
+                new("22", "8:1", @"/a 📁\040", "ext4", "/dev/x#y", false, false) { Options = "rw" },
+                new("23", "8:2", "/view", "xfs", "/dev/sda2", true, false) { Options = "rw" },
+                new("24", "8:3", "/damaged", "ext4", "/dev/sda3", true, true) { Options = "ro,errors=remount-ro" },
+                new("25", "0:40", "/unnamed", "tmpfs", "", false, false) { Options = "rw" },
             ],
             MountTable.Parse(Table)
         );

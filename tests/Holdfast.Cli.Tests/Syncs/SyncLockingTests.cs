@@ -15,34 +15,38 @@ public sealed class SyncLockingTests
         stalled() { eventually grep 'guard was restarted' sync.log; exit; }
         """;
 
+    private const string Samba = """
+        serve() {
+          mkdir samba-$1
+          cat > $1.conf <<END
+        [global]
+        interfaces = lo
+        bind interfaces only = yes
+        disable netbios = yes
+        load printers = no
+        map to guest = bad user
+        log file = $PWD/smbd-$1.log
+        ncalrpc dir = $PWD/samba-$1/ncalrpc
+        $(for kind in private state lock cache pid; do echo "$kind directory = $PWD/samba-$1"; done)
+        [files]
+        path = $PWD/$1
+        read only = no
+        guest ok = yes
+        force user = root
+        veto files = /.holdfast/
+        END
+          sleep infinity | unshare --net sh -c "ip link set lo up; exec smbd -F -s $PWD/$1.conf" &
+          echo $! > $1.pid
+        }
+        smb() { nsenter -t "$(< $1.pid)" --net smbclient -N -s $1.conf //127.0.0.1/files -c "$2"; }
+        """;
+
     [SambaFact]
     public Task A_file_that_is_open_at_one_Samba_server_is_read_only_at_the_other() =>
         IsolatedShell.RunAsync(
             $$"""
             {{Functions}}
-            serve() {
-              mkdir samba-$1
-              cat > $1.conf <<END
-            [global]
-            interfaces = lo
-            bind interfaces only = yes
-            disable netbios = yes
-            load printers = no
-            map to guest = bad user
-            log file = $PWD/smbd-$1.log
-            ncalrpc dir = $PWD/samba-$1/ncalrpc
-            $(for kind in private state lock cache pid; do echo "$kind directory = $PWD/samba-$1"; done)
-            [files]
-            path = $PWD/$1
-            read only = no
-            guest ok = yes
-            force user = root
-            veto files = /.holdfast/
-            END
-              sleep infinity | unshare --net sh -c "ip link set lo up; exec smbd -F -s $PWD/$1.conf" &
-              echo $! > $1.pid
-            }
-            smb() { nsenter -t "$(< $1.pid)" --net smbclient -N -s $1.conf //127.0.0.1/files -c "$2"; }
+            {{Samba}}
             serve a; serve b
             echo old > a/doc; echo old > a/probe; echo second > second
             exec 3>> a/probe
@@ -70,6 +74,47 @@ public sealed class SyncLockingTests
             smb b 'put second doc'
             eventually cmp second a/doc
             test "$(ls a)" = "$(printf 'doc\nprobe')"
+            """
+        );
+
+    [SambaFact]
+    public Task Office_saves_by_rename_and_the_document_stays_locked() =>
+        IsolatedShell.RunAsync(
+            $$"""
+            {{Functions}}
+            {{Samba}}
+            serve a
+            echo old > a/doc
+            unshare --pid --fork --kill-child --mount-proc \
+              holdfast sync run a b --two-way --watch --lock > sync.log 2>&1 &
+            eventually test -s b/doc
+            eventually smb a ls
+            mkfifo word
+            nsenter -t "$(< a.pid)" --net smbclient -N -s a.conf //127.0.0.1/files < word > word.log &
+            exec 4> word
+            say() { printf '%s\n' "$@" >&4; }
+            holds() { test "$(< b/doc)" = "$1"; }
+            has_only() { test "$(ls a | paste -sd' ')" = "$1" -a "$(ls b | paste -sd' ')" = "$1"; }
+
+            # Word keeps an owner file, writes a new file, closes the document, renames twice and opens it again.
+            echo ann > owner
+            say 'put owner ~$doc' 'open doc'
+            eventually locked b/doc
+            for save in 1 2 3; do
+              echo "draft $save" > draft
+              say 'put draft new.tmp' 'close 1' 'rename doc old.tmp' 'rename new.tmp doc' 'open doc' 'del old.tmp'
+              eventually holds "draft $save"
+              eventually has_only 'doc ~$doc'
+              eventually locked b/doc
+            done
+
+            say 'close 1' 'del ~$doc'
+            eventually has_only doc
+            eventually writable b/doc
+            echo second > b/doc
+            eventually cmp a/doc b/doc
+            has_only doc
+            ! grep NT_STATUS word.log
             """
         );
 

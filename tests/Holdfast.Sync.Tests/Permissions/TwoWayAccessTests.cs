@@ -34,6 +34,24 @@ public sealed class TwoWayAccessTests : IDisposable
         Assert.Equal("overwritten", Assert.Single(await A.VersionsAsync()).Reason);
     }
 
+    [RootFact, Tier(Tier.Integration)]
+    public async Task A_rename_where_ACLs_cannot_be_stored_keeps_them_at_the_other_side()
+    {
+        using var plain = new TestMount(B.Root, type: "ramfs");
+        await A.ShellAsync("mkdir m; echo pay > m/file; setfacl -m u:1234:- m m/file; setfacl -d -m u:1234:- m");
+        var expected = await A.ShellAsync("getfacl -c m m/file");
+        await _sync.SyncAsync(SyncRule.MultiWay);
+
+        // A scan meets the new name after the old one, and then before it.
+        foreach (var name in new[] { "z", "a" })
+        {
+            await B.ShellAsync($"mv * {name}");
+            await _sync.SyncAsync(SyncRule.MultiWay);
+
+            Assert.Equal(expected, await A.ShellAsync($"getfacl -c {name} {name}/file"));
+        }
+    }
+
     [Fact]
     public async Task A_restriction_passes_through_a_third_endpoint()
     {

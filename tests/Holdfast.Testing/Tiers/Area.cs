@@ -23,6 +23,9 @@ public static class Area
     /// <summary>Seeded cluster simulations.</summary>
     public const string Simulation = "simulation";
 
+    /// <summary>The longest simulation: a cluster under random faults.</summary>
+    public const string SimulationStorms = "simulation-storms";
+
     /// <summary>Vaults, backups and restores of files, images and databases.</summary>
     public const string Backup = "backup";
 
@@ -40,6 +43,9 @@ public static class Area
 
     /// <summary>File sync.</summary>
     public const string Sync = "sync";
+
+    /// <summary>File sync on mounted SMB and NFS shares, in a test VM.</summary>
+    public const string SyncShares = "sync-shares";
 
     /// <summary>Instant restore, mounts, exports, iSCSI and VMs that start from a snapshot.</summary>
     public const string Instant = "instant";
