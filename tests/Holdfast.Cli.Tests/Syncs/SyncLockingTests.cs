@@ -90,7 +90,7 @@ public sealed class SyncLockingTests
             eventually test -s b/doc
             eventually smb a ls
             mkfifo word
-            nsenter -t "$(< a.pid)" --net smbclient -N -s a.conf //127.0.0.1/files < word > word.log &
+            nsenter -t "$(< a.pid)" --net stdbuf -i0 -oL smbclient -N -s a.conf //127.0.0.1/files < word > word.log &
             exec 4> word
             say() { printf '%s\n' "$@" >&4; }
             holds() { test "$(< b/doc)" = "$1"; }
