@@ -46,7 +46,7 @@ public sealed class SyncCommandTests(DevService dev) : IClassFixture<DevService>
         await SyncFolders.WaitForPauseAsync(Api, "projects");
         Assert.Matches(@"deleted +8 B +reports/7\.txt", await SyncAsync("undo", "--sync", "projects", "branch"));
         var restored = await SyncAsync("undo", "--sync", "projects", "branch", "reports");
-        Assert.Contains("Restored 30 files", restored);
+        Assert.Contains("Restored 31 items", restored); // The files and their directory
         Assert.Contains("copy them to hq", restored);
         Assert.Equal("report 7", await File.ReadAllTextAsync(folders.Branch("reports/7.txt")));
 

@@ -56,7 +56,7 @@ internal sealed class ClusterUndo
         report.Result(result, _ =>
         {
             Write(result.Restored, result.Total);
-            var files = Phrases.Count((int)result.Total, "file", "files");
+            var files = Phrases.Count((int)result.Total, "item", "items");
             report.Line(dryRun ? $"Dry run: {files} would be restored." : $"Restored {files} at {request.Endpoint}.");
             SyncTables.Warn(report, result.Failures, result.Failed);
             var source = sync.Endpoints.FirstOrDefault(endpoint => endpoint.IsSource)?.Name;

@@ -129,7 +129,7 @@ function UndoDialog({ sync, undo, onResult, onClose }: DialogProps) {
     const answer = await restore.mutateAsync({ params, body: undo, reason });
     const result = executed(answer);
     onResult(result ?? null);
-    const restored = `Restored ${count(result?.total ?? 0, 'file')} at ${undo.endpoint}.`;
+    const restored = `Restored ${count(result?.total ?? 0, 'item')} at ${undo.endpoint}.`;
     if (result?.failures.some((one) => !one.isWarning)) tell(`The restore is incomplete. ${restored}`, 'warn');
     else told(answer, restored);
   };
