@@ -4,7 +4,8 @@ using Holdfast.Sync.Reconciling;
 namespace Holdfast.Sync.Sessions;
 
 /// <summary>Turns writes into hard links and local copies where the target already has the content.</summary>
-internal sealed class LocalContent(Connection source, Connection target)
+/// <param name="findLeader">Returns the name of a link group that was last sent.</param>
+internal sealed class LocalContent(Connection source, Connection target, Func<long, SyncPath?> findLeader)
 {
     // Searching for less costs more than sending it.
     private const long MinCopySize = 4096;
@@ -16,6 +17,12 @@ internal sealed class LocalContent(Connection source, Connection target)
         var queries = steps.Select(QueryOf).Distinct().ToList();
         var groups = await source.CallAsync(source.Endpoint.FindAsync, queries, cancellationToken);
         var names = groups.SelectMany(group => group).ToList();
+
+        // A search returns only a group's first names, and a concurrent batch may have sent a later one.
+        var leaders = groups
+            .Where(group => group.Count == FileQuery.MaxLimit)
+            .Select(group => findLeader(group[0].LinkGroup));
+        names.AddRange(await source.LookupAsync(leaders.OfType<SyncPath>(), cancellationToken));
         var copies = await target.LookupAsync(names.Select(name => name.Path), cancellationToken);
         var synced = names
             .Zip(copies)

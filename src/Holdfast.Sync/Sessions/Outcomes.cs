@@ -6,9 +6,12 @@ namespace Holdfast.Sync.Sessions;
 /// <summary>Records how each plan item of a link ends: applied, left to the next pass, or failed.</summary>
 internal sealed class Outcomes(SessionContext context, Route route, PendingPaths pending) : IDisposable
 {
+    private const int MaxLeaders = 10_000;
+
     private readonly Lock _gate = new();
     private readonly Pair<PriorityQueue<long, long>> _echoes = new(new(), new());
     private readonly HashSet<(Side Target, long Group)> _linkGroups = [];
+    private readonly Dictionary<(Side Target, long Group), SyncPath> _leaders = [];
 
     // Directories that do not exist or lack their permissions yet, with the cause if it was a failure.
     private readonly Dictionary<SyncPath, SyncProblem?> _unreadyDirectories = [];
@@ -79,6 +82,13 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
         return step.LeadsLinkGroup;
     }
 
+    /// <summary>Returns the name under which a hard-linked file has recently arrived, if any.</summary>
+    public SyncPath? FindLeader(Side target, long group)
+    {
+        lock (_gate)
+            return _leaders.TryGetValue((target, group), out var path) ? path : null;
+    }
+
     public void Retry(PlanItem item)
     {
         pending.Retry(item.Path, item.Target.Other());
@@ -137,7 +147,12 @@ internal sealed class Outcomes(SessionContext context, Route route, PendingPaths
         if (!step.LeadsLinkGroup)
             return;
         lock (_gate)
+        {
+            if (_leaders.Count == MaxLeaders)
+                _leaders.Clear();
+            _leaders[(item.Target, step.Incoming.LinkGroup)] = item.Path;
             _linkGroups.Remove((item.Target, step.Incoming.LinkGroup));
+        }
     }
 
     /// <summary>Releases the claims of items that an error or a cancellation interrupted.</summary>

@@ -15,7 +15,9 @@ internal sealed class StepBuilder(
     private const int MaxConflictNames = 100;
 
     private readonly PathComparer _comparer = new(context.Options, ends);
-    private readonly LocalContent _content = new(ends[side.Other()], ends[side]);
+    private readonly LocalContent _content = new(ends[side.Other()], ends[side], group =>
+        outcomes.FindLeader(side, group)
+    );
 
     // A first copy has nothing to reuse, and should not hash its files just to learn that.
     private readonly bool _targetHasFiles = ends[side].State.Files > 0;
