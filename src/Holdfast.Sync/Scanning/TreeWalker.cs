@@ -1,3 +1,4 @@
+using Holdfast.Protection.Native;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
@@ -15,6 +16,8 @@ internal readonly record struct WalkedPath(SyncPath Path, StatIdentity? Identity
 /// <summary>Walks a subtree in path order. It holds the names of one directory per level in memory.</summary>
 internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots nestedRoots, bool mayBeCached)
 {
+    private const uint NfsMagic = 0x6969;
+
     /// <summary>Whether a walk would accept every name in the directory.</summary>
     /// <exception cref="LinuxError">It cannot be listed.</exception>
     public static bool HasValidNames(SyncPath path, Location location)
@@ -62,10 +65,10 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
     private static bool IsReserved(byte[] name) => System.Text.Ascii.EqualsIgnoreCase(name, SyncPath.ReservedName);
 
     // An NFS client gives such a name to a file that was deleted while a program has it open.
-    private static bool IsDeletedButOpen(string name, in DiskStat stat) =>
+    private static bool IsDeletedButOpen(string name, Descriptor directory) =>
         name is ['.', 'n', 'f', 's', .. { Length: 24 } digits]
-        && stat.DeviceMajor == 0
-        && digits.All(char.IsAsciiHexDigitLower);
+        && digits.All(char.IsAsciiHexDigitLower)
+        && VolumeCalls.FileSystemOf($"/proc/self/fd/{directory.Number}") == NfsMagic;
 
     private WalkedPath? Enter(SyncPath path, Stack<Level> levels)
     {
@@ -104,7 +107,7 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
         {
             if (new Location(level.Directory, bytes).TryStat(mayBeCached) is not { } stat)
                 return null;
-            if (IsDeletedButOpen(name, stat))
+            if (IsDeletedButOpen(name, level.Directory))
                 return null;
             filter.Observe(path, stat);
             if (stat.Kind == EntryKind.Directory && !filter.ExcludesContents(path))
