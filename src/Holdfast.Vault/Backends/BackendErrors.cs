@@ -36,6 +36,9 @@ internal static class BackendErrors
     public static HoldfastException Unreachable(IVaultBackend backend, string reason, Exception? inner = null) =>
         new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} cannot be reached: {reason.TrimEnd('.')}.", "Check the address, the network and that the server is running.", inner);
 
+    public static HoldfastException Absent(IVaultBackend backend) =>
+        new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} is no longer there.", "Check that its disk is mounted.");
+
     public static HoldfastException LoginRefused(IVaultBackend backend, Exception? inner = null) =>
         new(ErrorKind.Forbidden, "vault.login-refused", $"The server of the vault {backend.Location} rejected the user name or password.", "Check the user, the password, and the path that the user may access.", inner);
 

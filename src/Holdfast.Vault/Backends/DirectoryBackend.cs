@@ -13,6 +13,7 @@ public sealed class DirectoryBackend : IVaultBackend
 {
     private readonly VaultLayout _layout;
     private UnixFileMode? _sharedWithGroup;
+    private volatile bool _hasConfig;
 
     /// <summary>The vault in a directory, which need not exist yet.</summary>
     /// <param name="path">The directory; a relative path is taken from the current directory.</param>
@@ -28,6 +29,7 @@ public sealed class DirectoryBackend : IVaultBackend
     public Task CreateAsync(CancellationToken cancellationToken) => Run(() =>
     {
         if (File.Exists(_layout.PathOf(VaultFile.Config))) return; // Recreating a lost directory would hide the loss.
+        _hasConfig = false;
         foreach (var folder in _layout.Folders)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -87,7 +89,7 @@ public sealed class DirectoryBackend : IVaultBackend
     {
         var info = new FileInfo(_layout.PathOf(file));
         if (info.Exists) return info.Length;
-        DemandVault();
+        DemandVault(file.Kind);
         return default(long?);
     }, cancellationToken);
 
@@ -98,7 +100,7 @@ public sealed class DirectoryBackend : IVaultBackend
     internal Task<bool> TryRemoveAsync(VaultFile file, CancellationToken cancellationToken) => Run(() =>
     {
         var isThere = DurableFolder.TryRemove(_layout.PathOf(file));
-        if (!isThere) DemandVault();
+        if (!isThere) DemandVault(file.Kind);
         return isThere;
     }, cancellationToken);
 
@@ -165,22 +167,26 @@ public sealed class DirectoryBackend : IVaultBackend
         catch (DirectoryNotFoundException) when (Directory.Exists(_layout.Root) && Path.GetDirectoryName(path) is { } folder && folder != _layout.Root)
         {
             // A vault that was copied by hand may lack empty folders.
+            DemandVault(VaultFileKind.Pack);
             CreateFolder(folder);
             DurableFolder.Sync(Path.GetDirectoryName(folder)!, ifSupported: true);
             return new(path, options);
         }
     }
 
-    private SafeFileHandle Open(VaultFile file)
+    private SafeFileHandle Open(VaultFile file, bool isRetry = false)
     {
         try
         {
-            return File.OpenHandle(_layout.PathOf(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            var handle = File.OpenHandle(_layout.PathOf(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            if (file.Kind == VaultFileKind.Config) _hasConfig = true;
+            return handle;
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
-            DemandVault();
-            throw BackendErrors.Missing(this, file);
+            DemandVault(file.Kind);
+            // The disk may have come back between the two looks.
+            return isRetry ? throw BackendErrors.Missing(this, file) : Open(file, isRetry: true);
         }
         catch (UnauthorizedAccessException refused)
         {
@@ -207,7 +213,7 @@ public sealed class DirectoryBackend : IVaultBackend
         {
             var config = new FileInfo(_layout.PathOf(VaultFile.Config));
             if (config.Exists) entries.Add(new(VaultFile.Config, config.Length));
-            else DemandVault();
+            else DemandVault(kind);
             return entries;
         }
 
@@ -220,7 +226,7 @@ public sealed class DirectoryBackend : IVaultBackend
         }
         catch (DirectoryNotFoundException)
         {
-            DemandVault();
+            DemandVault(kind);
             // Reported as empty, it would make prune remove every pack.
             if (kind is VaultFileKind.Snapshot or VaultFileKind.Index && HasPacks()) throw BackendErrors.DirectoryMissing(this, kind);
         }
@@ -254,8 +260,9 @@ public sealed class DirectoryBackend : IVaultBackend
     }
 
     // A disk that is not mounted must not look like a vault that has lost all of its files.
-    private void DemandVault()
+    private void DemandVault(VaultFileKind missing)
     {
-        if (!Directory.Exists(_layout.Root)) throw DirectoryErrors.Gone(this);
+        if (!Directory.Exists(_layout.Root)) throw _hasConfig ? BackendErrors.Absent(this) : DirectoryErrors.Gone(this);
+        if (_hasConfig && missing != VaultFileKind.Config && !File.Exists(_layout.PathOf(VaultFile.Config))) throw BackendErrors.Absent(this);
     }
 }

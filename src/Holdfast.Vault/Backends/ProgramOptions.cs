@@ -9,7 +9,7 @@ public sealed record ProgramOptions
     /// <summary>Gets additional arguments for ssh.</summary>
     public IReadOnlyList<string> SftpArguments { get; init; } = [];
 
-    /// <summary>Gets the limit on concurrent SFTP operations, or null for the default.</summary>
+    /// <summary>Gets the limit on concurrent SFTP operations and open handles, or null for the default.</summary>
     public int? SftpConnections { get; init; }
 
     public IReadOnlyList<string> RcloneProgram { get; init; } = ["rclone"];

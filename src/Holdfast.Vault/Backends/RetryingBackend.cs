@@ -10,6 +10,10 @@ namespace Holdfast.Vault.Backends;
 public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, TimeProvider time, Random? random = null) : IVaultBackend
 {
     private readonly Random _random = random ?? Random.Shared;
+    private volatile bool _hasConfig;
+
+    /// <summary>Gets whether a vault that was never there fails at once.</summary>
+    public bool WaitsOnlyOnceOpened { get; init; }
 
     /// <summary>Is called before each wait: what happened, and how long the wait is. A progress view says so to whoever looks at it.</summary>
     public event Action<HoldfastException, TimeSpan>? Waiting;
@@ -19,6 +23,9 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
 
     /// <inheritdoc/>
     public int WritesAtOnce => inner.WritesAtOnce;
+
+    /// <inheritdoc/>
+    public bool ShowsAtOnce => inner.ShowsAtOnce;
 
     /// <inheritdoc/>
     public Task CreateAsync(CancellationToken cancellationToken) => AgainAsync(() => inner.CreateAsync(cancellationToken), cancellationToken);
@@ -44,11 +51,17 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
     }
 
     /// <inheritdoc/>
-    public Task<byte[]> LoadAsync(VaultFile file, CancellationToken cancellationToken) => AgainAsync(() => inner.LoadAsync(file, cancellationToken), cancellationToken);
+    public Task<byte[]> LoadAsync(VaultFile file, CancellationToken cancellationToken) => AgainAsync(async () =>
+    {
+        var loading = inner.LoadAsync(file, cancellationToken);
+        await AwaitPresentAsync(loading, file.Kind, cancellationToken);
+        if (file.Kind == VaultFileKind.Config) _hasConfig = true;
+        return await loading;
+    }, cancellationToken);
 
     /// <inheritdoc/>
     public Task ReadAsync(VaultFile file, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        AgainAsync(() => inner.ReadAsync(file, offset, buffer, cancellationToken), cancellationToken);
+        AgainAsync(() => AwaitPresentAsync(inner.ReadAsync(file, offset, buffer, cancellationToken), file.Kind, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<VaultFileEntry> ListAsync(VaultFileKind kind, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -59,7 +72,10 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
             var entries = inner.ListAsync(kind, cancellationToken).GetAsyncEnumerator(cancellationToken);
             try
             {
-                return (Entries: entries, Has: await entries.MoveNextAsync());
+                var first = entries.MoveNextAsync().AsTask();
+                await AwaitPresentAsync(first, kind, cancellationToken);
+                if (!await first) await RequirePresentAsync(kind, cancellationToken);
+                return (Entries: entries, Has: await first);
             }
             catch
             {
@@ -84,6 +100,26 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
+    private async Task AwaitPresentAsync(Task read, VaultFileKind kind, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await read;
+        }
+        catch (HoldfastException missing) when (missing.Kind == ErrorKind.NotFound || missing.Code == "vault.directory-missing")
+        {
+            await RequirePresentAsync(kind, cancellationToken);
+            throw;
+        }
+    }
+
+    // A server whose disk is not mounted answers that it has no files. Locks and keys come and go anyway.
+    private async Task RequirePresentAsync(VaultFileKind kind, CancellationToken cancellationToken)
+    {
+        if (_hasConfig && kind is VaultFileKind.Pack or VaultFileKind.Index or VaultFileKind.Snapshot && await inner.LengthAsync(VaultFile.Config, cancellationToken) is null)
+            throw BackendErrors.Absent(inner);
+    }
+
     private Task AgainAsync(Func<Task> call, CancellationToken cancellationToken) => AgainAsync(async () =>
     {
         await call();
@@ -100,7 +136,7 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
             {
                 return await call();
             }
-            catch (HoldfastException unreachable) when (unreachable.Code == "vault.unreachable")
+            catch (HoldfastException unreachable) when (unreachable.Code == "vault.unreachable" && (_hasConfig || !WaitsOnlyOnceOpened))
             {
                 firstFailure ??= time.GetTimestamp();
                 var pause = wait * (0.5 + _random.NextDouble() / 2);

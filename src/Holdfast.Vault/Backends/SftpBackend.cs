@@ -12,12 +12,14 @@ public sealed class SftpBackend : IVaultBackend
     private readonly ReconnectingSession<SftpSession> _sessions;
     private readonly SftpTree _tree;
     private readonly TimeProvider _time;
+    private readonly SemaphoreSlim? _handles;
 
     /// <summary>Creates the back end. It connects on first use.</summary>
     public SftpBackend(VaultUrl.Sftp url, VaultConnectOptions options)
     {
         var command = ProgramCommand.For(url.Address, options.Programs);
         (Location, _time, _tree) = (url.ToString(), options.Time, new(this, url.Address.Path));
+        _handles = options.Programs.SftpConnections is { } limit ? new(limit) : null;
         _sessions = new(
             (isReconnect, token) => SftpSession.ConnectAsync(this, command, options, isReconnect, token),
             options.Programs.SftpConnections
@@ -114,6 +116,9 @@ public sealed class SftpBackend : IVaultBackend
 
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
+    // The refresh of a lock waits for no transfer.
+    private SemaphoreSlim? HandlesFor(VaultFileKind kind) => kind == VaultFileKind.Lock ? null : _handles;
+
     private async Task OpenAsync(SftpClient client, VaultFile file, Func<byte[], Task> read)
     {
         try
@@ -144,7 +149,7 @@ public sealed class SftpBackend : IVaultBackend
         {
             return await _sessions.UseAsync(
                 file.Kind,
-                session => query(new(session, cancellationToken)),
+                session => query(new(session, HandlesFor(file.Kind), cancellationToken)),
                 cancellationToken
             );
         }
@@ -179,7 +184,7 @@ public sealed class SftpBackend : IVaultBackend
 
         async Task<bool> RunAsync(SftpSession session)
         {
-            var client = new SftpClient(session, cancellationToken);
+            var client = new SftpClient(session, HandlesFor(kind), cancellationToken);
             try
             {
                 await change(client);
@@ -193,7 +198,7 @@ public sealed class SftpBackend : IVaultBackend
             {
                 using var limit = new CancellationTokenSource(CleanUpTimeout, _time);
                 if (cleanUp is not null)
-                    await cleanUp(new(session, limit.Token));
+                    await cleanUp(new(session, handles: null, limit.Token));
             }
         }
     }

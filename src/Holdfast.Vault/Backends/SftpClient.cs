@@ -2,7 +2,8 @@ namespace Holdfast.Vault.Backends;
 
 /// <summary>The file operations of SFTP, for one cancellable piece of work on a session.</summary>
 /// <remarks>A refusal is an <see cref="SftpException"/>, and a lost connection an <see cref="IOException"/>.</remarks>
-internal sealed class SftpClient(SftpSession session, CancellationToken cancellationToken)
+/// <param name="handles">Limits the open handles of all clients that share it.</param>
+internal sealed class SftpClient(SftpSession session, SemaphoreSlim? handles, CancellationToken cancellationToken)
 {
     private const string Fsync = "fsync@openssh.com";
     private const string PosixRename = "posix-rename@openssh.com";
@@ -29,10 +30,16 @@ internal sealed class SftpClient(SftpSession session, CancellationToken cancella
         OpenAsync(new SftpRequest(SftpMessage.Open).AddText(path).AddUInt32(CreateNewFlags).AddMode(mode));
 
     /// <summary>Closes a written file. Some servers report a failed write only now.</summary>
-    public Task CloseAsync(byte[] handle) => CallAsync(new SftpRequest(SftpMessage.Close).AddBytes(handle));
+    public Task CloseAsync(byte[] handle)
+    {
+        var closing = CallAsync(new SftpRequest(SftpMessage.Close).AddBytes(handle));
+        _ = FreeAfterAsync(closing);
+        return closing;
+    }
 
     /// <summary>Closes a handle without waiting for the result.</summary>
-    public void Release(byte[] handle) => _ = session.SendAsync(new SftpRequest(SftpMessage.Close).AddBytes(handle));
+    public void Release(byte[] handle) =>
+        _ = FreeAfterAsync(session.SendAsync(new SftpRequest(SftpMessage.Close).AddBytes(handle)));
 
     /// <returns>False if the file ends before the buffer is full.</returns>
     public async Task<bool> ReadAsync(byte[] handle, long offset, Memory<byte> buffer)
@@ -227,10 +234,12 @@ internal sealed class SftpClient(SftpSession session, CancellationToken cancella
 
     private async Task<byte[]> OpenAsync(SftpRequest request)
     {
-        var reply = session.SendAsync(request);
+        if (handles is not null)
+            await handles.WaitAsync(cancellationToken);
+        var opening = RequestAsync();
         try
         {
-            return HandleOf(await reply.WaitAsync(cancellationToken));
+            return await opening.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -238,9 +247,26 @@ internal sealed class SftpClient(SftpSession session, CancellationToken cancella
             throw;
         }
 
-        async Task ReleaseLaterAsync() => Release(HandleOf(await reply));
+        async Task ReleaseLaterAsync() => Release(await opening);
 
-        static byte[] HandleOf(SftpReply answer) => answer.Expect(SftpMessage.Handle).ReadBytes().ToArray();
+        async Task<byte[]> RequestAsync()
+        {
+            try
+            {
+                return (await session.SendAsync(request)).Expect(SftpMessage.Handle).ReadBytes().ToArray();
+            }
+            catch
+            {
+                handles?.Release();
+                throw;
+            }
+        }
+    }
+
+    private async Task FreeAfterAsync(Task closing)
+    {
+        await Task.WhenAny(closing);
+        handles?.Release();
     }
 
     private async Task CallAsync(SftpRequest request) => (await SendAsync(request)).Expect(SftpMessage.Status);

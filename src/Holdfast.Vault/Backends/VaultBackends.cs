@@ -23,8 +23,8 @@ public static class VaultBackends
         }
 
         // A directory answers at once, or its disk is broken.
-        if (options.Retry is not { } retry || url is VaultUrl.Directory) return backend;
-        var retrying = new RetryingBackend(backend, retry, options.Time);
+        if (options.Retry is not { } retry || (url is VaultUrl.Directory && !options.WaitsForDirectory)) return backend;
+        var retrying = new RetryingBackend(backend, retry, options.Time) { WaitsOnlyOnceOpened = url is VaultUrl.Directory };
         retrying.Waiting += options.Waiting;
         return retrying;
     }

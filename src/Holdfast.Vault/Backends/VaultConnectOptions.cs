@@ -36,4 +36,7 @@ public sealed record VaultConnectOptions
     internal string? CertificateAuthority => CertificateAuthorityFile ?? Named("HOLDFAST_CACERT") ?? Named("RESTIC_CACERT");
 
     private string? Named(string variable) => Environment(variable) is { Length: > 0 } value ? value : null;
+
+    /// <summary>Gets whether a directory that goes away after it was opened is retried like a server.</summary>
+    public bool WaitsForDirectory { get; init; }
 }

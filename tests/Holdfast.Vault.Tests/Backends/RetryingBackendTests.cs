@@ -36,6 +36,23 @@ public sealed class RetryingBackendTests
     }
 
     [Fact]
+    public async Task A_vault_that_has_lost_its_config_is_absent_and_not_empty()
+    {
+        await using var backend = Over(_ => Fault.None);
+        var pack = new VaultFile(VaultFileKind.Pack, new('a', 64));
+        await backend.SaveAsync(VaultFile.Config, new byte[5], Never);
+        await backend.LoadAsync(VaultFile.Config, Never);
+        var missing = await Assert.ThrowsAsync<HoldfastException>(() => backend.ReadAsync(pack, 0, new byte[1], Never));
+
+        await _memory.RemoveAsync(VaultFile.Config, Never);
+        var read = await Assert.ThrowsAsync<HoldfastException>(() => backend.ReadAsync(pack, 0, new byte[1], Never));
+        var listing = await Assert.ThrowsAsync<HoldfastException>(async () => await backend.ListAsync(VaultFileKind.Index, Never).ToListAsync(Never));
+
+        Assert.Equal(["vault.file-missing", "vault.unreachable", "vault.unreachable"], [missing.Code, read.Code, listing.Code]);
+        Assert.NotEmpty(_time.Waits);
+    }
+
+    [Fact]
     public async Task Any_other_answer_is_final()
     {
         var faulty = new FaultyBackend(_memory, _ => Fault.Full);
