@@ -69,6 +69,16 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
         LeaveHandler();
     }
 
+    /// <summary>Puts the file system on a directory again. It fails if the connection has ended.</summary>
+    public bool TryMountAgain(string path)
+    {
+        if (!TryEnterHandler()) // That keeps the descriptor open.
+            return false;
+        var isMounted = FuseMounter.TryMount(path, options, device);
+        LeaveHandler();
+        return isMounted;
+    }
+
     private FuseCapabilities Wanted() =>
         FuseCapabilities.AsyncRead
         | FuseCapabilities.BigWrites

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Linux.Fuse;
 
@@ -13,8 +14,13 @@ public sealed class FuseMount : IAsyncDisposable
 
     private const int ConnectionAborted = 103;
 
+    private const int IdleChecks = 8;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(10);
+
     private readonly FuseConnection _connection;
-    private readonly MountedFileSystem? _entry;
+    private MountedFileSystem? _entry;
     private DetachedMount? _detached;
 
     private FuseMount(string path, FuseConnection connection) =>
@@ -69,12 +75,54 @@ public sealed class FuseMount : IAsyncDisposable
         return found;
     }
 
-    /// <summary>Writes back dirty pages, unmounts and waits for the handlers. If it fails, serving continues.</summary>
+    /// <summary>Finds what uses the file system, in any mount namespace or through any bind mount.</summary>
+    public IReadOnlyList<MountUser> FindUsers() => _entry is null || Ended.IsCompleted ? [] : MountUsers.Find(_entry);
+
+    /// <exception cref="FuseMountException">It is in use.</exception>
+    public async Task RequireUnusedAsync(TimeProvider time)
+    {
+        // A program that creates a mount namespace often drops the inherited mounts a moment later.
+        for (var check = 1; FindUsers() is { Count: > 0 } users; check++)
+        {
+            if (check == IdleChecks || users.Any(user => user.HasOpenFile))
+                throw FuseMountException.InUse(Path, MountUser.Describe(users));
+            await Task.Delay(CheckInterval, time);
+        }
+    }
+
+    /// <summary>Unmounts only if that ends the file system everywhere. Otherwise serving continues.</summary>
     /// <exception cref="FuseMountException">It is in use, or could not be unmounted.</exception>
+    public async Task UnmountIfUnusedAsync(TimeProvider time)
+    {
+        await RequireUnusedAsync(time);
+        var wasAttached = IsAttached;
+        if (wasAttached)
+            await FuseMounter.UnmountAsync(Path);
+
+        // Not every user is visible. The kernel ends the connection only when the last mount is gone.
+        if (await Ended.CompletesWithinAsync(CheckInterval, time))
+            return;
+        if (wasAttached && _connection.TryMountAgain(Path))
+            _entry = TopmostAt(Path);
+        else if (await Ended.CompletesWithinAsync(EndLimit, time))
+            return;
+        throw FuseMountException.InUse(
+            Path,
+            "a mount that no visible process has, such as an overlay or one in another PID namespace"
+        );
+    }
+
+    /// <summary>Writes back dirty pages, unmounts and waits for the handlers. Other mounts of it get errors.</summary>
+    /// <exception cref="FuseMountException">This mount is in use, or could not be unmounted. Serving continues.</exception>
     public async Task UnmountAsync()
     {
         if (IsAttached)
+        {
+            // Only the last unmount of a file system writes its dirty pages.
+            await FuseMounter.SyncAsync(Path);
             await FuseMounter.UnmountAsync(Path);
+        }
+
         _connection.Stop();
         await Ended;
     }

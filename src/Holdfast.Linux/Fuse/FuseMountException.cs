@@ -8,4 +8,7 @@ public sealed class FuseMountException(string message, string hint, bool isBusy 
 
     /// <summary>Gets whether an unmount failed because the mount is in use.</summary>
     public bool IsBusy => isBusy;
+
+    public static FuseMountException InUse(string path, string users) =>
+        new($"{path} is in use by {users}.", "Stop those programs or containers, or remove that mount.", isBusy: true);
 }

@@ -19,7 +19,7 @@ internal static class FuseMounter
     {
         var common = CommonOptions(options);
         if (Environment.IsPrivilegedProcess)
-            return MountDirectly(path, options, common);
+            return MountDirectly(path, options);
 
         var (ours, theirs) = CreateSocketPair();
         try
@@ -39,6 +39,22 @@ internal static class FuseMounter
             _ = LibC.close(theirs);
         }
     }
+
+    /// <summary>Mounts a connection as root. Since Linux 5.15, one that is in use gets another mount.</summary>
+    public static bool TryMount(string path, FuseOptions options, int device)
+    {
+        const ulong NoExecuteOrFollow = LibC.MS_NOEXEC | 0x100; // MS_NOSYMFOLLOW
+        var flags =
+            LibC.MS_NOSUID
+            | LibC.MS_NODEV
+            | (options.ReadOnly ? LibC.MS_RDONLY : 0)
+            | (options.IsUntrusted ? NoExecuteOrFollow : 0);
+        var text = KernelOptions(device) + CommonOptions(options);
+        return LibC.mount(options.Source, path, $"fuse.{options.Subtype}", flags, text) == 0;
+    }
+
+    /// <summary>Writes dirty pages back, through another process. A failure is left to the programs that wrote.</summary>
+    public static Task SyncAsync(string path) => RunAsync("sync", ["--file-system", "--", path]);
 
     /// <summary>Unmounts in another process, because the kernel waits for this one to write dirty pages.</summary>
     public static async Task UnmountAsync(string path)
@@ -102,12 +118,10 @@ internal static class FuseMounter
                 "Run 'modprobe fuse'. A container needs the device /dev/fuse and CAP_SYS_ADMIN."
             );
 
-    private static int MountDirectly(string path, FuseOptions options, string common)
+    private static int MountDirectly(string path, FuseOptions options)
     {
         var device = OpenDevice(path);
-        var flags = LibC.MS_NOSUID | LibC.MS_NODEV | (options.ReadOnly ? LibC.MS_RDONLY : 0);
-        var text = KernelOptions(device) + common;
-        if (LibC.mount(options.Source, path, $"fuse.{options.Subtype}", flags, text) == 0)
+        if (TryMount(path, options, device))
             return device;
 
         var cause = Marshal.GetLastPInvokeErrorMessage();

@@ -15,6 +15,9 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
 
     public bool ReadOnly { get; init; }
 
+    /// <summary>Gets whether the kernel neither follows its symbolic links nor executes its files. It needs root.</summary>
+    public bool IsUntrusted { get; init; }
+
     /// <summary>Gets whether other users have access. Only root may set it, unless /etc/fuse.conf allows it.</summary>
     public bool AllowOther { get; init; }
 

@@ -1,0 +1,88 @@
+using System.Globalization;
+using Holdfast.Linux.Native;
+
+namespace Holdfast.Linux.Processes;
+
+/// <summary>Finds the files that other processes use, by identity. It waits for no file system's server.</summary>
+public static class ProcessFiles
+{
+    private const int CachedAttributes = 0x4000; // AT_STATX_DONT_SYNC
+
+    public static IEnumerable<int> Others() =>
+        Directory
+            .GetDirectories("/proc")
+            .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out var id) ? id : 0)
+            .Where(id => id != 0 && id != Environment.ProcessId)
+            .Order();
+
+    public static string NameOf(int process) => Read($"{process}", "comm").TrimEnd('\n');
+
+    /// <summary>Finds the processes that have a file of a file system open or mapped, or a directory in it.</summary>
+    /// <param name="device">Major and minor number, as in the mount table.</param>
+    public static IEnumerable<int> FindUsersOfDevice(string device)
+    {
+        var numbers = Array.ConvertAll(device.Split(':'), text => uint.Parse(text, CultureInfo.InvariantCulture));
+        var inMaps = $" {numbers[0]:x2}:{numbers[1]:x2} ";
+        return Others()
+            .Where(id =>
+                LinksOf(id)
+                    .Any(link => Identify(link) is { } file && (file.Major, file.Minor) == (numbers[0], numbers[1]))
+                || Read($"{id}", "maps").Contains(inMaps, StringComparison.Ordinal)
+            );
+    }
+
+    /// <summary>Finds the processes that have a file open, under any name.</summary>
+    public static IEnumerable<int> FindUsersOfFile(string path) =>
+        Identify(path) is { } file ? Others().Where(id => LinksOf(id).Any(link => Identify(link) == file)) : [];
+
+    /// <summary>Finds the processes whose working directory is this very directory.</summary>
+    public static IEnumerable<int> FindWorkingIn(string directory) =>
+        Identify(directory) is { } file ? Others().Where(id => Identify($"/proc/{id}/cwd") == file) : [];
+
+    public static bool HasOpen(int process, string path) =>
+        Identify(path) is { } file && LinksOf(process).Any(link => Identify(link) == file);
+
+    /// <summary>Kills the children of this process, including those that a native library has started.</summary>
+    public static void KillChildren()
+    {
+        const int Kill = 9;
+        foreach (
+            var id in Others()
+                .Where(id =>
+                    Read($"{id}", "status").Contains($"\nPPid:\t{Environment.ProcessId}\n", StringComparison.Ordinal)
+                )
+        )
+            _ = LibC.kill(id, Kill);
+    }
+
+    internal static string? MountNamespaceOf(string process) =>
+        Try(() => new FileInfo($"/proc/{process}/ns/mnt").LinkTarget);
+
+    internal static string Read(string process, string file) =>
+        Try(() => File.ReadAllText($"/proc/{process}/{file}")) ?? "";
+
+    // Listing fd itself would call stat on every open file.
+    private static IEnumerable<string> LinksOf(int process) =>
+        (Try(() => Directory.GetFiles($"/proc/{process}/fdinfo")) ?? [])
+            .Select(info => $"fd/{Path.GetFileName(info)}")
+            .Concat(["cwd", "root"])
+            .Select(link => $"/proc/{process}/{link}");
+
+    private static (uint Major, uint Minor, ulong Inode)? Identify(string path) =>
+        LibC.statx(LibC.AtCurrentDirectory, path, CachedAttributes, 0, out var status) == 0
+            ? (status.DeviceMajor, status.DeviceMinor, status.Inode)
+            : null;
+
+    private static T? Try<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null; // The process has exited, or belongs to another account.
+        }
+    }
+}
