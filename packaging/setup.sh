@@ -29,6 +29,7 @@ declare -A package_of=(
   [qemu-storage-daemon]=qemu-system-common [qemu-img]=qemu-utils [/usr/share/OVMF/OVMF_CODE_4M.fd]=ovmf [/usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so]=qemu-block-extra
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
+  [guestfish]=guestfish [mkntfs]=ntfs-3g [hivexsh]=libhivex-bin
   [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
@@ -45,6 +46,8 @@ s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server 
 database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
 # What instant recovery runs, and the initiators and checkers that its tests use.
 recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so iscsi-test-cu iscsid fio fusermount3 sfdisk mkfs.fat mcopy objcopy setfacl setcap /usr/lib/grub/i386-pc/boot.img)
+# What reads the files inside images, and what the tests build those images with.
+image_needs=(guestfish qemu-system-x86_64 mkntfs hivexsh mkfs.exfat mkfs.btrfs depmod)
 # What the tests of shell completion, man pages and released state run, and what builds and boots the package's minimal Debian.
 package_needs=(xz zsh fish mandoc mmdebstrap systemd-nspawn)
 # What the tests of file sync run: ssh, and a file system that ignores case.
@@ -121,6 +124,19 @@ need_kernel() {
   unpack_package "$package" "$folder.new"
   depmod --basedir "$folder.new" "$(ls "$folder.new/lib/modules")"
   mv "$folder.new" "$folder"
+}
+
+# libguestfs boots a kernel of this machine. A container has none, so it gets Debian's, where no boot loader looks.
+need_helper_kernel() {
+  local version
+  if compgen -G '/boot/vmlinuz-*' >/dev/null || compgen -G '/lib/modules/*/vmlinuz' >/dev/null; then return 0; fi
+  need_kernel
+  [[ -d artifacts/kernel ]] || return 0
+  version=$(ls artifacts/kernel/lib/modules)
+  say "Copying Linux $version to /lib/modules, for libguestfs."
+  mkdir -p /lib/modules
+  cp -a "artifacts/kernel/lib/modules/$version" /lib/modules/
+  cp "artifacts/kernel/boot/vmlinuz-$version" "/lib/modules/$version/vmlinuz"
 }
 
 # qemu's guest agent, in artifacts/guest-agent. Installed, it would give this machine's hypervisor a root shell.

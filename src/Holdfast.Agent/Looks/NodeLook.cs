@@ -36,7 +36,10 @@ internal sealed class NodeLook(
             LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, Vault),
             LookKind.Keys => CallAsync(ListingHelpers.ListKeys, Vault),
             LookKind.Statistics => CallAsync(ListingHelpers.CountSnapshots, Vault),
-            LookKind.Files => CallAsync(ListingHelpers.ListFiles, new(Vault, Snapshot, look.Path ?? "/", look.Inside)),
+            LookKind.Files => CallAsync(
+                ListingHelpers.ListFiles,
+                new(Vault, Snapshot, look.Path ?? "/", look.Inside, look.InsideOptions)
+            ),
             LookKind.Find => CallAsync(ListingHelpers.FindFiles, new(Vault, Given(look.Path, "path"))),
             LookKind.Differences => CallAsync(
                 ListingHelpers.CompareSnapshots,
@@ -104,7 +107,7 @@ internal sealed class NodeLook(
         {
             null => CallAsync(
                 PreviewHelpers.PreviewRestore,
-                new(vault, Snapshot, target, look.Paths ?? [], look.Inside)
+                new(vault, Snapshot, target, look.Paths ?? [], look.Inside, look.InsideOptions)
             ),
             { Only: null } => CallAsync(PreviewHelpers.PreviewDatabaseRestore, new(vault, look.Database, target)),
             _ => CallAsync(PreviewHelpers.PreviewDatabaseDump, new(vault, look.Database, target)),

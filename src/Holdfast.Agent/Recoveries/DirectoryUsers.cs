@@ -1,9 +1,10 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Recoveries;
 
-/// <summary>Finds the processes that keep a mount busy. It reads only /proc, so a hung mount cannot block it.</summary>
+/// <summary>Finds the processes that keep a mount busy. It asks no file system, so a hung mount cannot block it.</summary>
 internal static class DirectoryUsers
 {
     private const string UnitVariable = "HOLDFAST_UNIT=";
@@ -24,7 +25,16 @@ internal static class DirectoryUsers
                 users.Add(new(id, name.TrimEnd(), used));
         }
 
-        return users;
+        // A container sees the directory under another path, or keeps it mounted without an open file.
+        var elsewhere =
+            from mount in MountTable.Read()
+            where directories.Contains(mount.Target)
+            from user in MountUsers.Find(mount)
+            where
+                user.ProcessId == 0
+                || (!users.Exists(one => one.ProcessId == user.ProcessId) && !BelongsTo(user.ProcessId, exemptUnits))
+            select new DirectoryUser(user.ProcessId, user.ProcessId == 0 ? $"{user}" : user.Program, mount.Target);
+        return [.. users, .. elsewhere];
     }
 
     private static IEnumerable<string> PathsOf(string process)
@@ -86,4 +96,5 @@ internal static class DirectoryUsers
     }
 }
 
+/// <param name="ProcessId">0 for a bind mount, which <paramref name="Program"/> then describes.</param>
 internal sealed record DirectoryUser(int ProcessId, string Program, string Directory);

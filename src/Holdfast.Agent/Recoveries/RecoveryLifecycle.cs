@@ -202,7 +202,7 @@ internal sealed class RecoveryLifecycle(
     /// <exception cref="HoldfastException"><c>recovery.in-use</c>.</exception>
     private async Task RequireUnusedAsync(RecoveryInfo recovery, CancellationToken cancellationToken)
     {
-        if (recovery is not { Kind: RecoveryKind.InstantRestore, Role: not null, Node: { } node })
+        if (recovery is not { Kind: RecoveryKind.InstantRestore or RecoveryKind.Mount, Role: not null, Node: { } node })
             return;
         var mayServe =
             recovery.Status is not null
@@ -216,12 +216,13 @@ internal sealed class RecoveryLifecycle(
         var users = await nodes.FindUsersAsync(node, UsageOf(role, resource), cancellationToken);
         if (users is not [var first, ..])
             return;
+        var user = first.ProcessId == 0 ? first.Program : $"process {first.ProcessId} ({first.Program})";
         var others = users.Length > 1 ? $" and {users.Length - 1} more" : "";
         throw new HoldfastException(
             ErrorKind.Conflict,
             "recovery.in-use",
-            $"The recovery {recovery.Name} cannot stop: {first.Directory} on {node} is in use by process "
-                + $"{first.ProcessId} ({first.Program}){others}. Nothing was changed.",
+            $"The recovery {recovery.Name} cannot stop: {first.Directory} on {node} is in use by "
+                + $"{user}{others}. Nothing was changed.",
             $"Stop the programs that use it, then retry. To list them, run on {node}: fuser -vm {first.Directory}"
         );
     }

@@ -9,6 +9,9 @@ public interface IBlockDevice : IAsyncDisposable
 {
     long Length { get; }
 
+    /// <summary>Gets the logical sector size that a guest or an initiator must be told.</summary>
+    int SectorSize => 512;
+
     ValueTask ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
     /// <summary>Writes data, which is durable only after a later <see cref="FlushAsync"/>.</summary>

@@ -56,6 +56,8 @@ internal sealed class ScratchDirectory : IDisposable
         {
             foreach (var file in Directory.GetFiles(Path))
                 File.Delete(file);
+            foreach (var left in Directory.GetDirectories(Path, "libguestfs*"))
+                Directory.Delete(left, recursive: true);
             Directory.Delete(Path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

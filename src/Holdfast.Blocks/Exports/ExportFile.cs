@@ -70,9 +70,19 @@ internal sealed class ExportFile : IDisposable
             : RandomAccess.GetLength(file);
     }
 
-    public void Publish()
+    public void Publish(bool keepsAccess)
     {
         using var replaced = LockTarget(_target, _overwrite);
+        if (
+            keepsAccess
+            && replaced is not null
+            && LibC.statx(replaced, "", LibC.AtEmptyPath, LibC.BasicStats, out var old) == 0
+        )
+        {
+            _ = LibC.chown(PartialPath, old.User, old.Group); // Only root can give a file away.
+            File.SetUnixFileMode(PartialPath, File.GetUnixFileMode(replaced));
+        }
+
         if (replaced is not null)
             File.Move(PartialPath, _target, overwrite: true);
         else if (!DurableFolder.TryRename(PartialPath, _target))

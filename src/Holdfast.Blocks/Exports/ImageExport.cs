@@ -1,8 +1,8 @@
 using System.Globalization;
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Machines;
 using Holdfast.Blocks.Nbd;
-using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.Qemu;
 using Holdfast.Protection.Images;
 using Holdfast.Vault.Blobs;
@@ -10,11 +10,21 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Blocks.Exports;
 
-/// <param name="Format">raw, qcow2, vhdx or vmdk.</param>
+/// <param name="Format">One of <see cref="ImageFormats.Exported"/>.</param>
 /// <param name="Target">The absolute path of the file.</param>
 public sealed record ExportRequest(string Format, string Target, bool Overwrite)
 {
     public IProgress<ImageProgress>? Progress { get; init; }
+
+    public ImageOptions Image { get; init; } = ImageOptions.Recorded;
+
+    public Action<string> Warn { get; init; } = _ => { };
+
+    /// <summary>Gets whether the file is read back and compared before it replaces anything.</summary>
+    public bool Verify { get; init; }
+
+    /// <summary>Gets whether the file takes the owner and mode of the one that it replaces.</summary>
+    public bool KeepsAccess { get; init; }
 
     /// <summary>Gets what runs when the file is complete, before it replaces anything.</summary>
     public Func<Task>? BeforePublish { get; init; }
@@ -33,14 +43,36 @@ public static class ImageExport
         IBlobSource source,
         Snapshot snapshot,
         ExportRequest request,
+        TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var image = await ImageDevice.FindImageAsync(source, snapshot, cancellationToken);
-        var padding = ImageDevice.PaddedLength(image) - image.Info.Length;
-        return await WriteAsync(request, image.Info.Length, padding, path =>
-            ConvertAsync(source, image, request, path, cancellationToken)
+        var stored = await StoredDisk.FindAsync(source, snapshot, request.Image, request.Warn, cancellationToken);
+        HoldfastException? readError = null;
+        var (opened, sectorSize) = await stored.OpenWithSectorSizeAsync(
+            error => readError ??= error,
+            time,
+            cancellationToken
         );
+        await using var disk = opened;
+        if (sectorSize != StoredDisk.SmallSector)
+        {
+            request.Warn(
+                $"The disk has sectors of {sectorSize} bytes, which the exported file does not record. "
+                    + "Attach it with that logical sector size, or its partitions will not be found."
+            );
+        }
+
+        using var sockets = SocketDirectory.Create();
+        await using var server = new NbdServer(sockets.PathOf("image"), disk);
+        return await WriteAsync(request, stored.Length, disk.Length - stored.Length, async path =>
+        {
+            if (
+                await ConvertAsync($"nbd:unix:{server.Path}", stored.Length, request, path, cancellationToken) is
+                { } failure
+            )
+                throw readError ?? Failed(request, failure);
+        });
     }
 
     /// <summary>Builds the machine's disk beside the target, and converts that.</summary>
@@ -81,7 +113,7 @@ public static class ImageExport
             var isRaw = request.Format == "raw";
             var allocated = file.Complete(isRaw ? length : null);
             await (request.BeforePublish?.Invoke() ?? Task.CompletedTask);
-            file.Publish();
+            file.Publish(request.KeepsAccess);
             return new(length, isRaw ? 0 : padding, allocated);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -94,7 +126,7 @@ public static class ImageExport
     {
         var (limit, text) = request.Format switch
         {
-            "vmdk" => (2040L << 30, "2040 GiB"),
+            ImageFormats.Vmdk or ImageFormats.StreamVmdk => (2040L << 30, "2040 GiB"),
             "vhdx" => (64L << 40, "64 TiB"),
             _ => (long.MaxValue, ""),
         };
@@ -108,29 +140,11 @@ public static class ImageExport
             );
         }
 
-        if (request.Format == "vmdk" && Path.GetFileName(request.Target).Any(one => one == '"' || char.IsControl(one)))
-            throw ExportFile.Invalid(request.Target, "a VMDK's name cannot contain quotes or control characters");
-    }
-
-    private static async Task ConvertAsync(
-        IBlobSource source,
-        StoredImage image,
-        ExportRequest request,
-        string path,
-        CancellationToken cancellationToken
-    )
-    {
-        HoldfastException? vaultError = null;
-        using var sockets = SocketDirectory.Create();
-        await using var server = new NbdServer(
-            sockets.PathOf("image"),
-            new ImageDevice(image, source, error => vaultError ??= error)
-        );
         if (
-            await ConvertAsync($"nbd:unix:{server.Path}", image.Info.Length, request, path, cancellationToken) is
-            { } failure
+            request.Format is ImageFormats.Vmdk or ImageFormats.StreamVmdk
+            && Path.GetFileName(request.Target).Any(one => one == '"' || char.IsControl(one))
         )
-            throw vaultError ?? Failed(request, failure);
+            throw ExportFile.Invalid(request.Target, "a VMDK's name cannot contain quotes or control characters");
     }
 
     /// <summary>Returns qemu-img's error, or null.</summary>
@@ -142,8 +156,37 @@ public static class ImageExport
         CancellationToken cancellationToken
     )
     {
+        var isStream = request.Format == ImageFormats.StreamVmdk;
+        var driver = isStream ? ImageFormats.Vmdk : request.Format;
+        // ESXi imports only this subformat, and expects a SCSI disk.
+        string[] options = isStream ? ["-o", "subformat=streamOptimized,adapter_type=lsilogic"] : [];
+        return await RunAsync(
+            ["convert", "-p", "-f", "raw", "-O", driver, .. options, input, path],
+            length,
+            request,
+            cancellationToken
+        )
+            ?? (
+                request.Verify
+                    ? await RunAsync(
+                        ["compare", "-p", "-f", "raw", "-F", driver, input, path],
+                        length,
+                        request,
+                        cancellationToken
+                    )
+                    : null
+            );
+    }
+
+    private static async Task<string?> RunAsync(
+        string[] arguments,
+        long length,
+        ExportRequest request,
+        CancellationToken cancellationToken
+    )
+    {
         string? lastError = null;
-        using var convert = QemuProgram.Image.Start(["convert", "-p", "-f", "raw", "-O", request.Format, input, path]);
+        using var convert = QemuProgram.Image.Start(arguments);
         var reading = convert.ReadLinesAsync(OnLine);
         try
         {

@@ -11,6 +11,8 @@ internal static class HydrationErrors
     public const string WriteFailedCode = "restore.write-failed";
     public const string UnavailableCode = "restore.file-unavailable";
 
+    private const int Quoted = 10;
+
     public static HoldfastException Damaged(string path, string what) =>
         new(
             ErrorKind.Conflict,
@@ -42,6 +44,31 @@ internal static class HydrationErrors
             "restore.target-not-empty",
             $"An instant restore needs a new or empty directory, but {target} has '{ByteText.ToPrintable(entry)}'.",
             "Choose another directory, or restore without --instant. Nothing was changed."
+        );
+
+    public static HoldfastException MoveBlocked(string target, IReadOnlyList<string> names) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.move-blocked",
+            $"The restored files cannot move into {target}, because it already has {Quote(names)}. Nothing was moved.",
+            "Move those elsewhere and run the restore command again. The restored files are intact."
+        );
+
+    public static HoldfastException WouldHide(string target, IReadOnlyList<string> names) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.target-not-empty",
+            $"{Quote(names)} appeared in {target} while the instant restore was stopped, and resuming would hide that. "
+                + "Nothing was changed.",
+            "Stop the program that wrote there, move its files elsewhere, and run the command again."
+        );
+
+    public static HoldfastException ForeignFiles(string target, IReadOnlyList<string> names) =>
+        new(
+            ErrorKind.Conflict,
+            InstantServer.ForeignFilesCode,
+            $"{Quote(names)} appeared in {target} itself, outside the instant restore.",
+            "Such files are kept. Find the program that wrote them: it did not see the restored files."
         );
 
     public static HoldfastException ReservedName() =>
@@ -77,4 +104,10 @@ internal static class HydrationErrors
                 "Check the disk and the kernel log.",
                 cause
             );
+
+    private static string Quote(IReadOnlyList<string> names) =>
+        string.Join(
+            ", ",
+            names.Order(StringComparer.Ordinal).Take(Quoted).Select(name => $"'{ByteText.ToPrintable(name)}'")
+        ) + (names.Count > Quoted ? $" and {names.Count - Quoted} more" : "");
 }

@@ -8,6 +8,7 @@ internal static class HydrationMarkers
     public const string Building = "building";
     public const string Hydrated = "hydrated";
     public const string Unpinned = "unpinned";
+    public const string Moving = "moving";
     public const string Moved = "moved";
 
     public static void Set(string directory, string name) =>

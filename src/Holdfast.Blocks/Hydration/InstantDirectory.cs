@@ -3,6 +3,7 @@ using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Blocks.Hydration;
 
@@ -69,6 +70,21 @@ public sealed class InstantDirectory
             throw HydrationErrors.NotEmpty(Target, entry);
     }
 
+    /// <summary>Refuses a resume that would hide files which were written to a target meanwhile.</summary>
+    /// <exception cref="HoldfastException"><c>restore.target-not-empty</c>.</exception>
+    public void RequireNothingToHide()
+    {
+        foreach (var target in RequireTargets())
+        {
+            if (target.ListBare() is { Count: > 0 } names)
+                throw HydrationErrors.WouldHide(target.Path, names);
+        }
+    }
+
+    /// <summary>Tells whether a finished target has none of the names left that it was restored with.</summary>
+    public bool IsEmptied(InstantRecord finished) =>
+        finished.Names is { Count: > 0 } names && !Main.ListBare().Select(ByteText.ToPrintable).Intersect(names).Any();
+
     /// <summary>Returns the restore whose files are in place in the target, or null.</summary>
     public InstantRecord? FindFinished()
     {
@@ -81,15 +97,28 @@ public sealed class InstantDirectory
     }
 
     /// <summary>Moves the files of a hydrated, unmounted restore into place, and deletes its state.</summary>
-    public void Finish()
+    /// <param name="warn">Is told of other files in a target. They are kept.</param>
+    public void Finish(Action<string>? warn = null)
     {
         TargetDirectory.RequireTrusted(Target);
         if (!IsHydrated)
             throw new InvalidOperationException("Hydration is not complete.");
         if (!File.Exists(DataFile(HydrationMarkers.Moved)))
         {
+            var targets = RequireTargets();
+            foreach (var target in targets)
+                target.RequireRoom();
+            if (!File.Exists(DataFile(HydrationMarkers.Moving)))
+            {
+                foreach (var target in targets.Where(target => target.ListBare().Count > 0))
+                    warn?.Invoke(
+                        HydrationErrors.ForeignFiles(target.Path, target.ListBare()).Message + " That is kept."
+                    );
+                HydrationMarkers.Set(DataPath, HydrationMarkers.Moving);
+            }
+
             // The main target opens last: a database must not start without its tablespaces.
-            foreach (var target in RequireTargets().Reverse())
+            foreach (var target in targets.Reverse())
                 target.MoveIn();
             HydrationMarkers.Set(DataPath, HydrationMarkers.Moved);
         }
@@ -170,7 +199,13 @@ public sealed class InstantDirectory
     private unsafe void MarkFinished(InstantRecord record)
     {
         using var target = Descriptor.OpenToRead(LinuxPath.Of(Target), directory: true);
-        var json = (record with { OtherTargets = [], Inode = FileStat.Of(target).Inode }).ToJson();
+        // ext4 keeps all attributes of a file in one block.
+        var names = TargetDirectory.ListBare(target).Select(ByteText.ToPrintable).Where(name => name[0] != '.');
+        var sample = names
+            .Where(name => name.Length <= 40 && name.All(char.IsAscii))
+            .Order(StringComparer.Ordinal)
+            .Take(24);
+        var json = (record with { OtherTargets = [], Inode = FileStat.Of(target).Inode, Names = [.. sample] }).ToJson();
         fixed (byte* name = LinuxPath.Of(FinishedAttribute).Terminated)
         fixed (byte* value = json)
         {

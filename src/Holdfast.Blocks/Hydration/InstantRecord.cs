@@ -23,6 +23,9 @@ public sealed record InstantRecord(int Version, string Id, DateTimeOffset Create
     /// <summary>Gets the shell command that starts the server of <see cref="Database"/>.</summary>
     public string? StartCommand { get; init; }
 
+    /// <summary>Gets some visible names that the finished target had, to notice that it has been emptied.</summary>
+    public IReadOnlyList<string>? Names { get; init; }
+
     internal static InstantRecord Parse(ReadOnlySpan<byte> json, string path)
     {
         try

@@ -1,5 +1,7 @@
+using Holdfast.Blocks.Mounts;
 using Holdfast.Blocks.State;
 using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
@@ -11,6 +13,8 @@ namespace Holdfast.Blocks.Hydration;
 /// <remarks>The mounts hide the state directory, so everything in it is opened first.</remarks>
 public sealed class InstantServer : IAsyncDisposable
 {
+    public const string ForeignFilesCode = "restore.foreign-files";
+
     private const string StopWaitingCode = "restore.stop-waiting";
 
     /// <summary>Each blocking call, such as a program's fsync, takes one.</summary>
@@ -28,6 +32,7 @@ public sealed class InstantServer : IAsyncDisposable
     private readonly ChunkFetcher _fetcher;
     private readonly List<BackingNodes> _nodes = [];
     private readonly Stack<FuseMount> _mounts = [];
+    private readonly List<(string Path, Descriptor Directory)> _bare = [];
     private FuseMount? _main;
 
     private InstantServer(InstantDirectory directory, PinnedBlobSource source, ProblemLog problems, TimeProvider time)
@@ -91,34 +96,68 @@ public sealed class InstantServer : IAsyncDisposable
     {
         try
         {
-            await _main!.UnmountAsync();
+            foreach (var other in _mounts.Where(mount => mount != _main).ToList())
+                await other.RequireUnusedAsync(_time);
+            ReportForeignFiles();
+            await _main!.UnmountIfUnusedAsync(_time);
         }
         catch (FuseMountException error) when (error.IsBusy)
         {
-            var message = $"The instant restore keeps running, because {_target} is in use.";
-            throw new HoldfastException(ErrorKind.Conflict, "recovery.in-use", message, error.Hint, error);
+            throw MountErrors.InUse(error);
         }
     }
 
-    /// <summary>Unmounts the targets. While one is in use, it reports that and keeps serving.</summary>
-    public async Task UnmountAsync()
+    /// <summary>Reports what a program wrote beneath a mount, through a directory that it had entered before.</summary>
+    public void ReportForeignFiles()
+    {
+        lock (_bare)
+        {
+            foreach (var (path, directory) in _bare)
+            {
+                if (TargetDirectory.ListBare(directory) is { Count: > 0 } names)
+                    _problems.Report(HydrationErrors.ForeignFiles(path, names));
+            }
+        }
+    }
+
+    /// <summary>Unmounts the targets. While files of one are open, it reports that and keeps serving.</summary>
+    /// <param name="waitsForContainers">Whether open files count that were reached through another mount.</param>
+    /// <param name="warn">Is told who loses the directory.</param>
+    public async Task UnmountAsync(bool waitsForContainers, Action<string> warn)
     {
         while (_mounts.TryPeek(out var mount))
+        {
+            var users = mount.FindUsers();
+            if ((waitsForContainers && users.Any(user => user.HasOpenFile)) || !await TryUnmountAsync(mount))
+            {
+                var message = $"The instant restore stops as soon as {mount.Path} is no longer in use.";
+                var hint = users.Count > 0 ? $"It is used by {MountUser.Describe(users)}." : null;
+                _problems.Report(new HoldfastException(ErrorKind.Conflict, StopWaitingCode, message, hint));
+                await Task.Delay(RetryInterval, _time);
+                continue;
+            }
+
+            _mounts.Pop();
+            if (users.Count > 0)
+                warn(
+                    $"{mount.Path} was taken from {MountUser.Describe(users)}. Restart such programs to use it again."
+                );
+        }
+
+        _problems.Resolve(StopWaitingCode);
+
+        static async Task<bool> TryUnmountAsync(FuseMount mount)
         {
             try
             {
                 await mount.UnmountAsync();
-                _mounts.Pop();
+                return true;
             }
             catch (FuseMountException error) when (error.IsBusy)
             {
-                var message = $"The instant restore stops as soon as {mount.Path} is no longer in use.";
-                _problems.Report(new HoldfastException(ErrorKind.Conflict, StopWaitingCode, message, error.Hint));
-                await Task.Delay(RetryInterval, _time);
+                return false;
             }
         }
-
-        _problems.Resolve(StopWaitingCode);
     }
 
     /// <summary>Saves the progress after unmounting, and tells whether hydration is complete.</summary>
@@ -142,6 +181,12 @@ public sealed class InstantServer : IAsyncDisposable
             await mount.DisposeAsync();
         await _fetcher.DisposeAsync();
         _nodes.ForEach(nodes => nodes.Dispose());
+        lock (_bare)
+        {
+            _bare.ForEach(target => target.Directory.Dispose());
+            _bare.Clear();
+        }
+
         _files.Dispose();
         _data.Dispose();
     }
@@ -155,6 +200,7 @@ public sealed class InstantServer : IAsyncDisposable
                 throw new IOException(failure);
         }
 
+        _bare.Add((target.Path, Descriptor.OpenToRead(LinuxPath.Of(target.Path), directory: true)));
         var nodes = new BackingNodes(target.FilesPath, _files);
         _nodes.Add(nodes);
         var options = new FuseOptions(InstantMounts.Source, ReportUnexpected)

@@ -17,6 +17,8 @@ public sealed class NewDirectories
     /// <summary>Adds a directory that other code has created.</summary>
     public void Add(string path) => _created.Push(path);
 
+    public bool Contains(string path) => _created.Contains(path);
+
     public void RemoveIfEmpty()
     {
         while (_created.TryPop(out var path))

@@ -39,6 +39,9 @@ public sealed class Skeleton
     /// <summary>Gets the backing directory of the main target. Its owner and mode become the target's.</summary>
     public string Root { get; }
 
+    /// <summary>Gets whether this restore has created the main target.</summary>
+    public bool IsTargetNew => _created.Contains(_directory.Target);
+
     /// <summary>Adds another new or empty directory, and returns its backing directory.</summary>
     public string AddTarget(string target)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Restores;
@@ -37,6 +36,13 @@ internal sealed class TargetDirectory(string path, string id)
             return null;
         using var root = TargetRoot.Open(path);
         return root.List(Here).Find(name => name is not (LostAndFound or Trash) && !(allowHidden && name == Hidden));
+    }
+
+    /// <summary>Returns the entries of a target that was opened before it was mounted on.</summary>
+    public static List<string> ListBare(Descriptor target)
+    {
+        _ = LibC.lseek(target.Number, 0, 0);
+        return [.. DirectoryListing.Read(target).Where(name => name is not (LostAndFound or Trash or Hidden))];
     }
 
     /// <summary>Whoever could write the hidden directory could make root move and delete files elsewhere.</summary>
@@ -80,30 +86,46 @@ internal sealed class TargetDirectory(string path, string id)
         CopyMetadata(OriginalPath, Directory.CreateDirectory(FilesPath).FullName);
     }
 
-    /// <summary>Moves the hydrated files into the target. It stays closed until all are there.</summary>
-    public unsafe void MoveIn()
+    /// <summary>Returns the entries of the target itself, which a mount would hide.</summary>
+    public List<string> ListBare()
+    {
+        using var directory = Descriptor.OpenToRead(LinuxPath.Of(path), directory: true);
+        return ListBare(directory);
+    }
+
+    /// <exception cref="HoldfastException"><c>restore.move-blocked</c>.</exception>
+    public void RequireRoom()
+    {
+        using var root = TargetRoot.Open(path);
+        var blocked = root.List(LinuxPath.Of($"{Hidden}/files")).FindAll(IsTaken);
+        if (blocked.Count > 0)
+            throw HydrationErrors.MoveBlocked(path, blocked);
+
+        // A rename replaces a directory only if it is empty.
+        bool IsTaken(string name) =>
+            root.TryStat(Here.Child(name)) is { } stat
+            && (name != LostAndFound || stat.Type != NodeType.Directory || root.List(Here.Child(name)).Count > 0);
+    }
+
+    /// <summary>Moves all hydrated files into the target, or none. It stays closed until all are there.</summary>
+    public void MoveIn()
     {
         using var root = TargetRoot.Open(path);
         using var from = root.Open(LinuxPath.Of($"{Hidden}/files"), LibC.ReadOnly | LibC.Directory);
         using var to = root.Open(Here, LibC.ReadOnly | LibC.Directory);
+        List<string> moved = [];
         foreach (var name in DirectoryListing.Read(from))
         {
-            // A rename replaces a directory only if it is empty.
             var mayReplace = name == LostAndFound && root.TryStat(Here.Child(name))?.Type == NodeType.Directory;
-            fixed (byte* entry = LinuxPath.Of(name).Terminated)
+            if (TryMove(from, to, name, mayReplace))
             {
-                if (LibC.renameat2(from.Number, entry, to.Number, entry, mayReplace ? 0 : NoReplace) == 0)
-                    continue;
+                moved.Add(name);
+                continue;
             }
 
-            if (Marshal.GetLastPInvokeError() is not (Errno.Exists or Errno.NotEmpty))
-                throw LinuxError.Last("rename");
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "restore.move-blocked",
-                $"{path}/{ByteText.ToPrintable(name)} is in the way of a restored file of that name.",
-                "Move it elsewhere and run the command again. The restored files are intact."
-            );
+            var error = LinuxError.Last("rename");
+            moved.ForEach(other => TryMove(to, from, other, mayReplace: false));
+            throw error.Number is Errno.Exists or Errno.NotEmpty ? HydrationErrors.MoveBlocked(path, [name]) : error;
         }
 
         if (root.Sync() is { } failure)
@@ -135,6 +157,12 @@ internal sealed class TargetDirectory(string path, string id)
         Directory.Move($"{path}/{Hidden}", $"{path}/{Trash}");
         DurableFolder.Sync(path);
         EmptyTrash(path);
+    }
+
+    private static unsafe bool TryMove(Descriptor from, Descriptor to, string name, bool mayReplace)
+    {
+        fixed (byte* entry = LinuxPath.Of(name).Terminated)
+            return LibC.renameat2(from.Number, entry, to.Number, entry, mayReplace ? 0 : NoReplace) == 0;
     }
 
     private static void CopyMetadata(string from, string to)

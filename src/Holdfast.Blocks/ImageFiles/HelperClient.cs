@@ -1,32 +1,25 @@
 using System.Text;
-using Holdfast.Linux.Processes;
 
 namespace Holdfast.Blocks.ImageFiles;
 
 /// <summary>A request that the helper answered with an error.</summary>
-internal sealed class HelperException(string message) : Exception(message);
+internal sealed class HelperException(string message) : IOException(message);
 
-/// <summary>Starts an <see cref="ImageHelper"/> and sends it one request at a time.</summary>
-internal sealed class HelperClient : IDisposable
+/// <summary>What reads the file systems of an image: a helper VM, or this host's kernel.</summary>
+internal interface IImageHelper : IAsyncDisposable
+{
+    HelperClient Client { get; }
+}
+
+/// <summary>Sends a helper one request at a time.</summary>
+internal sealed class HelperClient(Stream requests, Stream replies) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
-    private readonly ChildProcess _process;
-    private readonly Stream _requests;
-    private readonly BinaryReader _replies;
+    private readonly BinaryReader _replies = new(replies);
+    private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public HelperClient()
-    {
-        var spec = new ProcessSpec(Environment.ProcessPath!, [ImageHelper.Command, $"{ImageHelper.ProtocolVersion}"])
-        {
-            WorkingDirectory = "/",
-        };
-        _process = ChildProcess.Start(spec, inheritError: true);
-        _requests = _process.StandardInput.BaseStream;
-        _replies = new(_process.StandardOutput.BaseStream);
-        Exited = _process.WaitForExitAsync(CancellationToken.None);
-    }
-
-    public Task Exited { get; }
+    /// <summary>Gets a task that completes when a request finds that the helper has ended.</summary>
+    public Task Lost => _lost.Task;
 
     public static HoldfastException Died() =>
         new(
@@ -40,29 +33,26 @@ internal sealed class HelperClient : IDisposable
     public async Task<byte[]> SendAsync(HelperRequest request, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
-        return await Task.Run(() => Exchange(request), CancellationToken.None).WaitAsync(cancellationToken);
+        // The thread pool must stay free, because it serves the image that the helper reads meanwhile.
+        return await Task
+            .Factory.StartNew(() => Exchange(request), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .WaitAsync(cancellationToken);
     }
 
-    /// <summary>Ends the helper's input, so that it unmounts and exits.</summary>
-    public void RequestExit() => _requests.Dispose();
-
-    public void Dispose()
-    {
-        _process.Dispose();
-        _replies.Dispose();
-    }
+    public void Dispose() => _replies.Dispose();
 
     private byte[] Exchange(HelperRequest request)
     {
         try
         {
-            _requests.Write(request.ToBytes());
-            _requests.Flush();
+            requests.Write(request.ToBytes());
+            requests.Flush();
             var (succeeded, reply) = (_replies.ReadBoolean(), HelperRequest.ReadBytes(_replies));
             return succeeded ? reply : throw new HelperException(Encoding.UTF8.GetString(reply));
         }
-        catch (IOException)
+        catch (Exception error) when (error is (IOException and not HelperException) or ObjectDisposedException)
         {
+            _lost.TrySetResult();
             throw Died();
         }
         finally

@@ -1,10 +1,12 @@
+using System.Runtime.InteropServices;
+using Holdfast.Protection.Ranges;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Blocks.ImageFiles;
 
 internal enum HelperOperation : byte
 {
-    /// <summary>Names the image file.</summary>
+    /// <summary>Names the image file and its sector size, or describes the disks to a helper VM.</summary>
     Open,
 
     /// <summary>Mounts a range of the image under this name. The argument is the file system type.</summary>
@@ -16,14 +18,17 @@ internal enum HelperOperation : byte
     /// <summary>Returns a directory as a tree, without content or subtrees.</summary>
     List,
 
-    /// <summary>Returns the SHA-256 of each chunk of a file.</summary>
-    Hash,
+    /// <summary>Returns a tree with the entry that the guest has at the top of its own paths, if any.</summary>
+    DescribeGuestEntry,
+
+    /// <summary>Returns the ranges of a file that may hold data, as pairs of offset and length.</summary>
+    FindData,
 
     /// <summary>Returns a range of a file.</summary>
     Read,
 }
 
-/// <summary>A request to <see cref="ImageHelper"/>. The reply is a success flag, then a result or message.</summary>
+/// <summary>A request to a helper. The reply is a success flag, then a result or message.</summary>
 internal sealed record HelperRequest(
     HelperOperation Operation,
     string Path,
@@ -56,6 +61,17 @@ internal sealed record HelperRequest(
         output.Write(bytes.Length);
         output.BaseStream.Write(bytes);
     }
+
+    public static byte[] Encode(IEnumerable<Node> nodes)
+    {
+        using var tree = TreeJson.Write(ImageNodes.Sort(nodes));
+        return tree.Written.ToArray();
+    }
+
+    public static byte[] Encode(RangeSet ranges) => MemoryMarshal.AsBytes(ranges.Ranges).ToArray();
+
+    public static RangeSet DecodeRanges(byte[] reply) =>
+        RangeSet.Of(MemoryMarshal.Cast<byte, ByteRange>(reply).ToArray());
 
     public byte[] ToBytes()
     {

@@ -1,9 +1,8 @@
 using System.ComponentModel;
 using System.Text;
 using Holdfast.Linux.Native;
-using Holdfast.Protection.Images;
+using Holdfast.Protection.Ranges;
 using Holdfast.Protection.Scanning;
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Blocks.ImageFiles;
@@ -15,7 +14,7 @@ namespace Holdfast.Blocks.ImageFiles;
 public sealed class ImageHelper
 {
     public const string Command = "image-helper";
-    public const int ProtocolVersion = 1;
+    public const int ProtocolVersion = 2;
 
     private readonly ImageMounts _mounts;
     private readonly NodeReader _nodes = new(TimeZoneInfo.Local, withAccessTime: false);
@@ -62,7 +61,7 @@ public sealed class ImageHelper
         switch (request.Operation)
         {
             case HelperOperation.Open:
-                _mounts.ImagePath = request.Path;
+                (_mounts.ImagePath, _mounts.SectorSize) = (request.Path, (int)request.Length);
                 return default;
             case HelperOperation.Mount:
                 _mounts.Mount(new(request.Path, request.Offset, request.Length, request.Argument));
@@ -71,10 +70,11 @@ public sealed class ImageHelper
                 _mounts.Attach(request.Path, request.Argument);
                 return default;
             case HelperOperation.List:
-                using (var tree = TreeJson.Write(List(request.Path)))
-                    return tree.Written.ToArray();
-            case HelperOperation.Hash:
-                return Hash(request.Path, request.Length);
+                return HelperRequest.Encode(List(request.Path));
+            case HelperOperation.DescribeGuestEntry:
+                return HelperRequest.Encode([]);
+            case HelperOperation.FindData:
+                return HelperRequest.Encode(FindData(request.Path, request.Length));
             default:
                 using (var file = _mounts.Open(request.Path, LibC.ReadOnly))
                     return Read(file, request.Offset, (int)request.Length);
@@ -99,24 +99,23 @@ public sealed class ImageHelper
     private Node Describe(Descriptor directory, string entry, string name)
     {
         var path = LinuxPath.Of($"/proc/self/fd/{directory.Number}/{entry}");
-        return _nodes.Read(path, name, FileStat.Of(path));
+        try
+        {
+            return _nodes.Read(path, name, FileStat.Of(path));
+        }
+        catch (LinuxError error)
+        {
+            return ImageNodes.Damaged(name, $"cannot be read: {error.Message}");
+        }
     }
 
-    private byte[] Hash(string path, long length)
+    private RangeSet FindData(string path, long length)
     {
         using var file = _mounts.Open(path, LibC.ReadOnly);
-        var ids = new byte[(length + _chunk.Length - 1) / _chunk.Length * BlobId.Length];
-        var nextData = -1L;
-        for (var (offset, at) = (0L, 0); offset < length; offset += _chunk.Length, at += BlobId.Length)
-        {
-            if (nextData < offset)
-                nextData = file.NextData(offset) ?? length;
-            var isHole = nextData >= offset + _chunk.Length;
-            var count = (int)Math.Min(_chunk.Length, length - offset);
-            (isHole ? ZeroBlobs.IdOf(count) : BlobId.Of(Read(file, offset, count).Span)).CopyTo(ids.AsSpan(at));
-        }
-
-        return ids;
+        List<ByteRange> ranges = [];
+        for (var at = 0L; at < length && file.NextData(at) is { } start; at = start + _chunk.Length)
+            ranges.Add(new(start, _chunk.Length));
+        return RangeSet.Of(ranges);
     }
 
     private ReadOnlyMemory<byte> Read(Descriptor file, long offset, int count)

@@ -17,6 +17,8 @@ internal sealed class ImageMounts : IDisposable
 
     public string ImagePath { get; set; } = "";
 
+    public int SectorSize { get; set; }
+
     /// <summary>Gets the mounted partitions; none if the file system is on the whole image.</summary>
     public IReadOnlyList<string> Partitions => [.. _mounts.Keys.Where(name => name.Length > 0)];
 
@@ -38,7 +40,7 @@ internal sealed class ImageMounts : IDisposable
 
     public void Mount(ImageVolume volume)
     {
-        var loop = LoopDevice.Attach(ImagePath, volume.Offset, volume.Length);
+        var loop = LoopDevice.Attach(ImagePath, volume.Offset, volume.Length, SectorSize);
         _loops.Add(loop);
 
         // A superblock can ask for a panic on errors. The original of an XFS may be mounted on this host.

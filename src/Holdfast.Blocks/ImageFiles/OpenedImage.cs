@@ -1,189 +1,251 @@
+using Holdfast.Blocks.Disks;
+using Holdfast.Blocks.ImageFiles.HelperVm;
 using Holdfast.Blocks.Mounts;
 using Holdfast.Blocks.State;
-using Holdfast.Linux.Fuse;
-using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.Ranges;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Protection.Volumes;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Blocks.ImageFiles;
 
-/// <summary>An image whose file systems the kernel has mounted. See the README in this directory.</summary>
+/// <summary>The files inside the disks of one guest. See the README in this directory.</summary>
+/// <remarks>A path is empty for the root, and otherwise begins with a slash.</remarks>
 public sealed class OpenedImage : IAsyncDisposable
 {
-    private const string UnsupportedHint =
-        "Only ext2, ext3, ext4 and XFS can be read. For others, use the raw image that 'holdfast mount' shows.";
+    public const string HostMountVariable = "HOLDFAST_HOST_MOUNT";
 
-    private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private const int MaxDisks = 64;
 
-    private readonly ScratchImage _scratch;
-    private readonly TimeProvider _time;
-    private FuseMount? _fuse;
-    private MountedFileSystem? _attached;
+    private readonly List<OpenedDisk> _disks = [];
+    private readonly List<Node> _top = [];
 
-    private OpenedImage(ImageReader reader, TimeProvider time) =>
-        (_scratch, Helper, _time) = (new(reader), new(), time);
+    // A path is walked from the root, and a restore walks its trees up to three times.
+    private readonly LoadCache<string, List<Node>> _listings = new(256);
+    private IImageHelper? _helper;
 
-    /// <summary>Gets the mounted partitions, such as <c>p1</c>; none without a partition table.</summary>
-    public IReadOnlyList<string> Partitions { get; private init; } = [];
+    /// <summary>The VM roles of a snapshot that has several. Each is a directory, and one is opened.</summary>
+    private string[] _machines = [];
+    private string _machine = "";
 
-    internal HelperClient Helper { get; }
+    private OpenedImage() { }
 
-    /// <summary>Opens the image for one command that has locked the vault.</summary>
-    public static Task<OpenedImage> OpenAsync(
-        VaultRepository vault,
-        Snapshot snapshot,
-        string path,
-        Action<string> warn,
-        TimeProvider time,
-        CancellationToken cancellationToken
-    )
-    {
-        var problems = new ProblemLog(time, warn);
-        return OpenAsync(new(vault, problems), problems, snapshot, path, warn, time, cancellationToken);
-    }
+    /// <summary>Gets the kernel's mounts; null if a helper VM reads the image.</summary>
+    public HostMounts? Host => _helper as HostMounts;
 
-    /// <param name="path">What will be read. If it is in a partition, only that one is mounted.</param>
-    /// <exception cref="HoldfastException"><c>inside.*</c>, <c>mount.failed</c>, or an error of the vault.</exception>
+    /// <summary>Gets a task that completes when a request finds that the helper has ended.</summary>
+    public Task Lost => _helper?.Client.Lost ?? new TaskCompletionSource().Task;
+
+    public static HoldfastException NeedsRoot() =>
+        new(
+            ErrorKind.Invalid,
+            "inside.needs-root",
+            "Only root can mount the file systems inside an image.",
+            "Run the command with sudo."
+        );
+
+    public static HoldfastException HelperEnded() => HelperClient.Died();
+
+    /// <exception cref="HoldfastException"><c>inside.*</c>, <c>image.*</c>, or an error of the vault.</exception>
     public static async Task<OpenedImage> OpenAsync(
         PinnedBlobSource source,
         ProblemLog problems,
-        Snapshot snapshot,
-        string path,
+        InsideRequest request,
         Action<string> warn,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var image = await ImageSnapshot.FindAsync(source, snapshot, cancellationToken);
-        var reader = new ImageReader(image ?? throw NotAnImage(snapshot), source);
-        var volumes = await ImageVolume.FindAsync(ReadAsync, reader.Length);
-        var first = path.TrimStart('/').Split('/')[0];
-        if (volumes.Find(volume => volume.Name == first) is { } named)
-            volumes = [named];
-        if (!volumes.Any(volume => volume.IsSupported))
-            throw Unsupported(volumes);
-        if (!Environment.IsPrivilegedProcess)
-            throw NeedsRoot();
-
-        var opened = new OpenedImage(reader, time)
-        {
-            Partitions =
-            [
-                .. volumes.Where(one => one is { IsSupported: true, Name.Length: > 0 }).Select(one => one.Name),
-            ],
-        };
+        var image = new OpenedImage();
         try
         {
-            await opened.ServeAsync(problems, cancellationToken);
-            await opened.MountAsync(volumes, warn, cancellationToken);
-            return opened;
+            var paths = request
+                .Paths.Select(path => GuestPathText.IsAbsolute(path) ? GuestPathText.Split(path) : [])
+                .ToList();
+            if (image.SelectMachine(request.Snapshot, paths) is not { } own)
+                return image;
+            var firstNames = paths
+                .Select(names => names.ElementAtOrDefault(image._machines.Length > 0 ? 1 : 0))
+                .Distinct()
+                .ToList();
+            var keys = request.LuksKeyFiles.Select(LuksKeys.Read).ToList();
+            List<Snapshot> snapshots = [.. own, .. request.With.SelectMany(other => VmSnapshot.SelectDisks(other, ""))];
+            if (snapshots.Count > MaxDisks)
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "inside.unsupported",
+                    $"At most {MaxDisks} disks can be opened together."
+                );
+            foreach (var snapshot in snapshots)
+                image._disks.Add(await OpenDiskAsync(snapshot));
+            image._helper = UsesHostMount(request, snapshots.Count, warn)
+                ? await HostMounts.OpenAsync(
+                    image._disks[0],
+                    firstNames is [var only] ? only : null,
+                    problems,
+                    time,
+                    cancellationToken
+                )
+                : await HelperVmClient.ConnectAsync(image._disks, keys, request.SharesHelper, time, cancellationToken);
+            await image.ListTopAsync(firstNames.OfType<string>(), cancellationToken);
+            return image;
         }
         catch
         {
-            await opened.DisposeAsync();
+            await image.DisposeAsync();
             throw;
         }
 
-        async Task<byte[]> ReadAsync(long offset, int length)
+        async Task<OpenedDisk> OpenDiskAsync(Snapshot snapshot)
         {
-            var bytes = new byte[length];
-            await reader.ReadAsync(offset, bytes, cancellationToken);
-            return bytes;
+            if (
+                VmSnapshot.SelectedDisk(snapshot) is null
+                && await ImageSnapshot.FindAsync(source, snapshot, cancellationToken) is null
+            )
+                throw NotAnImage(snapshot);
+            var stored = await StoredDisk.FindAsync(source, snapshot, request.Image, warn, cancellationToken);
+            if (image._disks.Exists(other => other.Identity == stored.Identity) && request.With.Contains(snapshot))
+            {
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "inside.same-disk",
+                    $"Snapshot {snapshot.ShortId} has the same content as another of the disks.",
+                    "With --with, name one snapshot for each other disk of the guest."
+                );
+            }
+
+            var (device, sectorSize) = await stored.OpenWithSectorSizeAsync(
+                error => MountErrors.Report(problems, error),
+                time,
+                cancellationToken
+            );
+            return new(stored.Identity, device, sectorSize);
         }
     }
 
-    /// <summary>Shows the file systems on a directory, whose path has no symbolic links.</summary>
-    public async Task AttachAsync(string directory, bool allowOther, CancellationToken cancellationToken)
+    /// <summary>Spells a path or a pattern as the listings do. Below a drive such as <c>C:</c>, case is ignored.</summary>
+    public async Task<string> NormalizeAsync(string path, CancellationToken cancellationToken)
     {
-        try
+        var names = GuestPathText.Split(path);
+        var drive = _machines.Length > 0 ? 1 : 0;
+        for (var at = drive + 1; at < names.Length && GuestPathText.IsDrive(names[drive]); at++)
         {
-            var mode = allowOther ? "0555" : "0500";
-            await Helper.SendAsync(new(HelperOperation.Attach, directory, Argument: mode), cancellationToken);
-            _attached = ImageMounts.At(directory);
+            if (
+                await FindAsync(names[..at], cancellationToken) is not { Type: NodeType.Directory, IsUnreadable: false }
+            )
+                break;
+            var listed = (await ListAsync(GuestPathText.Join(names[..at]), cancellationToken))
+                .Select(node => node.Name)
+                .ToList();
+            if (!listed.Contains(names[at]))
+                names[at] = listed.Find(name => name.Equals(names[at], StringComparison.OrdinalIgnoreCase))
+                    ?? names[at];
         }
-        catch (HelperException error)
-        {
-            throw MountErrors.From(new($"{error.Message}.", "Choose another directory."));
-        }
+
+        return GuestPathText.Join(names);
     }
 
-    /// <summary>Waits until someone unmounts the directory.</summary>
-    /// <exception cref="HoldfastException"><c>inside.helper-failed</c>.</exception>
-    public async Task WaitForUnmountAsync(CancellationToken cancellationToken)
+    /// <inheritdoc cref="NormalizeAsync"/>
+    public async Task<string> NormalizePatternAsync(string pattern, CancellationToken cancellationToken) =>
+        GuestPathText.Split(pattern) is [var first, ..] && GuestPathText.IsDrive(first)
+            ? await NormalizeAsync(pattern, cancellationToken)
+            : pattern;
+
+    /// <summary>Normalizes a path, and fails if it leads through something that is left out.</summary>
+    /// <exception cref="HoldfastException"><c>inside.unsupported</c> or <c>inside.unreadable</c>.</exception>
+    public async Task<string> ResolveAsync(string path, CancellationToken cancellationToken)
     {
-        while (MountTable.Read().Contains(_attached))
+        var names = GuestPathText.Split(await NormalizeAsync(path, cancellationToken));
+        for (var count = 1; count <= names.Length; count++)
         {
-            if (Helper.Exited.IsCompleted)
-                throw HelperClient.Died();
-            await Task.Delay(PollInterval, _time, cancellationToken);
+            var node = await FindAsync(names[..count], cancellationToken);
+            if (node is { IsUnreadable: true })
+                throw Closed([(GuestPathText.Join(names[..count]), node)]);
+            if (node is { Type: NodeType.SymbolicLink } && count < names.Length)
+                throw ThroughLink(GuestPathText.Join(names[..count]), node);
+            if (node is not { Type: NodeType.Directory })
+                break;
         }
+
+        return GuestPathText.Join(names);
     }
+
+    /// <summary>Tells whether a pattern begins with a directory that is not in the listing of the root.</summary>
+    public async Task<bool> IsOutsideAsync(string pattern, CancellationToken cancellationToken) =>
+        GuestPathText.IsAbsolute(pattern)
+        && GuestPathText.Split(pattern) is [var first, ..]
+        && !first.AsSpan().ContainsAny("*?[")
+        && (await ListAsync("", cancellationToken)).All(node =>
+            !node.Name.Equals(first, StringComparison.OrdinalIgnoreCase)
+        );
 
     public async ValueTask DisposeAsync()
     {
-        // The helper unmounts while the image is still served. If it is stuck in a read, the end of FUSE frees it.
-        Helper.RequestExit();
-        await Task.WhenAny(Helper.Exited, Task.Delay(ExitLimit, _time));
-        if (_fuse is not null)
-            await _fuse.DisposeAsync();
-        Helper.Dispose();
-        if (_attached is not null)
-            DetachedMount.TryDetach(_attached);
-        _scratch.Dispose();
+        if (_helper is not null)
+            await _helper.DisposeAsync();
+        foreach (var disk in _disks)
+            await disk.Device.DisposeAsync();
     }
 
-    private async Task ServeAsync(ProblemLog problems, CancellationToken cancellationToken)
+    /// <summary>Lists a directory that was found in a listing. No name in it can lead elsewhere.</summary>
+    internal async Task<IReadOnlyList<Node>> ListAsync(string directory, CancellationToken cancellationToken)
     {
-        try
-        {
-            // Kernel threads do the I/O of a loop device, so access cannot be limited to the mounting process.
-            var options = new FuseOptions("holdfast:image", error => MountErrors.Report(problems, error))
-            {
-                AllowOther = true,
-            };
-            _fuse = await FuseMount.MountDetachedAsync(_scratch, options);
-        }
-        catch (FuseMountException error)
-        {
-            throw MountErrors.From(error);
-        }
-
-        await Helper.SendAsync(new(HelperOperation.Open, $"{_fuse.Path}/{ScratchImage.FileName}"), cancellationToken);
+        if (directory.Length == 0 && _machines.Length > 0)
+            return ImageNodes.Sort(_machines.Select(ImageNodes.Directory));
+        return _helper is not null && directory == _machine
+            ? _top
+            : await _listings
+                .Start(directory, token => RequestNodesAsync(HelperOperation.List, directory, token))
+                .WaitAsync(cancellationToken);
     }
 
-    private async Task MountAsync(List<ImageVolume> volumes, Action<string> warn, CancellationToken cancellationToken)
-    {
-        foreach (var volume in volumes.Where(one => !one.IsSupported && one.Content != ImageVolume.Swap))
-            warn($"{volume.Title} is left out: it holds {volume.Content}.");
+    internal async Task<byte[]> ReadAsync(string file, long offset, int count, CancellationToken cancellationToken) =>
+        await SendAsync(new(HelperOperation.Read, file, offset, count), cancellationToken) is var bytes
+        && bytes.Length == count
+            ? bytes
+            : throw Unreadable(file, "it is shorter than its recorded size");
 
-        var supported = volumes.FindAll(volume => volume.IsSupported);
-        foreach (var volume in supported)
+    internal async Task<RangeSet> FindDataAsync(string file, long length, CancellationToken cancellationToken) =>
+        HelperRequest.DecodeRanges(
+            await SendAsync(new(HelperOperation.FindData, file, Length: length), cancellationToken)
+        );
+
+    internal static HoldfastException Unreadable(string path, string cause) =>
+        new(
+            ErrorKind.Conflict,
+            "inside.unreadable",
+            ByteText.ToPrintable($"'/{path.TrimStart('/')}' in the image cannot be read: {cause.TrimEnd('.')}."),
+            "Run 'holdfast vault check'. If the vault is intact, the file system in the image is damaged."
+        );
+
+    private static bool UsesHostMount(InsideRequest request, int disks, Action<string> warn)
+    {
+        var isChosen =
+            request.HostMount || Booleans.Parse(Environment.GetEnvironmentVariable(HostMountVariable)) == true;
+        var obstacle = isChosen ? "a host mount was chosen" : Appliance.FindObstacle();
+        if (obstacle is null)
+            return false;
+        if (disks > 1 || request.LuksKeyFiles.Count > 0)
         {
-            var request = new HelperRequest(
-                HelperOperation.Mount,
-                volume.Name,
-                volume.Offset,
-                volume.Length,
-                volume.Content
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "inside.needs-helper",
+                $"Several disks and LUKS need the helper VM, but {obstacle}.",
+                "Install the package guestfish, and do not use --host-mount."
             );
-            try
-            {
-                await Helper.SendAsync(request, cancellationToken);
-            }
-            catch (HelperException error)
-            {
-                throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "inside.unreadable",
-                    $"{volume.Title} cannot be mounted: {error.Message}.",
-                    "dmesg has the kernel's reason."
-                        + (supported.Count > 1 ? " To read another partition alone, name it, as in SNAPSHOT:/p2." : "")
-                );
-            }
         }
+
+        if (!isChosen)
+        {
+            warn(
+                $"This host's kernel reads the image, because {obstacle}. A crafted file system can attack it. "
+                    + "To read images in a helper VM, install the package guestfish."
+            );
+        }
+
+        return true;
     }
 
     private static HoldfastException NotAnImage(Snapshot snapshot) =>
@@ -194,19 +256,96 @@ public sealed class OpenedImage : IAsyncDisposable
             "Remove --inside, or choose a snapshot of an image."
         );
 
-    private static HoldfastException NeedsRoot() =>
+    private static HoldfastException ThroughLink(string path, Node link) =>
         new(
-            ErrorKind.Invalid,
-            "inside.needs-root",
-            "Only root can mount the file systems inside an image.",
-            "Run the command with sudo."
+            ErrorKind.NotFound,
+            "snapshot.path-not-found",
+            ByteText.ToPrintable($"'{path}' in the image is a symbolic link to '{link.LinkTarget}'."),
+            "Links are not followed. Use the path that it leads to."
         );
 
-    private static HoldfastException Unsupported(List<ImageVolume> volumes) =>
-        new(
-            ErrorKind.Invalid,
-            "inside.unsupported",
-            string.Join(' ', volumes.Select(volume => $"{volume.Title} holds {volume.Content}.")),
-            UnsupportedHint
+    private static HoldfastException Closed(IReadOnlyList<(string Path, Node Node)> nodes) =>
+        nodes is [(var path, { Type: NodeType.File } damaged)]
+            ? Unreadable(path, char.ToLowerInvariant(damaged.Error[0]) + damaged.Error[1..])
+            : new(
+                ErrorKind.Invalid,
+                "inside.unsupported",
+                string.Join(' ', nodes.Select(one => ImageNodes.LeftOut(one.Path, one.Node))),
+                "To use its raw bytes, run 'holdfast mount' without --inside."
+            );
+
+    /// <summary>Returns the disks to open; null if the paths choose none of several VMs.</summary>
+    private IReadOnlyList<Snapshot>? SelectMachine(Snapshot snapshot, List<string[]> paths)
+    {
+        var roles = VmDiskRecord.Of(snapshot).Select(disk => disk.Role).Distinct().ToArray();
+        if (roles.Length <= 1)
+            return VmSnapshot.SelectDisks(snapshot, roles.FirstOrDefault() ?? "");
+        _machines = roles;
+        if (
+            paths.Select(names => names.FirstOrDefault()).Distinct().ToList() is not [{ } role]
+            || !roles.Contains(role)
+        )
+            return null;
+        _machine = $"/{role}";
+        return VmSnapshot.SelectDisks(snapshot, role);
+    }
+
+    private async Task ListTopAsync(IEnumerable<string> wanted, CancellationToken cancellationToken)
+    {
+        List<Node> nodes =
+        [
+            .. await RequestNodesAsync(HelperOperation.List, _machine, cancellationToken),
+            .. Host?.LeftOut ?? [],
+        ];
+        if (nodes.Count > 0 && nodes.TrueForAll(node => node is { IsUnreadable: true, Type: NodeType.Directory }))
+            throw Closed([.. nodes.Select(node => ($"/{node.Name}", node))]);
+
+        // The guest's own paths appear only if they are asked for, or a whole restore would have every file twice.
+        foreach (
+            var name in wanted
+                .Except(nodes.Select(node => node.Name))
+                .Where(name => !name.AsSpan().ContainsAny("*?["))
+                .ToList()
+        )
+            nodes.AddRange(
+                await RequestNodesAsync(HelperOperation.DescribeGuestEntry, $"{_machine}/{name}", cancellationToken)
+            );
+        _top.AddRange(ImageNodes.Sort(nodes));
+    }
+
+    private async Task<Node?> FindAsync(string[] names, CancellationToken cancellationToken) =>
+        (await ListAsync(GuestPathText.Join(names[..^1]), cancellationToken)).FirstOrDefault(node =>
+            node.Name == names[^1]
         );
+
+    private async Task<List<Node>> RequestNodesAsync(HelperOperation operation, string path, CancellationToken token) =>
+        ImageNodes.Sort(TreeJson.Parse(await SendAsync(new(operation, path), token), default).Nodes);
+
+    private async Task<byte[]> SendAsync(HelperRequest request, CancellationToken cancellationToken)
+    {
+        if (_helper is null || !$"{request.Path}/".StartsWith($"{_machine}/", StringComparison.Ordinal))
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "inside.choose-vm",
+                $"The snapshot holds the VMs {string.Join(", ", _machines)}, and only one can be opened at a time.",
+                $"Begin every path with the same one, as in SNAPSHOT:/{_machines[0]}/etc."
+            );
+        }
+
+        try
+        {
+            return await _helper.Client.SendAsync(
+                request with
+                {
+                    Path = request.Path[_machine.Length..],
+                },
+                cancellationToken
+            );
+        }
+        catch (HelperException error)
+        {
+            throw Unreadable(request.Path, error.Message);
+        }
+    }
 }

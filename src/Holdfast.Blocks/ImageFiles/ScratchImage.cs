@@ -1,6 +1,6 @@
+using Holdfast.Blocks.Devices;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
-using Holdfast.Protection.Images;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.ImageFiles;
@@ -8,7 +8,7 @@ namespace Holdfast.Blocks.ImageFiles;
 /// <summary>
 /// A file system with one file: the image. Writes, which come from journal replay, go to an unlinked temporary file.
 /// </summary>
-internal sealed class ScratchImage(ImageReader image) : FuseFileSystem, IDisposable
+internal sealed class ScratchImage(IBlockDevice image) : FuseFileSystem, IDisposable
 {
     public const string FileName = "holdfast-image";
 
@@ -35,7 +35,16 @@ internal sealed class ScratchImage(ImageReader image) : FuseFileSystem, IDisposa
     public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
     {
         RequireAligned(offset);
-        var count = await image.ReadAsync(offset, buffer, request.Stopping);
+        var count = (int)Math.Clamp(image.Length - offset, 0, buffer.Length);
+        try
+        {
+            await image.ReadAsync(offset, buffer[..count], request.Stopping);
+        }
+        catch (BlockDeviceException)
+        {
+            throw new FuseException(Errno.InputOutput); // The device has reported the cause.
+        }
+
         lock (_lock)
         {
             for (var at = 0; at < count && _written.Count > 0; at += Sector)

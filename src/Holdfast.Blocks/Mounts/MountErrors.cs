@@ -9,6 +9,9 @@ public static class MountErrors
     public static HoldfastException From(FuseMountException error) =>
         new(ErrorKind.Unavailable, "mount.failed", error.Message, error.Hint, error);
 
+    public static HoldfastException InUse(FuseMountException busy) =>
+        new(ErrorKind.Conflict, "recovery.in-use", $"The recovery keeps running. {busy.Message}", busy.Hint, busy);
+
     /// <summary>Reports why a request failed with EIO. The codes are those of <see cref="PinnedBlobSource"/>.</summary>
     internal static void Report(ProblemLog problems, Exception error) =>
         problems.Report(

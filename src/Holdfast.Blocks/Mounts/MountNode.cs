@@ -39,6 +39,27 @@ internal abstract class MountNode(UInt128 key)
         return MemoryMarshal.Read<UInt128>(SHA256.HashData(input));
     }
 
+    protected static FuseAttributes AttributesOf(Node node, long contentLength)
+    {
+        var size = node.Type == NodeType.SymbolicLink ? ByteText.Encode(node.LinkTarget).Length : contentLength;
+        return new()
+        {
+            Mode = TypeBits(node) | NodeMode.ToLinux(node.Mode),
+            Size = size,
+            Blocks = (size + 511) / 512,
+            Links = (uint)Math.Clamp(node.Links, 1, uint.MaxValue),
+            User = node.Uid,
+            Group = node.Gid,
+            Device = (uint)node.Device,
+            AccessedSeconds = node.AccessedAt.Seconds,
+            ModifiedSeconds = node.ModifiedAt.Seconds,
+            ChangedSeconds = node.ChangedAt.Seconds,
+            AccessedNanoseconds = (uint)node.AccessedAt.Nanoseconds,
+            ModifiedNanoseconds = (uint)node.ModifiedAt.Nanoseconds,
+            ChangedNanoseconds = (uint)node.ChangedAt.Nanoseconds,
+        };
+    }
+
     /// <summary>Returns the attributes of something that no backup recorded. The mounting user owns it.</summary>
     protected static FuseAttributes Synthetic(uint mode, DateTimeOffset time, long size = 0) =>
         new()
@@ -52,6 +73,18 @@ internal abstract class MountNode(UInt128 key)
             AccessedSeconds = time.ToUnixTimeSeconds(),
             ModifiedSeconds = time.ToUnixTimeSeconds(),
             ChangedSeconds = time.ToUnixTimeSeconds(),
+        };
+
+    private static uint TypeBits(Node node) =>
+        node.Type switch
+        {
+            NodeType.Directory => DirectoryType,
+            NodeType.SymbolicLink => LinkType,
+            NodeType.BlockDevice => 0x6000,
+            NodeType.CharacterDevice => 0x2000,
+            NodeType.Fifo => 0x1000,
+            NodeType.Socket => 0xC000,
+            _ => FileType,
         };
 }
 

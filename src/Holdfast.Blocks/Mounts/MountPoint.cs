@@ -1,5 +1,7 @@
 using Holdfast.Blocks.ImageFiles;
 using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Mounts;
+using Holdfast.Linux.Processes;
 using Holdfast.Protection.Scanning;
 
 namespace Holdfast.Blocks.Mounts;
@@ -36,6 +38,8 @@ public static class MountPoint
         }
 
         RequireEmpty(path);
+        if (WarnOfWorkingDirectory(path) is { } warning)
+            warn(warning);
         return path;
     }
 
@@ -56,6 +60,24 @@ public static class MountPoint
         {
             throw BadDirectory(path, $"cannot be read: {error.Message.TrimEnd('.')}");
         }
+    }
+
+    /// <summary>Returns a warning for the processes that a mount on a directory would not reach, or null.</summary>
+    public static string? WarnOfWorkingDirectory(string path)
+    {
+        // This command's own launcher ends with it.
+        var own = ProcessFiles.NameOf(Environment.ProcessId);
+        List<MountUser> users =
+        [
+            .. ProcessFiles
+                .FindWorkingIn(path)
+                .Select(id => new MountUser(id, ProcessFiles.NameOf(id)))
+                .Where(user => user.Program != own),
+        ];
+        return users.Count == 0
+            ? null
+            : $"{path} is the working directory of {MountUser.Describe(users)}. A program sees the files only after "
+                + $"it enters the directory again: cd {path}";
     }
 
     private static bool Contains(string directory, string path) =>

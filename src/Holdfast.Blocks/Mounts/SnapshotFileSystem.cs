@@ -7,7 +7,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Blocks.Mounts;
 
 /// <summary>Serves <see cref="MountNode"/>s. Snapshots never change, so the kernel may cache all of them.</summary>
-internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
+internal sealed class SnapshotFileSystem(MountNode root, TimeProvider time) : FuseFileSystem
 {
     private const int MaxNameBytes = 1024; // The kernel rejects a whole listing that has a longer name.
     private const int DotEntries = 2;
@@ -22,7 +22,7 @@ internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
     public override async ValueTask<FuseEntry> LookupAsync(FuseRequest request, byte[] name)
     {
         var directory = _nodes[request.Node];
-        return (await directory.ListAsync(request.Interrupted)).Find(ByteText.Decode(name)) is { } node
+        return (await WaitAsync(request, directory.ListAsync)).Find(ByteText.Decode(name)) is { } node
             ? EntryOf(directory, node, isLookup: true)
             : FuseEntry.Missing(directory.IsVolatile ? TimeSpan.Zero : Immutable);
     }
@@ -36,10 +36,10 @@ internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
         new(ByteText.Encode(_nodes[request.Node].LinkTarget));
 
     public override async ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags) =>
-        new(Register(await _nodes[request.Node].OpenAsync(request.Interrupted)), FuseCaching.KeepCache);
+        new(Register(await WaitAsync(request, _nodes[request.Node].OpenAsync)), FuseCaching.KeepCache);
 
     public override ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer) =>
-        ((IFileContent)_handles[handle]).ReadAsync(offset, buffer, request.Interrupted);
+        WaitAsync(request, token => ((IFileContent)_handles[handle]).ReadAsync(offset, buffer, token));
 
     public override async ValueTask<long> SeekAsync(FuseRequest request, ulong handle, long offset, int whence)
     {
@@ -47,7 +47,7 @@ internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
         if (offset < 0 || offset >= content.Length)
             throw new FuseException(Errno.NoSuchAddress);
 
-        var (length, isHole) = await content.GetExtentAsync(offset, request.Interrupted);
+        var (length, isHole) = await WaitAsync(request, token => content.GetExtentAsync(offset, token));
         if (isHole == (whence == LibC.SeekHole))
             return offset;
         return isHole && offset + length == content.Length
@@ -55,14 +55,13 @@ internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
             : offset + length;
     }
 
-    public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
-    {
-        _handles.TryRemove(handle, out _);
-        return default;
-    }
+    public override ValueTask ReleaseAsync(FuseRequest request, ulong handle) =>
+        _handles.TryRemove(handle, out var opened) && opened is IAsyncDisposable disposable
+            ? disposable.DisposeAsync()
+            : default;
 
     public override async ValueTask<FuseOpened> OpenDirectoryAsync(FuseRequest request) =>
-        new(Register(await _nodes[request.Node].ListAsync(request.Interrupted)));
+        new(Register(await WaitAsync(request, _nodes[request.Node].ListAsync)));
 
     public override ValueTask ReadDirectoryAsync(
         FuseRequest request,
@@ -99,6 +98,29 @@ internal sealed class SnapshotFileSystem(MountNode root) : FuseFileSystem
 
     private static FuseStatus StatusOf(MountNode node) =>
         new(node.Attributes with { Inode = ((ulong)node.Key >> 1) | 1, BlockSize = 128 << 10 }, Immutable);
+
+    private async ValueTask<T> WaitAsync<T>(FuseRequest request, Func<CancellationToken, ValueTask<T>> start)
+    {
+        using var abandoned = new CancellationTokenSource();
+        var started = start(abandoned.Token);
+        if (started.IsCompleted)
+            return await started;
+        var work = started.AsTask();
+        try
+        {
+            await FuseCaller.WaitAsync(work, request, time);
+        }
+        catch when (!work.IsCompleted)
+        {
+            // The caller was killed. Its buffer is used again, so the work must end first.
+            await abandoned.CancelAsync();
+            await Task.WhenAny(work);
+            if (!work.IsCompletedSuccessfully)
+                throw;
+        }
+
+        return await work;
+    }
 
     private FuseEntry EntryOf(MountNode directory, MountNode node, bool isLookup) =>
         new(isLookup ? _nodes.Remember(node) : 0, StatusOf(node), directory.IsVolatile ? Changing : Immutable);

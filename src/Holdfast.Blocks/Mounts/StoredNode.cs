@@ -7,29 +7,7 @@ namespace Holdfast.Blocks.Mounts;
 /// <summary>Something that a backup recorded.</summary>
 internal sealed class StoredNode(UInt128 key, SnapshotRoot root, Node node) : MountNode(key)
 {
-    public override FuseAttributes Attributes
-    {
-        get
-        {
-            var size = node.Type == NodeType.SymbolicLink ? ByteText.Encode(node.LinkTarget).Length : ContentLength();
-            return new()
-            {
-                Mode = TypeBits() | NodeMode.ToLinux(node.Mode),
-                Size = size,
-                Blocks = (size + 511) / 512,
-                Links = (uint)Math.Clamp(node.Links, 1, uint.MaxValue),
-                User = node.Uid,
-                Group = node.Gid,
-                Device = (uint)node.Device,
-                AccessedSeconds = node.AccessedAt.Seconds,
-                ModifiedSeconds = node.ModifiedAt.Seconds,
-                ChangedSeconds = node.ChangedAt.Seconds,
-                AccessedNanoseconds = (uint)node.AccessedAt.Nanoseconds,
-                ModifiedNanoseconds = (uint)node.ModifiedAt.Nanoseconds,
-                ChangedNanoseconds = (uint)node.ChangedAt.Nanoseconds,
-            };
-        }
-    }
+    public override FuseAttributes Attributes => AttributesOf(node, ContentLength());
 
     public override string LinkTarget => node.LinkTarget;
 
@@ -80,18 +58,6 @@ internal sealed class StoredNode(UInt128 key, SnapshotRoot root, Node node) : Mo
             ? offsets[^1]
             : (long)Math.Min(node.Size, long.MaxValue - 511);
     }
-
-    private uint TypeBits() =>
-        node.Type switch
-        {
-            NodeType.Directory => DirectoryType,
-            NodeType.SymbolicLink => LinkType,
-            NodeType.BlockDevice => 0x6000,
-            NodeType.CharacterDevice => 0x2000,
-            NodeType.Fifo => 0x1000,
-            NodeType.Socket => 0xC000,
-            _ => FileType,
-        };
 
     private HoldfastException Damaged(string code, string cause) =>
         new(

@@ -1,11 +1,10 @@
-using Holdfast.Protection.Images;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Blocks.Mounts;
 
 /// <summary>A directory of a snapshot. The directory that holds a volume image appears as one file.</summary>
-internal sealed class TreeListing(SnapshotRoot root, UInt128 parent, Tree tree, StoredImage? image) : IDirectoryListing
+internal sealed class TreeListing(SnapshotRoot root, UInt128 parent, Tree tree, MountedImage? image) : IDirectoryListing
 {
     public int Count => tree.Nodes.Count;
 
@@ -19,15 +18,15 @@ internal sealed class TreeListing(SnapshotRoot root, UInt128 parent, Tree tree, 
     )
     {
         var tree = await root.Source.LoadTreeAsync(id).WaitAsync(cancellationToken);
-        var reader = await root.Source.FindImageAsync(root.Snapshot).WaitAsync(cancellationToken);
-        return new TreeListing(root, parent, tree, reader?.Image);
+        var image = await root.Source.FindImageAsync(root.Snapshot).WaitAsync(cancellationToken);
+        return new TreeListing(root, parent, tree, image);
     }
 
     public MountNode? Find(string name) => tree.Find(name) is { } node ? Wrap(node) : null;
 
     private MountNode Wrap(Node node) =>
-        image is not null && node.Subtree == image.Tree
-            ? new ImageNode(MountNode.KeyOf(parent, node.Name), root, image.Layout.Length)
+        image is not null && node.Subtree == image.Reader.Image.Tree
+            ? new ImageNode(MountNode.KeyOf(parent, node.Name), root, image)
             : new StoredNode(KeyOf(node), root, node);
 
     // An inode that was freed and reused during the backup has other content, and is not a link to the first.

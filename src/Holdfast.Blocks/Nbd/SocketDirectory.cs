@@ -1,4 +1,5 @@
 using Holdfast.Blocks.Devices;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Blocks.Nbd;
 
@@ -39,7 +40,32 @@ public sealed class SocketDirectory : IDisposable
         );
     }
 
+    /// <summary>Finds sockets in the directories of this account, newest first.</summary>
+    public static List<string> Find(string pattern) =>
+        [
+            .. from parent in Parents.Where(Directory.Exists)
+            from directory in Directory.GetDirectories(parent, Prefix + "*")
+            where
+                LibC.statx(LibC.AtCurrentDirectory, directory, LibC.AtNoFollow, LibC.BasicStats, out var status) == 0
+                && status.User == LibC.geteuid()
+            from socket in TryList(directory, pattern)
+            orderby File.GetLastWriteTimeUtc(socket) descending
+            select socket,
+        ];
+
     public string PathOf(string name) => Path.Join(_directory.Path, name);
 
     public void Dispose() => _directory.Dispose();
+
+    private static string[] TryList(string directory, string pattern)
+    {
+        try
+        {
+            return Directory.GetFiles(directory, pattern);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return []; // Its process has just ended.
+        }
+    }
 }

@@ -11,17 +11,18 @@ namespace Holdfast.Blocks.Overlays;
 
 /// <summary>An image in a vault as a read-only disk, padded with zeroes to a whole number of sectors.</summary>
 /// <param name="onError">Receives the cause of each failed request; NBD carries only EIO.</param>
-internal sealed class ImageDevice(StoredImage image, IBlobSource source, Action<HoldfastException> onError)
-    : ISparseImage
+/// <param name="length">How much of the image is the disk; null for all of it.</param>
+internal sealed class ImageDevice(
+    StoredImage image,
+    IBlobSource source,
+    Action<HoldfastException> onError,
+    long? length = null,
+    int sectorSize = 512
+) : ISparseImage
 {
-    private const int SectorBytes = 512;
-
     private readonly ImageReader _reader = new(image, source);
 
-    public long Length { get; } = PaddedLength(image);
-
-    public static long PaddedLength(StoredImage image) =>
-        (image.Info.Length + SectorBytes - 1) / SectorBytes * SectorBytes;
+    public long Length { get; } = ((length ?? image.Info.Length) + sectorSize - 1) / sectorSize * sectorSize;
 
     /// <exception cref="HoldfastException"><c>image.not-one</c>, or an error of the vault.</exception>
     public static async Task<StoredImage> FindImageAsync(
@@ -61,10 +62,10 @@ internal sealed class ImageDevice(StoredImage image, IBlobSource source, Action<
             return (limit, true);
         try
         {
-            var (length, isZero) = await _reader.GetExtentAsync(offset, limit, cancellationToken);
+            var (run, isZero) = await _reader.GetExtentAsync(offset, limit, cancellationToken);
 
             // The padding joins the last extent, because QEMU rounds extents to sectors.
-            return (offset + length == _reader.Length ? limit : length, isZero);
+            return (offset + run == _reader.Length ? limit : run, isZero);
         }
         catch (HoldfastException error)
         {
@@ -82,7 +83,7 @@ internal sealed class ImageDevice(StoredImage image, IBlobSource source, Action<
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static BlockDeviceException ReadOnly() => new(Errno.ReadOnlyFileSystem, "A snapshot is read-only.");
+    internal static BlockDeviceException ReadOnly() => new(Errno.ReadOnlyFileSystem, "A snapshot is read-only.");
 
     private BlockDeviceException Failed(HoldfastException error)
     {

@@ -30,12 +30,12 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        if (chain.ContinuesOriginal && original.Facts.VmDisks.Count > 0)
+        if (chain.ContinuesOriginal && (original.Facts.VmDisks.Count > 0 || disk.IsOnContainer))
         {
             throw new HoldfastException(
                 ErrorKind.Invalid,
                 "image.not-one",
-                $"Snapshot {original.ShortId} holds files, so the image of one disk cannot continue its chain.",
+                $"Snapshot {original.ShortId} holds {(disk.IsOnContainer ? "a container file" : "files")}, so the raw image of one disk cannot continue its chain.",
                 "Back up the disk as a chain of its own."
             );
         }

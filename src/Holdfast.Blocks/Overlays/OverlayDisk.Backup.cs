@@ -76,6 +76,7 @@ public sealed partial class OverlayDisk
                     Parent = mayKeep ? Image : null,
                     Layout = Image?.Layout,
                     Changed = changed,
+                    Disk = new(ImageFormats.Raw, _record.SectorSize),
                 },
                 token
             );

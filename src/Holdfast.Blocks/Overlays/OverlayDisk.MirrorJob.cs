@@ -28,7 +28,7 @@ public sealed partial class OverlayDisk
             if (!isRecorded)
                 OverlayFiles.Write(
                     _files.Mirroring,
-                    NewRecord with
+                    _record with
                     {
                         Target = target.Path,
                         TargetIdentity = target.Identity,

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Machines;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.State;
@@ -14,39 +15,42 @@ public sealed partial class OverlayDisk
 {
     private const string TemporaryPrefix = "holdfast-overlay-";
 
-    private DiskRecord NewRecord => new(DiskRecord.NewestVersion, _tree.ToString());
-
     /// <summary>Creates or reopens a disk in a directory that the caller has locked.</summary>
-    /// <exception cref="HoldfastException"><c>image.not-one</c>, <c>overlay.*</c> or <c>qemu.*</c>.</exception>
+    /// <exception cref="HoldfastException"><c>image.*</c>, <c>overlay.*</c> or <c>qemu.*</c>.</exception>
     public static async Task<OverlayDisk> OpenAsync(
         IBlobSource source,
         Snapshot snapshot,
         OverlayFiles files,
         ProblemLog problems,
         TimeProvider time,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        ImageOptions? options = null,
+        Action<string>? warn = null
     )
     {
-        var image = snapshot.Facts.IsMachine
-            ? null
-            : await ImageDevice.FindImageAsync(source, snapshot, cancellationToken);
-        var length = image is null
-            ? await BuildBaseAsync(source, snapshot, files, time, cancellationToken)
-            : ImageDevice.PaddedLength(image);
-        if (length > ChangeBitmap.MaxLength)
-        {
-            throw new HoldfastException(
-                ErrorKind.Invalid,
-                "overlay.too-large",
-                $"The image in snapshot {snapshot.ShortId} is larger than 64 TiB, the limit of an overlay.",
-                "Use 'holdfast mount' or 'holdfast restore'."
-            );
-        }
-
-        var disk = new OverlayDisk(image, image?.Tree ?? snapshot.Tree, length, files, problems, time);
+        var disk = snapshot.Facts.IsMachine
+            ? new(
+                new(DiskRecord.NewestVersion, snapshot.Tree.ToString()),
+                lower: null,
+                await BuildBaseAsync(source, snapshot, files, time, cancellationToken),
+                files,
+                problems,
+                time
+            )
+            : await OpenBaseAsync(options ?? ImageOptions.Recorded);
         try
         {
-            await disk.StartAsync(source, cancellationToken);
+            if (disk.Length > ChangeBitmap.MaxLength)
+            {
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "overlay.too-large",
+                    $"The image in snapshot {snapshot.ShortId} is larger than 64 TiB, the limit of an overlay.",
+                    "Use 'holdfast mount' or 'holdfast restore'."
+                );
+            }
+
+            await disk.StartAsync(cancellationToken);
             return disk;
         }
         catch (Exception error)
@@ -55,6 +59,34 @@ public sealed partial class OverlayDisk
             if (error is IOException or UnauthorizedAccessException)
                 throw Unwritable(files.Directory, error);
             throw;
+        }
+
+        async Task<OverlayDisk> OpenBaseAsync(ImageOptions given)
+        {
+            // An overlay keeps the view of the image that it was created with.
+            if (OverlayFiles.Read(files.Created) is { } created)
+            {
+                given = new(
+                    given.Format ?? created.Format ?? ImageFormats.Raw,
+                    given.SectorSize ?? created.SectorSize ?? StoredDisk.SmallSector
+                );
+            }
+
+            var stored = await StoredDisk.FindAsync(source, snapshot, given, warn ?? (_ => { }), cancellationToken);
+            var (lower, sectorSize) = await stored.OpenWithSectorSizeAsync(
+                error => ReportImageError(problems, error),
+                time,
+                cancellationToken
+            );
+            var record = new DiskRecord(DiskRecord.NewestVersion, stored.Identity)
+            {
+                Format = stored.IsContainer ? stored.Format : null,
+                SectorSize = sectorSize == StoredDisk.SmallSector ? null : sectorSize,
+            };
+            return new(record, lower, lower.Length, files, problems, time)
+            {
+                Image = stored.IsContainer ? null : stored.Image,
+            };
         }
     }
 
@@ -65,13 +97,24 @@ public sealed partial class OverlayDisk
         string parentDirectory,
         ProblemLog problems,
         TimeProvider time,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        ImageOptions? options = null,
+        Action<string>? warn = null
     )
     {
         var directory = CreateTemporaryDirectory(Path.GetFullPath(parentDirectory));
         try
         {
-            var disk = await OpenAsync(source, snapshot, new(directory.Path, 0), problems, time, cancellationToken);
+            var disk = await OpenAsync(
+                source,
+                snapshot,
+                new(directory.Path, 0),
+                problems,
+                time,
+                cancellationToken,
+                options,
+                warn
+            );
             disk._temporary = directory;
             return disk;
         }
@@ -126,32 +169,32 @@ public sealed partial class OverlayDisk
             error
         );
 
-    private async Task StartAsync(IBlobSource source, CancellationToken cancellationToken)
+    private async Task StartAsync(CancellationToken cancellationToken)
     {
         _sockets = SocketDirectory.Create();
         _daemon = await StorageDaemon.StartAsync(_sockets.PathOf("daemon"), _time, cancellationToken);
         File.Delete(_files.BackupScratch);
-        _node = ReadRecord(_files.Moved) is { } moved ? await OpenMovedAsync(moved) : await OpenOverlayAsync(source);
+        _node = ReadRecord(_files.Moved) is { } moved ? await OpenMovedAsync(moved) : await OpenOverlayAsync();
         _client = await _daemon.ExportAsync(_node, writable: true);
         _server = new(_sockets.PathOf("disk"), this);
         await RestartMirrorAsync();
         _monitoring = MonitorAsync();
     }
 
-    private async Task<string> OpenOverlayAsync(IBlobSource source)
+    private async Task<string> OpenOverlayAsync()
     {
         if (ReadRecord(_files.Created) is null)
         {
             if (!File.Exists(_files.Overlay))
                 await _daemon.CreateQcow2Async(_files.Overlay, Length);
-            OverlayFiles.Write(_files.Created, NewRecord);
+            OverlayFiles.Write(_files.Created, _record);
         }
         else if (!File.Exists(_files.Overlay))
         {
             throw OverlayFiles.Damaged(_files.Overlay, "it is missing");
         }
 
-        var baseNode = await _daemon.AddNodeAsync(DescribeBase(source));
+        var baseNode = await _daemon.AddNodeAsync(DescribeBase());
         try
         {
             // Only once QEMU has the file's lock is it certain that a killed predecessor has stopped writing.
@@ -166,23 +209,17 @@ public sealed partial class OverlayDisk
         }
     }
 
-    private JsonObject DescribeBase(IBlobSource source)
+    private JsonObject DescribeBase()
     {
-        if (Image is null)
+        if (_base is null)
             return new()
             {
                 ["driver"] = "file",
                 ["filename"] = _files.Base,
                 ["read-only"] = true,
             };
-        _baseServer = new(_sockets.PathOf("base"), new ImageDevice(Image, source, ReportImageError));
-        var server = new JsonObject { ["type"] = "unix", ["path"] = _baseServer.Path };
-        return new()
-        {
-            ["driver"] = "nbd",
-            ["server"] = server,
-            ["read-only"] = true,
-        };
+        _baseServer = new(_sockets.PathOf("base"), _base);
+        return StorageDaemon.NbdOptions(_baseServer.Path);
     }
 
     private async Task<string> OpenMovedAsync(DiskRecord record)
@@ -207,18 +244,18 @@ public sealed partial class OverlayDisk
     private DiskRecord? ReadRecord(string path) =>
         OverlayFiles.Read(path) switch
         {
-            { } other when other.Image != NewRecord.Image => throw OverlayFiles.Damaged(
+            { } other when other.Image != _record.Image => throw OverlayFiles.Damaged(
                 path,
-                "it is for another image"
+                "it is for another image, or for another image format"
             ),
             { Target: null } when path != _files.Created => throw OverlayFiles.Damaged(path, "it names no target"),
             var record => record,
         };
 
     // An outage of the vault is left to the blob source, which also sees when it ends.
-    private void ReportImageError(HoldfastException error)
+    private static void ReportImageError(ProblemLog problems, HoldfastException error)
     {
         if (VaultErrors.IsLoss(error))
-            _problems.Report(new(error.Kind, "recovery.data-damaged", error.Message, error.Hint));
+            problems.Report(new(error.Kind, "recovery.data-damaged", error.Message, error.Hint));
     }
 }

@@ -1,9 +1,9 @@
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.State;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Images;
-using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Blocks.Overlays;
 
@@ -17,7 +17,8 @@ public sealed partial class OverlayDisk : IBlockDevice
     private const long FreeBytesToRecover = 4 << 20;
     private static readonly TimeSpan MonitorInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly BlobId _tree;
+    private readonly DiskRecord _record;
+    private readonly ISparseImage? _base;
     private readonly OverlayFiles _files;
     private readonly ProblemLog _problems;
     private readonly TimeProvider _time;
@@ -44,18 +45,22 @@ public sealed partial class OverlayDisk : IBlockDevice
     private int _isDisposed;
 
     private OverlayDisk(
-        StoredImage? image,
-        BlobId tree,
+        DiskRecord record,
+        ISparseImage? lower,
         long length,
         OverlayFiles files,
         ProblemLog problems,
         TimeProvider time
-    ) => (Image, _tree, Length, _files, _problems, _time) = (image, tree, length, files, problems, time);
+    ) => (_record, _base, Length, _files, _problems, _time) = (record, lower, length, files, problems, time);
 
-    /// <summary>Gets the image under the overlay; null if that is a disk built from a machine backup.</summary>
-    public StoredImage? Image { get; }
+    /// <summary>Gets the raw image under the overlay; null for a container, or a disk built from a machine backup.</summary>
+    public StoredImage? Image { get; private init; }
 
-    /// <summary>Gets the image's length, rounded up to a multiple of 512.</summary>
+    public bool IsOnContainer => _record.Format is not null;
+
+    public int SectorSize => _record.SectorSize ?? StoredDisk.SmallSector;
+
+    /// <summary>Gets the image's length, rounded up to whole sectors.</summary>
     public long Length { get; }
 
     /// <summary>Gets the Unix socket on which the disk is the default NBD export.</summary>
@@ -113,6 +118,8 @@ public sealed partial class OverlayDisk : IBlockDevice
         // The base goes first, so that no request waits for an unreachable vault.
         if (_baseServer is not null)
             await _baseServer.DisposeAsync();
+        if (_base is not null)
+            await _base.DisposeAsync();
         if (_server is not null)
             await _server.DisposeAsync();
         await _monitoring;

@@ -6,12 +6,18 @@ using Holdfast.Linux.Files;
 namespace Holdfast.Blocks.Overlays;
 
 /// <summary>The content of a disk's JSON files.</summary>
-/// <param name="Image">The tree of the image under the overlay.</param>
+/// <param name="Image">The identity of the disk under the overlay.</param>
 /// <param name="Target">The path of a mirror's target.</param>
 /// <param name="TargetIdentity">What tells the target from another with the same path.</param>
 internal sealed record DiskRecord(int Version, string Image, string? Target = null, string? TargetIdentity = null)
 {
     public const int NewestVersion = 1;
+
+    /// <summary>Gets the container format of the image; null if it is raw.</summary>
+    public string? Format { get; init; }
+
+    /// <summary>Gets the sector size; null for 512 bytes.</summary>
+    public int? SectorSize { get; init; }
 }
 
 /// <summary>The files of one disk in a state directory. The README describes their states.</summary>

@@ -40,6 +40,14 @@ internal sealed class StorageDaemon(QemuProcess process, string socket, TimeProv
     public static JsonObject FileOptions(string path, bool isDevice = false) =>
         new() { ["driver"] = isDevice ? "host_device" : "file", ["filename"] = path };
 
+    public static JsonObject NbdOptions(string server) =>
+        new()
+        {
+            ["driver"] = "nbd",
+            ["server"] = new JsonObject { ["type"] = "unix", ["path"] = server },
+            ["read-only"] = true,
+        };
+
     public Task<JsonNode?> ExecuteAsync(string command, JsonObject? arguments) =>
         process.ExecuteAsync(command, arguments, CancellationToken.None);
 

@@ -2,10 +2,10 @@ using Holdfast.Linux.Processes;
 
 namespace Holdfast.Blocks.Qemu;
 
-/// <summary>One of QEMU's programs, and the Debian package that has it.</summary>
+/// <summary>One of QEMU's programs, and the packages that have it on Debian and Ubuntu.</summary>
 public sealed record QemuProgram(string Name, string Package)
 {
-    public static QemuProgram StorageDaemon { get; } = new("qemu-storage-daemon", "qemu-system-common");
+    public static QemuProgram StorageDaemon { get; } = new("qemu-storage-daemon", "qemu-system-common qemu-utils");
 
     public static QemuProgram Image { get; } = new("qemu-img", "qemu-utils");
 

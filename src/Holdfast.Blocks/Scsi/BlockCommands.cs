@@ -5,8 +5,8 @@ internal static class BlockCommands
 {
     public static async ValueTask<ScsiResult> ReadAsync(LogicalUnit unit, ScsiRequest request)
     {
-        var range = BlockRange.Of(request.Cdb);
-        if (range.Check(unit, BlockRange.MaxTransferBlocks) is { } invalid)
+        var range = BlockRange.Of(unit, request.Cdb);
+        if (range.Check(unit, unit.MaxTransferBlocks) is { } invalid)
             return invalid;
 
         var result = ScsiResult.Moved(range.Bytes, request.DataIn.Length);
@@ -19,12 +19,12 @@ internal static class BlockCommands
 
     public static async ValueTask<ScsiResult> WriteAsync(LogicalUnit unit, ScsiRequest request)
     {
-        var range = BlockRange.Of(request.Cdb);
-        if (range.Check(unit, BlockRange.MaxTransferBlocks) is { } invalid)
+        var range = BlockRange.Of(unit, request.Cdb);
+        if (range.Check(unit, unit.MaxTransferBlocks) is { } invalid)
             return invalid;
 
         var result = ScsiResult.Moved(range.Bytes, request.DataOut.Length);
-        if (result.Transferred % BlockRange.BlockBytes != 0)
+        if (result.Transferred % unit.BlockBytes != 0)
             return result with { Status = ScsiStatus.CheckCondition, Sense = Sense.InvalidFieldInInformationUnit };
         if (result.Transferred > 0)
             await unit.Device.WriteAsync(range.Offset, request.DataOut[..result.Transferred], default);
@@ -35,7 +35,7 @@ internal static class BlockCommands
     /// <summary>Flushes the whole disk before it responds, whatever the range and the IMMED bit say.</summary>
     public static async ValueTask<ScsiResult> SynchronizeCacheAsync(LogicalUnit unit, ScsiRequest request)
     {
-        if (BlockRange.Of(request.Cdb).Check(unit, uint.MaxValue) is { } invalid)
+        if (BlockRange.Of(unit, request.Cdb).Check(unit, uint.MaxValue) is { } invalid)
             return invalid;
         await unit.Device.FlushAsync(default);
         return ScsiResult.Good;
@@ -51,7 +51,7 @@ internal static class BlockCommands
 
     /// <summary>GOOD, unlike CONDITION MET, tells the initiator that the blocks were not cached.</summary>
     public static ScsiResult Prefetch(LogicalUnit unit, ScsiRequest request) =>
-        BlockRange.Of(request.Cdb).Check(unit, uint.MaxValue) ?? ScsiResult.Good;
+        BlockRange.Of(unit, request.Cdb).Check(unit, uint.MaxValue) ?? ScsiResult.Good;
 
     /// <summary>Returns the FUA bit, which 6-byte CDBs lack.</summary>
     public static bool ForcesUnitAccess(byte[] cdb) => cdb[0] >= 0x20 && (cdb[1] & 0x08) != 0;

@@ -43,7 +43,7 @@ internal static class InquiryCommand
             0x00 => [0x00, 0x80, 0x83, 0xB0, 0xB1, 0xB2],
             0x80 => Encoding.ASCII.GetBytes(Convert.ToHexStringLower(unit.Identifier)),
             0x83 => DeviceIdentification(unit),
-            0xB0 => BlockLimits(),
+            0xB0 => BlockLimits(unit),
             0xB1 => new byte[60], // Block device characteristics: none is known.
             0xB2 => [0, 0xE4, 2, 0], // LBPU, LBPWS, LBPWS10 and LBPRZ; thin provisioned.
             _ => null,
@@ -56,12 +56,12 @@ internal static class InquiryCommand
         return [.. naa, .. relativeTargetPort];
     }
 
-    private static byte[] BlockLimits()
+    private static byte[] BlockLimits(LogicalUnit unit)
     {
         var page = new byte[64];
         page[4] = 1; // WSNZ: WRITE SAME of zero blocks is refused instead of overwriting the rest of the disk.
         page[5] = VerifyCommands.MaxCompareAndWriteBlocks;
-        page.Set32(8, BlockRange.MaxTransferBlocks);
+        page.Set32(8, unit.MaxTransferBlocks);
         page.Set32(20, ProvisioningCommands.MaxUnmapBlocks);
         page.Set32(24, ProvisioningCommands.MaxUnmapDescriptors);
         page.Set64(36, ProvisioningCommands.MaxWriteSameBlocks);

@@ -12,7 +12,7 @@ internal sealed class LogicalUnit
     public LogicalUnit(ScsiTarget target, int lun, IBlockDevice device, ScsiTargetOptions options)
     {
         (Target, Device, HasWriteCache) = (target, device, !options.WriteThrough);
-        BlockCount = (ulong)device.Length / BlockRange.BlockBytes;
+        BlockCount = (ulong)device.Length / (uint)BlockBytes;
         Identifier = SHA256.HashData(Encoding.UTF8.GetBytes($"{options.Id}/{lun}"))[..8];
         Identifier[0] = (byte)(0x30 | (Identifier[0] & 0x0F));
 
@@ -25,7 +25,11 @@ internal sealed class LogicalUnit
 
     public IBlockDevice Device { get; }
 
+    public int BlockBytes => Device.SectorSize;
+
     public ulong BlockCount { get; }
+
+    public uint MaxTransferBlocks => (uint)(BlockRange.MaxTransferBytes / BlockBytes);
 
     public bool HasWriteCache { get; }
 

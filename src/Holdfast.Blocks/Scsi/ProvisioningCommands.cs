@@ -13,10 +13,10 @@ internal static class ProvisioningCommands
 
     public static async ValueTask<ScsiResult> WriteSameAsync(LogicalUnit unit, ScsiRequest request)
     {
-        var (range, block) = (BlockRange.Of(request.Cdb), request.DataOut);
+        var (range, block) = (BlockRange.Of(unit, request.Cdb), request.DataOut);
         if (range.Check(unit, MaxWriteSameBlocks) is { } invalid)
             return invalid;
-        if (range.Count == 0 || block.Length != BlockRange.BlockBytes)
+        if (range.Count == 0 || block.Length != unit.BlockBytes)
             return Sense.InvalidFieldInCdb;
 
         var mayUnmap = (request.Cdb[1] & 0x08) != 0;
@@ -36,14 +36,14 @@ internal static class ProvisioningCommands
         if (length < 8 || request.DataOut.Length < length)
             return Sense.ParameterListLengthError;
 
-        var ranges = ParseDescriptors(request.DataOut.Span[..length]);
+        var ranges = ParseDescriptors(unit, request.DataOut.Span[..length]);
         if (ranges.Count > MaxUnmapDescriptors || ranges.Sum(range => range.Count) > MaxUnmapBlocks)
             return Sense.InvalidFieldInParameterList;
         if (ranges.Exists(range => range.Check(unit, MaxUnmapBlocks) is not null))
             return Sense.LbaOutOfRange;
 
         foreach (var range in ranges.Where(range => range.Count > 0))
-            await unit.Device.ZeroAsync(range.Offset, range.Bytes, default);
+            await unit.Device.ZeroAsync(range.Offset, (long)range.Count * range.BlockBytes, default);
         await unit.CommitAsync(forceUnitAccess: false);
         return ScsiResult.Moved(length, length);
     }
@@ -62,12 +62,12 @@ internal static class ProvisioningCommands
         return request.Reply(data, request.Cdb.Get32(10));
     }
 
-    private static List<BlockRange> ParseDescriptors(ReadOnlySpan<byte> list)
+    private static List<BlockRange> ParseDescriptors(LogicalUnit unit, ReadOnlySpan<byte> list)
     {
         List<BlockRange> ranges = [];
         var end = Math.Min(list.Length, 8 + list.Get16(2));
         for (var at = 8; at + 16 <= end; at += 16)
-            ranges.Add(new(list.Get64(at), list.Get32(at + 8)));
+            ranges.Add(new(list.Get64(at), list.Get32(at + 8), unit.BlockBytes));
         return ranges;
     }
 

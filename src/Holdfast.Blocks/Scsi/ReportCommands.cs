@@ -16,7 +16,7 @@ internal static class ReportCommands
     {
         var data = new byte[8];
         data.Set32(0, (long)Math.Min(unit.BlockCount - 1, uint.MaxValue));
-        data.Set32(4, BlockRange.BlockBytes);
+        data.Set32(4, unit.BlockBytes);
         return request.Reply(data, data.Length);
     }
 
@@ -24,7 +24,7 @@ internal static class ReportCommands
     {
         var data = new byte[32];
         data.Set64(0, unit.BlockCount - 1);
-        data.Set32(8, BlockRange.BlockBytes);
+        data.Set32(8, unit.BlockBytes);
         data[14] = 0xC0; // LBPME and LBPRZ
         return request.Reply(data, request.Cdb.Get32(10));
     }

@@ -12,9 +12,9 @@ internal static class VerifyCommands
 
     public static async ValueTask<ScsiResult> VerifyAsync(LogicalUnit unit, ScsiRequest request)
     {
-        var range = BlockRange.Of(request.Cdb);
+        var range = BlockRange.Of(unit, request.Cdb);
         var hasData = (request.Cdb[1] & 0x02) != 0;
-        if (range.Check(unit, hasData ? BlockRange.MaxTransferBlocks : MaxReadCheckBlocks) is { } invalid)
+        if (range.Check(unit, hasData ? unit.MaxTransferBlocks : MaxReadCheckBlocks) is { } invalid)
             return invalid;
         if (hasData && request.DataOut.Length < range.Bytes)
             return Sense.InvalidFieldInInformationUnit;
@@ -32,12 +32,12 @@ internal static class VerifyCommands
 
         await unit.Device.FlushAsync(default);
         var written = request.DataOut[..result.Transferred];
-        return await CompareAsync(unit, BlockRange.Of(request.Cdb).Offset, written.Length, written) ?? result;
+        return await CompareAsync(unit, BlockRange.Of(unit, request.Cdb).Offset, written.Length, written) ?? result;
     }
 
     public static async ValueTask<ScsiResult> CompareAndWriteAsync(LogicalUnit unit, ScsiRequest request)
     {
-        var range = BlockRange.Of(request.Cdb);
+        var range = BlockRange.Of(unit, request.Cdb);
         if (range.Check(unit, MaxCompareAndWriteBlocks) is { } invalid)
             return invalid;
         if (request.DataOut.Length != 2 * range.Bytes)

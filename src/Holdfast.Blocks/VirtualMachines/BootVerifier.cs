@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Nbd;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.State;
@@ -17,7 +18,12 @@ public sealed record BootRequest(
     string Scratch,
     string? ExpectedText,
     TimeSpan Timeout
-);
+)
+{
+    public ImageOptions Image { get; init; } = ImageOptions.Recorded;
+
+    public Action<string>? Warn { get; init; }
+}
 
 /// <param name="Last">The observation on which the verdict was reached.</param>
 public sealed record BootResult(BootVerdict Verdict, BootObservation Last, Screenshot Screenshot);
@@ -51,7 +57,9 @@ public sealed class BootVerifier(VaultRepository vault, TimeProvider time)
                         request.Scratch,
                         problems,
                         time,
-                        cancellationToken
+                        cancellationToken,
+                        request.Image,
+                        request.Warn
                     )
                 );
             }
@@ -66,7 +74,10 @@ public sealed class BootVerifier(VaultRepository vault, TimeProvider time)
                 },
                 [.. disks.Select(disk => disk.NbdSocket)],
                 directory.PathOf("uefi-variables")
-            );
+            )
+            {
+                SectorSizes = [.. disks.Select(disk => disk.SectorSize)],
+            };
             await using var vm = await VirtualMachine.StartAsync(definition, disks[0], time, cancellationToken);
             started(vm);
             var result = await WatchAsync(vm, new(request.ExpectedText, request.Timeout), cancellationToken);

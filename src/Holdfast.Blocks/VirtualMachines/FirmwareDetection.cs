@@ -16,8 +16,10 @@ public static class FirmwareDetection
     private static readonly Guid EfiSystem = new("c12a7328-f81f-11d2-ba4b-00a0c93ec93b");
     private static readonly Guid BiosBoot = new("21686148-6449-6e6f-744e-656564454649");
 
-    public static Firmware Detect(ReadOnlySpan<byte> head)
+    public static Firmware Detect(ReadOnlySpan<byte> head, int sectorSize = SectorBytes)
     {
+        if (sectorSize > SectorBytes)
+            return Firmware.Uefi; // SeaBIOS reads only sectors of 512 bytes.
         if (head.Length < 2 * SectorBytes)
             return Firmware.Bios;
         var types = GptTypes(head);

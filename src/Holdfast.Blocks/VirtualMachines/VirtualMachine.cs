@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Qemu;
 using Holdfast.Linux.Qemu;
 
@@ -46,9 +47,19 @@ public sealed class VirtualMachine : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var hardware = definition.Hardware;
+        var hardware = definition.Hardware with { DiskBus = definition.EffectiveDiskBus };
         if (hardware.Firmware == Firmware.Auto)
             hardware = hardware with { Firmware = await DetectFirmwareAsync(bootDisk, cancellationToken) };
+        if (hardware.Firmware == Firmware.Bios && bootDisk.SectorSize > StoredDisk.SmallSector)
+        {
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "vm.sector-size",
+                $"The boot disk has sectors of {bootDisk.SectorSize} bytes, which the BIOS cannot read.",
+                "Use --firmware uefi."
+            );
+        }
+
         if (hardware.Firmware == Firmware.Uefi)
             Ovmf.EnsureVariables(definition.UefiVariables);
 
@@ -117,7 +128,7 @@ public sealed class VirtualMachine : IAsyncDisposable
         try
         {
             await disk.ReadAsync(0, head, cancellationToken);
-            return FirmwareDetection.Detect(head);
+            return FirmwareDetection.Detect(head, disk.SectorSize);
         }
         catch (BlockDeviceException error)
         {

@@ -68,6 +68,15 @@ public static class JobKinds
                 RecordFormat.RequireKey(DatabaseJob.RoleKey, 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
+            foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))
+                RecordFormat.RequireKey(key, Vaults.InsideOptions.SinceFormat, format, $"Job {role.Name}");
+            if (job.Text("format") == ImageFormats.StreamVmdk)
+                RecordFormat.RequireKey(
+                    $"format: {ImageFormats.StreamVmdk}",
+                    Vaults.InsideOptions.SinceFormat,
+                    format,
+                    $"Job {role.Name}"
+                );
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))

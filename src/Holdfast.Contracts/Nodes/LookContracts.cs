@@ -75,6 +75,10 @@ public sealed record LookRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inside { get; init; }
 
+    /// <summary>Gets how to open those file systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Vaults.InsideOptions? InsideOptions { get; init; }
+
     /// <summary>Gets the account that lists directories; null for the agent's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }

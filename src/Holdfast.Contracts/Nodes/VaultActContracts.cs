@@ -40,4 +40,8 @@ public sealed record DumpRequest(string Vault, string PasswordFile, string Snaps
     /// <summary>Gets whether the path is one of the file systems inside an image.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inside { get; init; }
+
+    /// <summary>Gets how to open those file systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Vaults.InsideOptions? InsideOptions { get; init; }
 }

@@ -10,6 +10,7 @@ namespace Holdfast.Contracts.Recoveries;
 /// <param name="Target">The directory of an instant restore (required) or of a mount.</param>
 /// <param name="StateDirectory">Where overlays are stored on the node. An instant restore uses its target.</param>
 /// <param name="Inside">Whether a mount shows the file systems in an image.</param>
+/// <param name="ImageFormat">raw, qcow2, vmdk, vhdx or vhd, if the backup of an image recorded no format.</param>
 public sealed record StartRecoveryRequest(
     RecoveryKind Kind,
     string Vault,
@@ -21,7 +22,8 @@ public sealed record StartRecoveryRequest(
     string? StateDirectory = null,
     bool Inside = false,
     IscsiTargetRequest? Iscsi = null,
-    VirtualMachineRequest? Vm = null
+    VirtualMachineRequest? Vm = null,
+    string? ImageFormat = null
 );
 
 /// <param name="Address">The default is the node's address.</param>
@@ -47,9 +49,17 @@ public sealed record VirtualMachineRequest(
 /// <param name="Recovery">The ID of the new recovery.</param>
 public sealed record RecoveryStarted(string Recovery, string Role, string Message);
 
-/// <param name="Format">raw, qcow2, vhdx or vmdk.</param>
+/// <param name="Format">raw, qcow2, vhdx, vmdk, or vmdk-stream for ESXi.</param>
 /// <param name="Target">A new file on the node.</param>
-public sealed record ExportRequest(string Vault, string Snapshot, string Node, string Format, string Target);
+/// <param name="ImageFormat">raw, qcow2, vmdk, vhdx or vhd, if the backup of the image recorded no format.</param>
+public sealed record ExportRequest(
+    string Vault,
+    string Snapshot,
+    string Node,
+    string Format,
+    string Target,
+    string? ImageFormat = null
+);
 
 /// <param name="Operation">The run's ID in the history.</param>
 public sealed record ExportStarted(string Operation, string Job, string Message);

@@ -13,10 +13,13 @@ public static class SnapshotApi
 
     private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.Rest);
     private static readonly (string, string) InVault = ("vault", "Vault name or location.");
-    private static readonly (string, string) InImage = (
-        "inside",
-        "If true, the path is in the file systems inside a volume image."
-    );
+    private static readonly (string, string)[] InImage =
+    [
+        ("inside", "If true, the path is in the file systems inside a volume image."),
+        ("with", "With inside: the snapshots of the guest's other disks, separated by commas."),
+        ("luksKeyFile", "With inside: a file on the node with a LUKS passphrase or key. It needs an administrator."),
+        ("imageFormat", "With inside: raw, qcow2, vmdk, vhdx or vhd, if the backup recorded no format."),
+    ];
 
     public static Contract<Page<SnapshotRow>> List =>
         new(Group, "/snapshots", "Lists the snapshots in the catalog of all vaults.")
@@ -35,7 +38,7 @@ public static class SnapshotApi
     public static Contract<IReadOnlyList<SnapshotFile>> ListFiles =>
         new(Group, "/snapshots/{id}/files", "Lists a directory of a snapshot.", Operator)
         {
-            Query = [InVault, ("path", "Directory to list. Default: /."), InImage],
+            Query = [InVault, ("path", "Directory to list. Default: /."), .. InImage],
         };
 
     public static Contract<SnapshotKindInfo> GetKind =>
@@ -58,7 +61,7 @@ public static class SnapshotApi
             [
                 InVault,
                 ("path", "File or directory. With a trailing slash, the download is named .tar."),
-                InImage,
+                .. InImage,
             ],
         };
 

@@ -41,7 +41,8 @@ public sealed record VaultPut(string Location, string? PasswordFile = null, stri
 /// <param name="Size">Bytes.</param>
 /// <param name="Mode">As <c>ls</c> writes it, in octal.</param>
 /// <param name="Owner">User and group id.</param>
-public sealed record SnapshotFile(string Name, string Kind, long? Size, DateTimeOffset? Modified, string? Mode, string? Owner);
+/// <param name="Problem">Why an entry inside an image cannot be read.</param>
+public sealed record SnapshotFile(string Name, string Kind, long? Size, DateTimeOffset? Modified, string? Mode, string? Owner, string? Problem = null);
 
 /// <summary>GET /api/v1/vaults/{name}/files: a file that was found.</summary>
 /// <param name="Snapshot">In which snapshot.</param>
@@ -70,7 +71,9 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="Database">The database, and to which point; null for files.</param>
 /// <param name="Overwrite">Confirms that files in the target may be overwritten. The default is true only for the target /.</param>
 /// <param name="Inside">Whether the paths are those of the file systems inside a volume image.</param>
-public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null, bool Inside = false);
+/// <param name="InsideOptions">With inside: other disks, LUKS keys and the format of the image.</param>
+public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null, bool Inside = false,
+    InsideOptions? InsideOptions = null);
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>

@@ -23,14 +23,14 @@ public sealed class LoopDevice : IDisposable
     public string Path { get; }
 
     /// <exception cref="Win32Exception">The kernel refused.</exception>
-    public static unsafe LoopDevice Attach(string file, long offset, long length)
+    public static unsafe LoopDevice Attach(string file, long offset, long length, int sectorSize = 512)
     {
         using var backing = Open(file, LibC.ReadWrite | Direct);
         using var control = Open("/dev/loop-control", LibC.ReadWrite);
         var configuration = new Configuration
         {
             File = (int)backing.DangerousGetHandle(),
-            BlockSize = 512,
+            BlockSize = sectorSize,
             Offset = offset,
             SizeLimit = length,
             Flags = AutoClearAndDirectIO,

@@ -109,6 +109,8 @@ public static class QemuCommandLine
                 DiskBus.Scsi => $"scsi-hd,{ReportErrors}",
                 _ => $"nvme,serial=disk{index}",
             };
+            if (vm.SectorSizes.ElementAtOrDefault(index) is > 512 and var sector)
+                device += $",logical_block_size={sector},physical_block_size={sector}";
             node["node-name"] = $"disk{index}";
             yield return ("-blockdev", node.ToJsonString());
 

@@ -20,6 +20,13 @@ public sealed record VmDefinition(
     /// <summary>Gets the processor model; null for all features that the accelerator has on this host.</summary>
     public string? CpuModel { get; init; }
 
+    /// <summary>Gets the sector sizes of <see cref="NbdSockets"/>. The default is 512 bytes.</summary>
+    public IReadOnlyList<int> SectorSizes { get; init; } = [];
+
+    /// <summary>Gets the bus to use. qemu's SATA disks have only sectors of 512 bytes.</summary>
+    public DiskBus EffectiveDiskBus =>
+        Hardware.DiskBus == DiskBus.Sata && SectorSizes.Any(size => size > 512) ? DiskBus.Nvme : Hardware.DiskBus;
+
     /// <summary>Gets the disks that qemu opens itself. They follow <see cref="NbdSockets"/> in the boot order.</summary>
     public IReadOnlyList<DiskImage> Images { get; init; } = [];
 

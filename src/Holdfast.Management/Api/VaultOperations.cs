@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
@@ -43,8 +44,8 @@ internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, Snapsho
             $"The vault is accessible. Snapshots: {await RefreshAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
         VaultApi.RefreshCatalog.HandledBy(async (http, _) =>
             $"Catalog refreshed. Snapshots: {await RefreshAsync(NodeApi.Part(http, "name"), http.RequestAborted)}."),
-        SnapshotApi.ListFiles.HandledBy((http, _) =>
-            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", IsInside(http), http.RequestAborted)),
+        SnapshotApi.ListFiles.HandledBy((http, by) =>
+            restores.FilesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "path") ?? "/", InsideOf(http, by), http.RequestAborted)),
         SnapshotApi.Download.StreamedBy(ReadAsync),
         SnapshotApi.Compare.HandledBy((http, _) =>
             restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)),
@@ -72,7 +73,7 @@ internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, Snapsho
     private async Task ReadAsync(HttpContext http, Person by)
     {
         var path = Text(http, "path") ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "path: is missing.", "List paths with GET /api/v1/snapshots/ID/files.");
-        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, IsInside(http), by, http.RequestAborted);
+        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, InsideOf(http, by), by, http.RequestAborted);
         await NodeApi.FileAsync(http, async begin =>
         {
             // Never shown in the browser, whatever it is: it would speak with this page's rights.
@@ -86,6 +87,14 @@ internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, Snapsho
     {
         var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot") + (path.EndsWith('/') ? ".tar" : "");
         return new ContentDispositionHeaderValue("attachment") { FileName = $"\"{string.Concat(name.Select(letter => char.IsAscii(letter) && !char.IsControl(letter) && letter is not ('"' or '\\') ? letter : '_'))}\"", FileNameStar = name }.ToString();
+    }
+
+    private static InsideOptions? InsideOf(HttpContext http, Person by)
+    {
+        var options = new InsideOptions(Text(http, "with")?.Split(',', StringSplitOptions.TrimEntries), Text(http, "luksKeyFile") is { } key ? [key] : null, Text(http, "imageFormat"));
+        // The node reads the file as root.
+        if (options.LuksKeyFiles is not null && by.Level < AccessLevel.Admin) throw new HoldfastException(ErrorKind.Forbidden, "access.denied", "luksKeyFile: needs an administrator.");
+        return IsInside(http) ? options : options.OrNull() is null ? null : throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "with, luksKeyFile and imageFormat need inside=true.");
     }
 
     private static bool IsInside(HttpContext http) => Text(http, "inside") is { } text

@@ -18,6 +18,7 @@ internal static class JobTranslation
         )
         {
             Inside = job.Inside,
+            InsideOptions = job.InsideOptions,
         };
 
     public static VaultWork ToWork(this CopyJob job) =>

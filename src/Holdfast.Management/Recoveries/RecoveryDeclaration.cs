@@ -28,6 +28,7 @@ internal static class RecoveryDeclaration
             ("target", request.Target is not null && request.Kind is RecoveryKind.Iscsi or RecoveryKind.Vm),
             ("stateDirectory", request.StateDirectory is not null && isRestore),
             ("inside", request.Inside && request.Kind != RecoveryKind.Mount),
+            ("imageFormat", request.ImageFormat is not null && isRestore),
             ("iscsi", request.Iscsi is not null && request.Kind != RecoveryKind.Iscsi),
             ("vm", request.Vm is not null && request.Kind != RecoveryKind.Vm),
             ("database.only", request.Database?.Only is not null),
@@ -77,7 +78,7 @@ internal static class RecoveryDeclaration
             .Add("vault", vault.Location)
             .Add("password-file", vault.PasswordFile);
         if (request.Kind != RecoveryKind.InstantRestore)
-            resource.Add("state", defaults.StateOf(request, role));
+            resource.Add("state", defaults.StateOf(request, role)).Add("image-format", request.ImageFormat);
         _ = request.Kind switch
         {
             RecoveryKind.Mount => resource

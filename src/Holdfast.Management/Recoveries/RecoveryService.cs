@@ -77,7 +77,10 @@ internal sealed class RecoveryService(
         await format.RequireAsync("An export job", cancellationToken);
         var (vault, node) = (vaults.Require(request.Vault), RequireNode(request.Node).Name);
         await RequireBootableAsync(vault, node, request.Snapshot, cancellationToken);
-        var options = new ExportJob(vault.ToJobVault(), request.Snapshot, request.Format, request.Target, false);
+        var options = new ExportJob(vault.ToJobVault(), request.Snapshot, request.Format, request.Target, false)
+        {
+            ImageFormat = request.ImageFormat,
+        };
         var (operation, job) = await jobs.BeginAsync("export", node, options, by, cancellationToken);
         return new(operation, job, $"Export job {job} started on {node}.");
     }

@@ -23,19 +23,19 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     private const string EngineWithLog = "postgresql";
 
     /// <summary>One folder of a snapshot.</summary>
-    public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, bool inside, CancellationToken cancellationToken) =>
+    public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, InsideOptions? inside, CancellationToken cancellationToken) =>
     [
-        .. (await vaults.LookAsync(ListingHelpers.ListFiles, vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path) { Inside = await MayLookInsideAsync(inside, cancellationToken) }, cancellationToken))
-            .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, Convert.ToString(file.Mode, 8), $"{file.Uid}:{file.Gid}")),
+        .. (await vaults.LookAsync(ListingHelpers.ListFiles, vaults.Require(vault), null, new LookRequest(LookKind.Files, Snapshot: snapshot, Path: path) { Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull() }, cancellationToken))
+            .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, Convert.ToString(file.Mode, 8), $"{file.Uid}:{file.Gid}", file.Problem)),
     ];
 
     /// <summary>Reads a file out of a snapshot, or a folder as a tar archive.</summary>
     /// <returns>The node's answer, as it comes.</returns>
     /// <exception cref="HoldfastException">What the vault says.</exception>
-    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, bool inside, Person by, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, InsideOptions? inside, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
-        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Inside = await MayLookInsideAsync(inside, cancellationToken) };
+        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull() };
         return await agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), request, cancellationToken, by.Caller);
     }
 
@@ -70,7 +70,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     {
         var vault = vaults.Require(asked.Vault);
         RequirePlace(asked);
-        await MayLookInsideAsync(asked.Inside, cancellationToken);
+        await MayLookInsideAsync(asked.Inside ? asked.InsideOptions ?? new() : null, cancellationToken);
         if (follower.Status?.Nodes.All(known => known.Name != NodeName.Normalize(asked.Node)) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");
         if (asked.DryRun) return await PreviewAsync(vault, asked, cancellationToken);
         // What is missing for a database is known before anything is written: a job that can only fail is not begun.
@@ -83,6 +83,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     internal static void RequirePlace(RestoreAsked asked)
     {
         if (asked.Target is not { } target || !target.StartsWith('/')) throw Invalid("target: must be an absolute path.", "Use a separate directory, or / for the original location.");
+        if (!asked.Inside && asked.InsideOptions?.OrNull() is not null) throw Invalid("insideOptions: needs inside.", "Nothing was changed.");
         if (asked.Inside && asked.Database is not null) throw Invalid("inside: cannot be combined with database.", "Nothing was changed.");
         if (asked.Inside && !target.Contains('\0') && IsRoot(target)) throw Invalid("target: cannot be / for files inside an image.", "Use a separate directory, or the mount point of the image's file system.");
         if (asked.Database is { } database)
@@ -112,10 +113,12 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     ];
 
     // An older node would ignore the field, and return or restore the image's own files.
-    private async Task<bool> MayLookInsideAsync(bool inside, CancellationToken cancellationToken)
+    private async Task<bool> MayLookInsideAsync(InsideOptions? inside, CancellationToken cancellationToken)
     {
-        if (inside) await format.RequireAsync("Access to files inside an image", cancellationToken);
-        return inside;
+        if (inside?.FindProblem() is { } problem) throw Invalid(problem, "Nothing was changed.");
+        if (inside is not null) await format.RequireAsync("Access to files inside an image", cancellationToken);
+        if (inside?.OrNull() is not null) await format.RequireAsync("Naming other disks, a LUKS key or an image format", cancellationToken, InsideOptions.SinceFormat);
+        return inside is not null;
     }
 
     private async Task<RestoreAnswer> PreviewAsync(VaultRecord vault, RestoreAsked asked, CancellationToken cancellationToken)
@@ -190,7 +193,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     }
 
     private static RestoreJob JobOf(VaultRecord vault, RestoreAsked asked) =>
-        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database) { Inside = asked.Inside };
+        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database) { Inside = asked.Inside, InsideOptions = asked.InsideOptions?.OrNull() };
 
     // Paths are literal, and nodes of every version take patterns.
     private static string PatternOf(string path) => string.Concat(path.Select(character => character is '\\' or '*' or '?' or '[' ? $"\\{character}" : $"{character}"));

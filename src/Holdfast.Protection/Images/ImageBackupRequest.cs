@@ -29,6 +29,9 @@ public sealed record ImageBackupRequest
     /// <summary>Gets the file as it was before the state was taken.</summary>
     public FileIdentity? Identity { get; init; }
 
+    /// <summary>Gets how to read it as a disk.</summary>
+    public ImageDescription? Disk { get; init; }
+
     /// <summary>Gets the kept state, for the next backup.</summary>
     public KeptState? State { get; init; }
 }

@@ -30,6 +30,9 @@ public sealed record ImageInfo
     /// <summary>Gets how far the file system's word about changed blocks is believed in this chain.</summary>
     public MapTrust MapTrust { get; init; } = new();
 
+    /// <summary>Gets how to read it as a disk; null if nothing is known.</summary>
+    public ImageDescription? Disk { get; init; }
+
     /// <summary>Gets how it is cut.</summary>
     [JsonIgnore]
     public ImageLayout Layout => new() { Length = Length, BlobSize = BlobSize, SegmentSize = SegmentSize };

@@ -11,12 +11,24 @@ public static class ImagePlace
     /// <param name="path">The absolute path of the device or image file.</param>
     /// <param name="image">The tree of the image.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public static async Task<BlobId> SaveAsync(IBlobSink sink, string path, BlobId image, CancellationToken cancellationToken)
+    public static Task<BlobId> SaveAsync(IBlobSink sink, string path, BlobId image, CancellationToken cancellationToken) =>
+        SaveAsync(sink, [(path, image)], cancellationToken);
+
+    /// <summary>Writes the directories above several images; the root of the snapshot.</summary>
+    public static async Task<BlobId> SaveAsync(IBlobSink sink, IReadOnlyList<(string Path, BlobId Image)> images, CancellationToken cancellationToken)
     {
-        var tree = image;
-        foreach (var name in Parts(path).Reverse()) tree = (await ImageTrees.SaveParentAsync(sink, name, tree, cancellationToken)).Id;
+        var root = await SaveBelowAsync([.. images.Select(one => (Parts(one.Path).ToArray(), one.Image))]);
         await sink.FlushAsync(cancellationToken);
-        return tree;
+        return root;
+
+        async Task<BlobId> SaveBelowAsync(List<(string[] Names, BlobId Image)> below)
+        {
+            if (below is [([], var image)]) return image;
+            List<(string, BlobId)> directories = [];
+            foreach (var group in below.GroupBy(one => one.Names[0]).OrderBy(group => group.Key, Comparer<string>.Create(ByteText.Compare)))
+                directories.Add((group.Key, await SaveBelowAsync([.. group.Select(one => (one.Names[1..], one.Image))])));
+            return (await ImageTrees.SaveParentAsync(sink, directories, cancellationToken)).Id;
+        }
     }
 
     /// <summary>The image at a path of a snapshot; null when there is nothing of that name.</summary>

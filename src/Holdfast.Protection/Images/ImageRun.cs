@@ -30,7 +30,7 @@ internal sealed class ImageRun
         _options = options;
         _mismatches.AddRange(request.Resume?.Mismatches ?? []);
         Segments = new BlobId[plan.Layout.Segments];
-        Info = new() { Length = Layout.Length, BlobSize = Layout.BlobSize, SegmentSize = Layout.SegmentSize, Identity = request.Identity, State = request.State, MapTrust = request.Parent?.Info.MapTrust ?? new() };
+        Info = new() { Length = Layout.Length, BlobSize = Layout.BlobSize, SegmentSize = Layout.SegmentSize, Identity = request.Identity, State = request.State, Disk = request.Disk, MapTrust = request.Parent?.Info.MapTrust ?? new() };
         Checkpoints = new(this, options, request);
     }
 

@@ -23,9 +23,9 @@ internal static class ImageTrees
     public static ValueTask<SavedBlob> SaveImageAsync(IBlobSink sink, IReadOnlyList<BlobId> segments, BlobId info, int infoLength, CancellationToken cancellationToken) =>
         new Tree([.. segments.Select((tree, segment) => Directory(NameOf(segment), tree)), File(ImageInfo.FileName, infoLength, [info])]).SaveAsync(sink, cancellationToken);
 
-    /// <summary>Stores a tree with one directory in it: the parents of an image within its snapshot.</summary>
-    public static ValueTask<SavedBlob> SaveParentAsync(IBlobSink sink, string name, BlobId tree, CancellationToken cancellationToken) =>
-        new Tree([Directory(name, tree)]).SaveAsync(sink, cancellationToken);
+    /// <summary>Stores a tree with only directories in it: the parents of an image within its snapshot.</summary>
+    public static ValueTask<SavedBlob> SaveParentAsync(IBlobSink sink, IEnumerable<(string Name, BlobId Tree)> directories, CancellationToken cancellationToken) =>
+        new Tree([.. directories.Select(one => Directory(one.Name, one.Tree))]).SaveAsync(sink, cancellationToken);
 
     /// <summary>The content list of a segment.</summary>
     /// <exception cref="HoldfastException"><c>image.damaged</c>, <c>tree.damaged</c>.</exception>

@@ -29,6 +29,16 @@ public sealed class VolumeSource : IImageSource
     /// <inheritdoc/>
     public RangeSet Data { get; }
 
+    /// <summary>Returns the logical sector size of a block device; null for a file.</summary>
+    public static unsafe int? SectorSizeOf(string path)
+    {
+        const uint BLKSSZGET = 0x1268;
+        if (!VolumeCalls.Stat(path).IsBlockDevice) return null;
+        using var device = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        int size;
+        return LibC.ioctl(device, BLKSSZGET, &size) == 0 ? size : null;
+    }
+
     /// <summary>Opens a device or a file.</summary>
     /// <param name="path">Its path.</param>
     /// <param name="used">Where the file system in it has blocks in use, when that is known; null reads everything that is not a hole.</param>

@@ -7,7 +7,7 @@ namespace Holdfast.Protection.Restores;
 internal static class ContentCheck
 {
     /// <summary>Whether a file has a blob's content at a place.</summary>
-    public static bool Has(Descriptor file, long offset, PackedBlob blob, byte[] buffer)
+    public static bool Has(Descriptor file, long offset, PackedBlob blob, BlobId hash, byte[] buffer)
     {
         var length = blob.ContentLength;
         for (var filled = 0; filled < length;)
@@ -17,6 +17,6 @@ internal static class ContentCheck
             filled += read;
         }
 
-        return BlobId.Of(buffer.AsSpan(0, length)) == blob.Id;
+        return BlobId.Of(buffer.AsSpan(0, length)) == hash;
     }
 }

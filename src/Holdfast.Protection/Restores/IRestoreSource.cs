@@ -12,6 +12,9 @@ public interface IRestoreSource : IBlobSource
     /// <summary>Finds a data blob. Those of one pack are read together.</summary>
     bool TryFind(BlobId id, out PackedBlob blob);
 
+    /// <summary>Returns the SHA-256 of a data blob. A source whose IDs are not hashes may have to read it.</summary>
+    BlobId HashOf(BlobId id, CancellationToken cancellationToken) => id;
+
     /// <inheritdoc cref="VaultRepository.ReadPackAsync"/>
     Task ReadPackAsync(
         BlobId pack,

@@ -83,7 +83,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
             return places;
         }
-        catch (LinuxError error)
+        catch (Exception error) when (error is LinuxError or HoldfastException { Kind: ErrorKind.Conflict })
         {
             Fail(file, error.Message);
             return null;
@@ -151,7 +151,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             places.RemoveAll(place =>
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                return ContentCheck.Has(open, place.Offset, place.Blob, buffer);
+                return ContentCheck.Has(open, place.Offset, place.Blob, vault.HashOf(place.Blob.Id, cancellationToken), buffer);
             });
             return places;
         }

@@ -13,6 +13,9 @@ public sealed record RestoreRequest
     /// <summary>Gets the directory that they go into. It is made when it is missing; nothing outside it is touched, whatever the snapshot says.</summary>
     public required string Target { get; init; }
 
+    /// <summary>Gets the owner and mode to give the target; null to leave them.</summary>
+    public TargetAccess? TargetAccess { get; init; }
+
     /// <summary>Gets what of the tree is restored.</summary>
     public RestoreSelection Selection { get; init; } = RestoreSelection.All;
 

@@ -12,9 +12,9 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
     public Task RunAsync(CancellationToken cancellationToken) => Parallel.ForEachAsync(
         FilesAsync(LinuxPath.Of(""), "/", request.Tree, cancellationToken),
         new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken },
-        (file, _) =>
+        (file, token) =>
         {
-            if (WrongIn(file.Path, file.Node) is { } wrong) log.Report(file.SnapshotPath, FileIssueKind.Unreadable, wrong);
+            if (WrongIn(file.Path, file.Node, token) is { } wrong) log.Report(file.SnapshotPath, FileIssueKind.Unreadable, wrong);
             else log.AddVerified();
             return ValueTask.CompletedTask;
         });
@@ -22,7 +22,17 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
     private async IAsyncEnumerable<(LinuxPath Path, string SnapshotPath, Node Node)> FilesAsync(
         LinuxPath directory, string snapshotPath, BlobId id, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var node in (await Tree.LoadAsync(vault, id, cancellationToken)).Nodes.Where(node => NodeNames.IsSafe(node.Name)))
+        Tree tree;
+        try
+        {
+            tree = await Tree.LoadAsync(vault, id, cancellationToken);
+        }
+        catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict && log.Result.Failures > 0)
+        {
+            yield break; // The restore has reported it.
+        }
+
+        foreach (var node in tree.Nodes.Where(node => NodeNames.IsSafe(node.Name)))
         {
             var (path, name) = (directory.Child(node.Name), SnapshotPaths.Join(snapshotPath, node.Name));
             var (isSelected, below) = request.Selection.Select(name);
@@ -32,7 +42,7 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
         }
     }
 
-    private string? WrongIn(LinuxPath path, Node node)
+    private string? WrongIn(LinuxPath path, Node node, CancellationToken cancellationToken)
     {
         try
         {
@@ -46,7 +56,7 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
                 var buffer = BlobMemory.Rent(blob.ContentLength);
                 try
                 {
-                    if (!ContentCheck.Has(file, offset, blob, buffer)) return $"Verification failed: the content differs at byte {offset}.";
+                    if (!ContentCheck.Has(file, offset, blob, vault.HashOf(id, cancellationToken), buffer)) return $"Verification failed: the content differs at byte {offset}.";
                 }
                 finally
                 {
@@ -58,7 +68,7 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
 
             return null;
         }
-        catch (LinuxError error)
+        catch (Exception error) when (error is LinuxError or HoldfastException { Kind: ErrorKind.Conflict })
         {
             return error.Message;
         }

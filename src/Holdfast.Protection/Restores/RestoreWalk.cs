@@ -52,7 +52,11 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
 
             var (isSelected, below) = request.Selection.Select(snapshotPath);
             if (isSelected) log.Matches.Add(snapshotPath);
-            if (node.Type == NodeType.Directory)
+            if (node.IsUnreadable)
+            {
+                if (isSelected || below) log.Report(snapshotPath, FileIssueKind.Unreadable, node.Error);
+            }
+            else if (node.Type == NodeType.Directory)
             {
                 if (node.Subtree is not { } subtree || (!isSelected && !below)) continue;
                 var child = Held(new(frame.Path.Child(node.Name), snapshotPath, node, frame, IsMade: false) { IsSelected = isSelected });

@@ -33,6 +33,7 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
                 "Add --include or --exclude, choose another target, or omit --delete.");
         }
 
+        if (!request.DryRun) request.TargetAccess?.ApplyTo(target!);
         await new RestoreWalk(vault, target, request, log, Meter).RunAsync(cancellationToken);
         if (request.Verify && !request.DryRun) await new RestoreVerify(vault, target!, request, log).RunAsync(cancellationToken);
         return log.Result;

@@ -40,7 +40,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
     {
         // Before the state is taken: what is written in between is in the image, and makes the next backup look again.
         var identity = VolumeSource.IdentityOf(path, time.GetUtcNow());
-        if (!options.Audit && identity is not null && identity == parent?.Info.Identity)
+        if (!options.Audit && identity is not null && identity == parent?.Info.Identity && options.Disk == parent.Info.Disk)
         {
             return new() { Tree = parent.Tree, Info = parent.Info, HeldBy = SnapshotKind.None, MapReason = "the file is unchanged" };
         }
@@ -167,7 +167,7 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         var result = await new ImageBackup(source, sink, options.Image).RunAsync(new()
         {
             Source = volume, Parent = parent, Changed = map.Changed, Audit = audit && map.Changed is not null, Resume = options.Resume?.IsOf(sourceState, parent) == true ? options.Resume : null, State = state, Identity = identity,
-            SourceState = sourceState,
+            SourceState = sourceState, Disk = options.Disk,
         }, cancellationToken);
         if (settledAs is not null) RequireSettled(read, settledAs);
         return new() { Tree = result.Tree, Info = result.Info, Image = result, UsedBytes = volume.Data.TotalBytes, HeldBy = heldBy, MapReason = reason };

@@ -34,6 +34,9 @@ public sealed record VolumeBackupOptions
     /// <summary>Gets where an interrupted run of the same id had come to.</summary>
     public ImageCheckpoint? Resume { get; init; }
 
+    /// <summary>Gets how to read the volume as a disk.</summary>
+    public ImageDescription? Disk { get; init; }
+
     /// <summary>Gets how the image is written.</summary>
     public ImageBackupOptions Image { get; init; } = new();
 }

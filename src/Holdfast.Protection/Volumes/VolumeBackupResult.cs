@@ -34,11 +34,24 @@ public sealed record VolumeBackupResult
     /// <summary>Gets where the map was wrong. Not empty is an error event: the file system or what is below it lies.</summary>
     public RangeSet Mismatches => Image?.Mismatches ?? RangeSet.Empty;
 
+    /// <summary>Gets the backups of the backing files, nearest first.</summary>
+    public IReadOnlyList<(string Path, VolumeBackupResult Result)> BackingFiles { get; init; } = [];
+
+    /// <summary>Gets how many bytes were read, with those of the backing files.</summary>
+    public long ReadBytes => (Image?.ReadBytes ?? 0) + BackingFiles.Sum(file => file.Result.ReadBytes);
+
+    /// <summary>Gets how many bytes were new to the vault, with those of the backing files.</summary>
+    public long NewBytes => (Image?.NewBytes ?? 0) + BackingFiles.Sum(file => file.Result.NewBytes);
+
+    /// <summary>Gets how many bytes the vault grew by, with those of the backing files.</summary>
+    public long AddedBytes => (Image?.AddedBytes ?? 0) + BackingFiles.Sum(file => file.Result.AddedBytes);
+
     internal string? SupersededState { get; init; }
 
     /// <summary>Gives up what only the parent needed. After the snapshot is recorded, and not before: until then the next backup continues the parent.</summary>
     public void Commit()
     {
         if (SupersededState is { } state) Reflink.Remove(state);
+        foreach (var file in BackingFiles) file.Result.Commit();
     }
 }

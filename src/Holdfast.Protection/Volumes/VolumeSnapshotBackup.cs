@@ -32,7 +32,8 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
 
         var volume = request.Volume ?? await VolumeIdentity.OfAsync(path, request.Host, cancellationToken);
         var (parent, image) = await ParentAsync(request, volume, request.Time ?? begun, cancellationToken);
-        var result = await new VolumeBackup(vault, vault, time).RunAsync(path, image, new()
+        var chain = await new ImageChain(request).FindAsync();
+        var options = new VolumeBackupOptions
         {
             // Of each vault its own: the chain of one must not lose its kept state to a backup to another.
             Job = request.Job ?? $"vault-{vault.Config.Id[..DigitsOfVault]}",
@@ -41,10 +42,21 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
             Audit = request.ReadAll,
             FreezeNotes = request.FreezeNotes,
             Image = new() { Progress = request.Progress, OnCheckpoint = request.OnCheckpoint },
-        }, cancellationToken);
-        Warn(request, path, result);
+        };
+        List<(string Path, VolumeBackupResult Result)> files = [];
+        foreach (var (file, disk) in chain)
+        {
+            // A checkpoint is of the image itself. An unchanged backing file is not read again anyway.
+            var (earlier, own) = file == path ? (image, options) : (await EarlierAsync(parent, file, cancellationToken), options with { Resume = null, Image = new() });
+            own = own with { Disk = disk == ImageDescription.Unknown ? null : disk };
+            files.Add((file, await new VolumeBackup(vault, vault, time).RunAsync(file, earlier, own, cancellationToken)));
+            Warn(request, file, files[^1].Result);
+        }
 
-        var root = await ImagePlace.SaveAsync(vault, path, result.Tree, cancellationToken);
+        var result = files.Any(file => file.Result.Consistency == SnapshotConsistency.Live) ? files[0].Result with { Consistency = SnapshotConsistency.Live } : files[0].Result;
+        result = result with { BackingFiles = files[1..] };
+
+        var root = await ImagePlace.SaveAsync(vault, [.. files.Select(file => (file.Path, file.Result.Tree))], cancellationToken);
         var snapshot = NewSnapshot.Of(request.Time ?? begun, root, parent) with
         {
             Paths = [path],
@@ -55,7 +67,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
             {
                 Type = image is null || result is { Image: not null, MapReason: not null } ? SnapshotType.Full : SnapshotType.Incremental,
                 Consistency = result.Consistency,
-                DeltaBytes = result.Image?.NewBytes ?? 0,
+                DeltaBytes = result.NewBytes,
                 UsedBytes = result.UsedBytes ?? parent?.Facts.UsedBytes,
                 Node = HostName.Current,
                 Volumes = [volume],
@@ -93,6 +105,18 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         }
     }
 
+    private async Task<StoredImage?> EarlierAsync(Snapshot? parent, string backingFile, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return parent is null ? null : await ImagePlace.FindAsync(vault, parent.Tree, backingFile, cancellationToken);
+        }
+        catch (HoldfastException unusable) when (unusable.Kind != ErrorKind.Unavailable)
+        {
+            return null; // All of it is read.
+        }
+    }
+
     private static void Warn(VolumeSnapshotRequest request, string path, VolumeBackupResult result)
     {
         if (result.Consistency == SnapshotConsistency.Live)
@@ -115,7 +139,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         {
             BackupStart = begun, BackupEnd = time.GetLocalNow(),
             FilesNew = parent is null ? 1 : 0, FilesChanged = parent is not null && !isSame ? 1 : 0, FilesUnmodified = parent is not null && isSame ? 1 : 0,
-            DataAdded = result.Image?.NewBytes ?? 0, DataAddedPacked = result.Image?.AddedBytes ?? 0, TotalFilesProcessed = 1, TotalBytesProcessed = result.Info.Length,
+            DataAdded = result.NewBytes, DataAddedPacked = result.AddedBytes, TotalFilesProcessed = 1, TotalBytesProcessed = result.Info.Length,
         };
     }
 }

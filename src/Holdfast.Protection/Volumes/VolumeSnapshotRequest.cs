@@ -15,6 +15,15 @@ public sealed record VolumeSnapshotRequest
     /// <value>The default is null: as <see cref="VolumeIdentity"/> finds it out.</value>
     public string? Volume { get; init; }
 
+    /// <summary>Gets the file's format; null for the one that its name states.</summary>
+    public string? Format { get; init; }
+
+    /// <summary>Gets the sector size that the guest uses; null for the device's own.</summary>
+    public int? SectorSize { get; init; }
+
+    /// <summary>Gets the backing files that may be read, nearest first.</summary>
+    public IReadOnlyList<string> BackingFiles { get; init; } = [];
+
     /// <summary>Gets the machine, or the volume's name, to be recorded.</summary>
     public required string Host { get; init; }
 

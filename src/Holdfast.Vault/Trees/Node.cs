@@ -65,6 +65,9 @@ public sealed record Node
     /// <summary>Gets what went wrong when it was saved; empty mostly.</summary>
     public string Error { get; init; } = "";
 
+    /// <summary>Gets whether it is only a name, and <see cref="Error"/> says why.</summary>
+    public bool IsUnreadable => this is { Error.Length: > 0, Content: null, Subtree: null };
+
     /// <summary>Gets the type's text when it is <see cref="NodeType.Unknown"/>.</summary>
     internal string? UnknownType { get; init; }
 

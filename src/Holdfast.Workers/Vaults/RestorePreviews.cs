@@ -42,7 +42,7 @@ internal static class RestorePreviews
         {
             Target = request.Target,
             Includes = request.Includes,
-            Inside = request.Inside,
+            Inside = InsideImage.If(request.Inside, request.InsideOptions),
             ConfirmOverwrite = (_, _) => Task.CompletedTask,
             DryRun = action =>
                 actions.Add(

@@ -14,13 +14,13 @@ namespace Holdfast.Workers.Vaults;
 internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn, TimeProvider time)
 {
     /// <param name="directory">Null for the choice's own path; without one, the whole snapshot is listed.</param>
-    /// <param name="inside">Whether to list the file systems inside an image.</param>
+    /// <param name="inside">Set to list the file systems inside an image. Some entries may be unreadable.</param>
     public async IAsyncEnumerable<FoundNode> ListAsync(
         SnapshotChoice choice,
         SnapshotFilter filter,
         string? directory,
         bool recursive,
-        bool inside,
+        InsideImage? inside,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -32,9 +32,10 @@ internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn
             cancellationToken
         );
         var path = directory ?? choice.Path;
-        await using var image = inside
-            ? await OpenedImage.OpenAsync(vault, snapshot, path, warn, time, cancellationToken)
-            : null;
+        await using var image = inside is null
+            ? null
+            : await inside.OpenAsync(vault, snapshot, [InsideImage.Rooted(path)], warn, time, cancellationToken);
+        path = image is null ? path : await image.ResolveAsync(path, cancellationToken);
         var files = image is null ? null : ImageFileTree.ForListing(image);
         var (source, root) = (files ?? (IBlobSource)vault, files?.Root ?? snapshot.Tree);
         var node = await TreePath.FindAsync(source, root, path, cancellationToken);

@@ -29,7 +29,7 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         snapshot = VmSnapshot.SelectDisk(snapshot, choice.Path);
 
         var meter = new ImageMeter(request.Target, time);
-        request = request with { Progress = meter };
+        request = request with { Progress = meter, Warn = report.Warn };
         var machine = snapshot.Facts.IsMachine
             ? await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken)
             : null;
@@ -39,7 +39,7 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         var result = await report.WhileAsync(
             () =>
                 disk is null
-                    ? ImageExport.RunAsync(vault, snapshot, request, cancellationToken)
+                    ? ImageExport.RunAsync(vault, snapshot, request, time, cancellationToken)
                     : ImageExport.RunAsync(disk, request, cancellationToken),
             () => meter.Read() is var converted && (disk is null || converted.BytesDone > 0) ? converted : disk.Progress
         );

@@ -2,7 +2,6 @@ using Holdfast.Blocks.ImageFiles;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
-using Holdfast.Protection.Images;
 using Holdfast.Protection.Reporting;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
@@ -26,7 +25,9 @@ internal sealed class SnapshotRestore(
 {
     public Snapshot Snapshot => snapshot;
 
-    private string RepairNote =>
+    private string RepairNote => RepairNoteOf(snapshot);
+
+    public static string RepairNoteOf(Snapshot snapshot) =>
         snapshot.HasTag(ReservedTags.Repaired) ? "; the snapshot was repaired and lacks data" : "";
 
     /// <summary>Finds the snapshot, and warns if it is incomplete.</summary>
@@ -51,85 +52,52 @@ internal sealed class SnapshotRestore(
     }
 
     public async Task<RestoreOutcome> RunAsync(SnapshotRestoreOptions options, CancellationToken cancellationToken) =>
-        options.Inside ? await RestoreInsideAsync(options, cancellationToken)
+        options.Inside is { } inside ? await RestoreInsideAsync(inside, options, cancellationToken)
         :
         // A directory in an image snapshot selects the files that the image consists of.
         directory.Length == 0
         && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
-            ? await RestoreImageAsync(image, options, cancellationToken)
-        : await RestoreFilesAsync(options, inside: null, cancellationToken);
+            ? await new ImageSnapshotRestore(vault, snapshot, report, time).RunAsync(image, options, cancellationToken)
+        : await RestoreFilesAsync(options, directory, inside: null, cancellationToken);
 
     private async Task<RestoreOutcome> RestoreInsideAsync(
+        InsideImage inside,
         SnapshotRestoreOptions options,
         CancellationToken cancellationToken
     )
     {
         if (options.ConfirmDelete is not null)
             throw new UsageException("invalid", "--delete cannot be combined with --inside.", "Remove --delete.");
-        await using var image = await OpenedImage.OpenAsync(
-            vault,
-            snapshot,
-            directory,
-            report.Warn,
-            time,
-            cancellationToken
-        );
-        var files = ImageFileTree.ForRestore(image, directory, options.Selection, report.Warn);
-        return await RestoreFilesAsync(options, files, cancellationToken);
-    }
+        string[] includes = [.. options.Includes, .. options.IncludesIgnoringCase];
+        var paths = directory.Trim('/').Length > 0 || includes.Length == 0 ? [InsideImage.Rooted(directory)] : includes;
+        await using var image = await inside.OpenAsync(vault, snapshot, paths, report.Warn, time, cancellationToken);
+        var top = await image.ResolveAsync(directory, cancellationToken);
+        if (top.Length == 0)
+        {
+            options = options with
+            {
+                Includes = await NormalizeAsync(options.Includes),
+                IncludesIgnoringCase = await NormalizeAsync(options.IncludesIgnoringCase),
+            };
+            foreach (var pattern in options.Excludes.Concat(options.ExcludesIgnoringCase))
+            {
+                if (await image.IsOutsideAsync(pattern, cancellationToken))
+                    report.Warn(
+                        NameText.ForPeople($"'{pattern}' excludes nothing. Begin it with its volume, such as /p1.")
+                    );
+            }
+        }
 
-    private async Task<RestoreOutcome> RestoreImageAsync(
-        StoredImage image,
-        SnapshotRestoreOptions options,
-        CancellationToken cancellationToken
-    )
-    {
-        if (options.FileOption() is { } option)
-            throw new UsageException(
-                "image-option",
-                $"Snapshot {snapshot.ShortId} is a volume image, so {option} does not apply.",
-                "Remove the option."
-            );
-        var (target, source, started) = (options.Target, snapshot.Paths[0], time.GetTimestamp());
-        Utf8Values.RequireUtf8(target, "--target");
-        if (target.EndsWith('/'))
-            Directory.CreateDirectory(target);
-        if (Directory.Exists(target))
-            target = Path.Join(target, Path.GetFileName(source));
+        var files = ImageFileTree.ForRestore(image, top, options.Selection, options.Verify);
+        return await RestoreFilesAsync(options, top, files, cancellationToken);
 
-        await options.ConfirmOverwrite(target == source, () => Task.FromResult(Path.Exists(target) ? target : null));
-        var meter = new ImageMeter(target, time);
-        var result = await report.WhileAsync(
-            () => new VolumeRestore(vault).RunAsync(image, target, options.Verify, meter, cancellationToken),
-            meter.Read
-        );
-
-        var (length, elapsed) = (image.Layout.Length, time.GetElapsedTime(started));
-        List<string> summary =
-        [
-            $"Restored the image of {source} ({SizeText.Format(length)}) from snapshot {snapshot.ShortId} to {target} in {Format(elapsed)}{RepairNote}",
-            $"Written: {SizeText.Format(result.WrittenBytes)}; zeroed: {SizeText.Format(result.ClearedBytes)}; unchanged: {SizeText.Format(result.KeptBytes)}.",
-        ];
-        if (options.Verify)
-            summary.Add($"Verified the whole image{RepairNote}.");
-        return new(
-            summary,
-            Image: new(
-                "summary",
-                snapshot.Id,
-                target,
-                length,
-                result.WrittenBytes,
-                result.ClearedBytes,
-                result.KeptBytes,
-                options.Verify,
-                elapsed.TotalSeconds
-            )
-        );
+        Task<string[]> NormalizeAsync(IEnumerable<string> patterns) =>
+            Task.WhenAll(patterns.Select(pattern => image.NormalizePatternAsync(pattern, cancellationToken)));
     }
 
     private async Task<RestoreOutcome> RestoreFilesAsync(
         SnapshotRestoreOptions options,
+        string directory,
         ImageFileTree? inside,
         CancellationToken cancellationToken
     )
@@ -137,14 +105,13 @@ internal sealed class SnapshotRestore(
         TreeRestore NewRestore() => inside is null ? new(vault, time) : new(inside, time);
 
         FileIssue? firstIssue = null;
+        var (source, root) = (inside ?? (IBlobSource)vault, inside?.Root ?? snapshot.Tree);
         var request = new RestoreRequest
         {
-            Tree = await TreeRestore.FindAsync(
-                inside ?? (IBlobSource)vault,
-                inside?.Root ?? snapshot.Tree,
-                directory,
-                cancellationToken
-            ),
+            Tree = await TreeRestore.FindAsync(source, root, directory, cancellationToken),
+            TargetAccess = BytePaths.IsDirectory(options.Target)
+                ? null
+                : await TargetAccess.FindAsync(source, root, directory, cancellationToken),
             Target = options.Target,
             SourceDirectories = inside is not null
                 ? new HashSet<string>()
@@ -179,7 +146,7 @@ internal sealed class SnapshotRestore(
 
         var (restore, started) = (NewRestore(), time.GetTimestamp());
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
-        ReportUnmatched(report.Warn, snapshot, request, result, options.Inside ? " --inside" : "");
+        ReportUnmatched(report.Warn, snapshot, request, result, inside is null ? "" : " --inside");
         var relative =
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
@@ -270,7 +237,7 @@ internal sealed class SnapshotRestore(
             yield return $"Verified {Plural.Of(result.VerifiedFiles, "file")}{RepairNote}.";
     }
 
-    private static string Format(TimeSpan elapsed) =>
+    internal static string Format(TimeSpan elapsed) =>
         elapsed.ToString(@"h\:mm\:ss\.f", System.Globalization.CultureInfo.InvariantCulture);
 
     /// <summary>Describes the files that a mode skips, for the summary.</summary>

@@ -19,8 +19,8 @@ internal sealed record SnapshotRestoreOptions
     public bool NoSparse { get; init; }
     public OverwriteMode Overwrite { get; init; }
 
-    /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
-    public bool Inside { get; init; }
+    /// <summary>Gets how to restore the files inside an image; null to restore the image.</summary>
+    public InsideImage? Inside { get; init; }
 
     public RestoreSelection Selection =>
         new()

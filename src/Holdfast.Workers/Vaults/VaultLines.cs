@@ -71,7 +71,8 @@ internal static class VaultLines
             found.Node.ModifiedAt.ToDateTimeOffset(),
             found.Node.LinkTarget.Length == 0 ? null : ByteText.ToPrintable(found.Node.LinkTarget),
             snapshot?.Id,
-            snapshot?.Facts.Consistency.ToName()
+            snapshot?.Facts.Consistency.ToName(),
+            found.Node.IsUnreadable ? found.Node.Error : null
         );
 
     public static DifferenceLine ToLine(this Difference difference) =>

@@ -98,7 +98,16 @@ internal static class VaultListings
         var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
         var (choice, filter) = (SnapshotChoice.Parse(request.Snapshot), SnapshotSelection.Any(context.Time));
         var lines = new ResultList<NodeLine>(line => line.Path);
-        await foreach (var found in browser.ListAsync(choice, filter, request.Path, false, request.Inside, stop))
+        await foreach (
+            var found in browser.ListAsync(
+                choice,
+                filter,
+                request.Path,
+                false,
+                InsideImage.If(request.Inside, request.InsideOptions),
+                stop
+            )
+        )
             lines.Add(found.ToLine());
         return lines.ToArray();
     }

@@ -18,11 +18,13 @@ internal static class ExportCommand
         };
         var format = new Option<string>("--format")
         {
-            Description = "The file's format: raw, qcow2 (QEMU), vhdx (Hyper-V) or vmdk (VMware, VirtualBox).",
-            HelpName = "raw|qcow2|vhdx|vmdk",
+            Description =
+                "The file's format: raw, qcow2 (QEMU), vhdx (Hyper-V), vmdk (VMware Workstation, VirtualBox) or vmdk-stream (ESXi).",
+            HelpName = string.Join('|', ImageFormats.Exported),
             Required = true,
         };
-        format.AcceptOnlyFromAmong("raw", "qcow2", "vhdx", "vmdk");
+        format.AcceptOnlyFromAmong([.. ImageFormats.Exported]);
+        var image = new ImageFormatOptions();
         var target = new Option<string>("--target", "-t")
         {
             Description = "The file to create. It appears only when it is complete.",
@@ -42,7 +44,7 @@ internal static class ExportCommand
             overwrite,
         };
         return filter
-            .AddTo(access.AddTo(verb))
+            .AddTo(access.AddTo(image.AddTo(verb)))
             .Does(
                 async (run, cancellationToken) =>
                 {
@@ -60,7 +62,7 @@ internal static class ExportCommand
                     ).RunAsync(
                         SnapshotChoice.Parse(run.Get(name)),
                         filter.Read(run),
-                        new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)),
+                        new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)) { Image = image.Read(run) },
                         cancellationToken
                     );
                     run.Report.Result(summary, ExportJson.Default.ExportSummary, _ =>

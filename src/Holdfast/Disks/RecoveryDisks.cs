@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Recoveries;
@@ -24,6 +25,7 @@ internal sealed class RecoveryDisks : IAsyncDisposable
     public static async Task<RecoveryDisks> OpenAsync(
         Invocation run,
         RecoverySession session,
+        ImageOptions image,
         CancellationToken cancellationToken
     )
     {
@@ -44,7 +46,9 @@ internal sealed class RecoveryDisks : IAsyncDisposable
                         files,
                         session.Problems,
                         disks._time,
-                        cancellationToken
+                        cancellationToken,
+                        image,
+                        run.Report.Warn
                     )
                 );
             }

@@ -13,10 +13,16 @@ namespace Holdfast.Cli.InstantRestores;
 internal static class BackgroundServer
 {
     private const string Variable = "HOLDFAST_DETACH";
+    private const string ServiceVariable = "HOLDFAST_IS_SERVICE";
     private const string ReadyLine = "\0";
 
     /// <summary>Returns what detaches this process if it is the server, and otherwise null.</summary>
     public static Daemon? Current(Invocation run) => run.Surroundings.Environment(Variable) == "1" ? new() : null;
+
+    /// <summary>Tells whether systemd started the command itself, and not a shell that it once started.</summary>
+    public static bool IsService(Invocation run) =>
+        run.Surroundings.Environment(ServiceVariable) == "1"
+        || run.Surroundings.Environment("SYSTEMD_EXEC_PID") == $"{Environment.ProcessId}";
 
     public static void Detach(Invocation run, Daemon daemon, string logPath)
     {
@@ -32,6 +38,7 @@ internal static class BackgroundServer
         var logins = run.Surroundings.Logins;
         var environment = LoginInput.EnvironmentFor(logins);
         environment[Variable] = "1";
+        environment[ServiceVariable] = IsService(run) ? "1" : null;
         var spec = new ProcessSpec(Environment.ProcessPath!, [.. arguments]) { Environment = environment };
 
         // It is not disposed, which would kill it.

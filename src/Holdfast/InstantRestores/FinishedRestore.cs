@@ -3,6 +3,7 @@ using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Locks;
 
 namespace Holdfast.Cli.InstantRestores;
@@ -37,7 +38,7 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
         requireSame(record);
         if (!directory.IsUnpinned)
             await TryUnpinAsync(run, record.Id, UnpinAsync);
-        directory.Finish();
+        directory.Finish(run.Report.Warn);
         RecoveryLocations.DeleteLog(run, record.Id);
         return record;
 
@@ -49,12 +50,15 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
     }
 
     /// <summary>
-    /// Fails if <c>latest</c> is now another snapshot. A supervisor repeats its command at every start, and a
-    /// database's command is repeated for its start command, so those only get a warning.
+    /// Fails unless the target still holds what the command asks for. A supervisor repeats its command at every start,
+    /// and a database's command is repeated for its start command, so for those the files may have changed.
     /// </summary>
-    public async Task CheckLatestAsync(InstantRecord record, CancellationToken cancellationToken)
+    public async Task CheckRepeatAsync(InstantRecord record, CancellationToken cancellationToken)
     {
-        if (!request.WantsLatest || request.Foreground || record.Database is not null)
+        if (directory.IsEmptied(record))
+            throw Changed(record, "none of the restored files is left");
+        var mayHaveChanged = request.IsSupervised || request.FindDifferenceAsync is null;
+        if (request.Foreground || record.Database is not null || (mayHaveChanged && !request.WantsLatest))
         {
             WarnOfNewerBackups(record);
             return;
@@ -66,16 +70,24 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
             SnapshotNames = request.SnapshotNames,
             Filter = request.Filter,
         };
-        var latest = (await RecoverySnapshots.ChooseAsync(run, vault.Repository, choice, cancellationToken))[0];
-        if (latest.Id == record.Snapshot || latest.LastingId == record.Snapshot)
-            return;
-        throw new HoldfastException(
-            ErrorKind.Conflict,
-            "restore.not-latest",
-            $"{directory.Target} holds a finished restore of snapshot {record.Snapshot[..8]}, "
-                + $"but the latest snapshot is {latest.ShortId}. Nothing was restored.",
-            "Choose another directory, or restore without --instant."
-        );
+        var wanted = (await RecoverySnapshots.ChooseAsync(run, vault.Repository, choice, cancellationToken))[0];
+        if (request.WantsLatest && wanted.Id != record.Snapshot && wanted.LastingId != record.Snapshot)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.not-latest",
+                $"{directory.Target} holds a finished restore of snapshot {record.Snapshot[..8]}, "
+                    + $"but the latest snapshot is {wanted.ShortId}. Nothing was restored.",
+                "Choose another directory, or restore without --instant."
+            );
+        }
+
+        if (
+            !mayHaveChanged
+            && await request.FindDifferenceAsync!(await vault.LockedAsync(cancellationToken), wanted, cancellationToken)
+                is { } path
+        )
+            throw Changed(record, NameText.ForPeople($"'{path.TrimStart('/')}' has since been changed or deleted"));
     }
 
     public void WarnOfNewerBackups(InstantRecord record)
@@ -133,6 +145,14 @@ internal sealed class FinishedRestore(Invocation run, InstantRestoreRequest requ
                 );
         }
     }
+
+    private HoldfastException Changed(InstantRecord record, string how) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.target-not-empty",
+            $"{directory.Target} holds a finished restore of snapshot {record.Snapshot[..8]}, but {how}. Nothing was restored.",
+            "Empty the directory, also of hidden files, choose another one, or restore without --instant."
+        );
 
     private void PrintReady(RecoveryStatus status)
     {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Blocks.Hydration;
+using Holdfast.Blocks.Mounts;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Contracts.Formatting;
@@ -35,6 +36,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
                 "Use sudo, or restore without --instant."
             );
         Utf8Values.RequireUtf8(request.Target, "--target");
+        request = request with { IsSupervised = request.Foreground || BackgroundServer.IsService(run) };
         var daemon = request.Foreground ? null : BackgroundServer.Current(run);
         if (!request.Foreground && daemon is null)
             return await BackgroundServer.StartAsync(run, cancellationToken);
@@ -77,7 +79,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
         }
         else if (_directory.FindFinished() is { } record && IsSame(record))
         {
-            await finished.CheckLatestAsync(record, cancellationToken);
+            await finished.CheckRepeatAsync(record, cancellationToken);
             await finished.ServeAsync(record, cancellationToken);
         }
         else
@@ -92,7 +94,13 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
         if (!_directory.IsBuilt)
             _directory.RequireEmpty();
         else if (_directory.Record is { } record)
+        {
             RequireSame(record);
+            _directory.RequireNothingToHide();
+        }
+
+        if (MountPoint.WarnOfWorkingDirectory(_directory.Target) is { } warning)
+            run.Report.Warn(warning);
         try
         {
             _created.Create(_directory.Target);
@@ -139,7 +147,7 @@ internal sealed class InstantRestore(Invocation run, InstantRestoreRequest reque
         }
 
         if (_directory.IsHydrated)
-            _directory.Finish();
+            _directory.Finish(run.Report.Warn);
         else if (!session.IsDiscarding)
             run.Report.Warn(
                 $"Hydration is incomplete. {_directory.Target} is unusable until you run the command again."

@@ -12,6 +12,9 @@ internal sealed record InstantRestoreRequest(string Target, VaultAccess Access)
 {
     public bool Foreground { get; init; }
 
+    /// <summary>Gets whether a role or systemd runs the command, and so repeats it at every start.</summary>
+    public bool IsSupervised { get; init; }
+
     /// <inheritdoc cref="RecoveryRequest.Name"/>
     public string? Name { get; init; }
 
@@ -34,6 +37,9 @@ internal sealed record InstantRestoreRequest(string Target, VaultAccess Access)
 
     /// <summary>Gets what fills a new skeleton. It runs again if it was interrupted, but never after a mount.</summary>
     public required Func<RecoverySession, Skeleton, CancellationToken, Task> BuildAsync { get; init; }
+
+    /// <summary>Gets what finds a file that a finished target lacks, or has changed. Null for a database.</summary>
+    public Func<VaultRepository, Snapshot, CancellationToken, Task<string?>>? FindDifferenceAsync { get; init; }
 
     /// <summary>Gets what prints the ready line on every start, instead of the default one.</summary>
     public Action<RecoveryStatus>? PrintReady { get; init; }

@@ -59,13 +59,15 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
         };
         var directory = SnapshotChoice.Parse(snapshot).Path;
         var choices = Choosing.SelectMany(option => Values(option).Select(value => $"{option}={value}"));
+        var restore = new InstantTreeRestore(run, directory, selection);
         return new(target, access)
         {
             SnapshotNames = [snapshot],
             WantsLatest = SnapshotChoice.Parse(snapshot).IsLatest,
             Filter = filter,
             Identity = string.Join('\0', ["files", directory.Trim('/'), .. choices]),
-            BuildAsync = new InstantTreeRestore(run, directory, selection).BuildAsync,
+            BuildAsync = restore.BuildAsync,
+            FindDifferenceAsync = (vault, found, token) => restore.FindDifferenceAsync(vault, found, target, token),
         };
 
         string[] Values(string option) =>
@@ -94,6 +96,30 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
         return await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
     }
 
+    // A file whose size and modification time match is not read.
+    private async Task<string?> FindDifferenceAsync(
+        VaultRepository vault,
+        Snapshot snapshot,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        string? first = null;
+        var request = new RestoreRequest
+        {
+            Tree = await FindTreeAsync(vault, snapshot, directory, cancellationToken),
+            Target = target,
+            Selection = selection,
+            DryRun = true,
+            Overwrite = OverwriteMode.IfChanged,
+            OnAction = action =>
+                first ??= action.Kind is RestoreActionKind.Create or RestoreActionKind.Update ? action.Path : null,
+            OnIssue = issue => first ??= issue.Path,
+        };
+        await new TreeRestore(vault, run.Surroundings.Time).RunAsync(request, cancellationToken);
+        return first;
+    }
+
     private async Task BuildAsync(RecoverySession session, Skeleton skeleton, CancellationToken cancellationToken)
     {
         var snapshot = session.Snapshots[0];
@@ -102,6 +128,9 @@ internal sealed class InstantTreeRestore(Invocation run, string directory, Resto
         {
             Tree = await FindTreeAsync(session.Source.Vault, snapshot, directory, cancellationToken),
             Target = skeleton.Root,
+            TargetAccess = skeleton.IsTargetNew
+                ? await TargetAccess.FindAsync(session.Source.Vault, snapshot.Tree, directory, cancellationToken)
+                : null,
             Selection = selection,
             OnIssue = issue =>
             {

@@ -58,7 +58,9 @@ internal sealed class MountedRestore(
                 server.Unmounted,
                 Task.Delay(Timeout.InfiniteTimeSpan, run.Surroundings.Time, session.Stopping)
             );
-            await server.UnmountAsync();
+            // A role's stop has a time limit, after which this process is killed.
+            var isInRole = run.Surroundings.Environment("HOLDFAST_UNIT") is { Length: > 0 };
+            await server.UnmountAsync(waitsForContainers: !isInRole, run.Report.Warn);
         }
         finally
         {

@@ -16,6 +16,7 @@ internal sealed class IscsiServeCommand
     private readonly VaultAccess _vault = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _filter = new();
     private readonly IscsiAccessOptions _access = new();
+    private readonly ImageFormatOptions _format = new("For snapshots: ");
     private readonly Argument<string[]> _snapshots = SnapshotChoiceOptions.Several();
     private readonly Option<string[]> _images = Arguments.Repeated(
         "--image",
@@ -52,7 +53,7 @@ internal sealed class IscsiServeCommand
             _name,
             _writeThrough,
         };
-        return _filter.AddTo(_vault.AddTo(_access.AddTo(verb))).Does(RunAsync);
+        return _filter.AddTo(_vault.AddTo(_access.AddTo(_format.AddTo(verb)))).Does(RunAsync);
     }
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
@@ -66,7 +67,7 @@ internal sealed class IscsiServeCommand
             foreach (var path in paths)
                 images.Add(FileBlockDevice.Open(path, session.Problems, time));
             ImageList.Ensure(session.State.DataPath, paths);
-            await using var disks = await RecoveryDisks.OpenAsync(run, session, cancellationToken);
+            await using var disks = await RecoveryDisks.OpenAsync(run, session, _format.Read(run), cancellationToken);
             var target = new ScsiTarget(
                 [.. disks.Disks, .. images],
                 new(session.State.Record!.Id, session.State.DataPath, session.Problems)
@@ -103,6 +104,12 @@ internal sealed class IscsiServeCommand
             );
         }
 
+        if (snapshots.Length == 0 && Array.Find(_format.All, run.Has) is { } option)
+            throw new UsageException(
+                "invalid",
+                $"{option.Name} applies only to snapshots.",
+                "--image serves a raw disk with sectors of 512 bytes."
+            );
         if (images.Append(run.Get(_state)).Any(path => path.Length == 0))
             throw new UsageException("path-empty", "--image and --state cannot be empty.");
         return new(RecoveryKind.Iscsi, run.Get(_state))

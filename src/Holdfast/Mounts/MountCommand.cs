@@ -19,7 +19,7 @@ internal static class MountCommand
             "Mount only this snapshot, and pin it instead of locking the vault. Append :DIR for one directory.",
             "SNAPSHOT"
         );
-        var inside = InsideOption.Create();
+        var inside = new InsideImageOptions(formatNeedsInside: false);
         var state = Arguments.Text(
             "--state",
             "Keep the pin and the choice of snapshot in this directory, for the next run.",
@@ -39,29 +39,36 @@ internal static class MountCommand
         {
             directory,
             snapshot,
-            inside,
             state,
             name,
             allowOther,
         };
-        return filter.AddTo(access.AddTo(verb)).Does(RunAsync);
+        return filter.AddTo(access.AddTo(inside.AddTo(verb))).Does(RunAsync);
 
         async Task RunAsync(Invocation run, CancellationToken cancellationToken)
         {
-            if (run.Get(snapshot) is null && new Option[] { inside, state, name }.FirstOrDefault(run.Has) is { } option)
+            if (
+                run.Get(snapshot) is null
+                && ((Option[])[inside.Inside, state, name, .. inside.Format.All]).FirstOrDefault(run.Has) is { } option
+            )
                 throw new UsageException("invalid", $"{option.Name} needs --snapshot.", "Add --snapshot ID.");
             if (run.Get(state) is "")
                 throw new UsageException("invalid", "--state cannot be empty.", "Name a directory.");
             Utf8Values.RequireUtf8(run.Get(directory), "DIR");
 
-            var mount = new MountRun(run, access, filter) { AllowOther = run.Get(allowOther) };
+            var mount = new MountRun(run, access, filter)
+            {
+                AllowOther = run.Get(allowOther),
+                Image = inside.Format.Read(run),
+            };
+            var insideImage = inside.Read(run);
             try
             {
                 var path = await mount.PrepareAsync(run.Get(directory), run.Get(state), cancellationToken);
                 if (run.Get(snapshot) is { } chosen)
                     await mount.ServeSnapshotAsync(
                         path,
-                        new(chosen, run.Get(inside), run.Get(state), run.Get(name)),
+                        new(chosen, insideImage, run.Get(state), run.Get(name)),
                         cancellationToken
                     );
                 else

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.ImageFiles;
 using Holdfast.Blocks.Mounts;
 using Holdfast.Blocks.State;
@@ -14,7 +15,7 @@ using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Mounts;
 
-internal sealed record SnapshotMountOptions(string Snapshot, bool Inside, string? State, string? Name);
+internal sealed record SnapshotMountOptions(string Snapshot, InsideImage? Inside, string? State, string? Name);
 
 /// <summary>One run of <c>holdfast mount</c>. It ends on a signal, or when someone unmounts the directory.</summary>
 internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoiceOptions filter)
@@ -24,6 +25,10 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
     private static readonly TimeSpan UnlockLimit = TimeSpan.FromSeconds(5);
 
     public bool AllowOther { get; init; }
+
+    public ImageOptions Image { get; init; } = ImageOptions.Recorded;
+
+    private MountOptions Options => new(AllowOther, Image, run.Report.Warn);
 
     private TimeProvider Time => run.Surroundings.Time;
 
@@ -39,6 +44,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
 
     public async Task ServeVaultAsync(string path, CancellationToken cancellationToken)
     {
+        access.Connection.WaitsForDirectory = true;
         var opened = await access.OpenAsync(run, cancellationToken);
         try
         {
@@ -57,7 +63,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
         {
             Name = options.Name,
             Access = access,
-            SnapshotNames = [options.Snapshot],
+            SnapshotNames = [options.Snapshot, .. options.Inside?.Options.With ?? []],
             Filter = filter.Read(run),
         };
         await using var session = await RecoverySession.OpenAsync(run, request, cancellationToken);
@@ -68,7 +74,9 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
             MountPoint.RequireEmpty(path);
             var directory = SnapshotChoice.Parse(options.Snapshot).Path;
             await (
-                options.Inside ? ServeInsideAsync(session, path, directory) : ServeFilesAsync(session, path, directory)
+                options.Inside is { } inside
+                    ? ServeInsideAsync(session, inside, path, directory)
+                    : ServeFilesAsync(session, path, directory)
             );
         }
         finally
@@ -94,8 +102,8 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
     {
         var problems = new ProblemLog(Time, run.Report.Warn);
         MountPoint.RequireEmpty(path); // Again: the cache may have been created there.
-        var mounts = new VaultMounts(new(vault, problems), problems, AllowOther);
-        await using var mount = await mounts.MountVaultAsync(path, () => filter.Read(run), Time, cancellationToken);
+        var mounts = new VaultMounts(new(vault, problems), problems, Options, Time);
+        await using var mount = await mounts.MountVaultAsync(path, () => filter.Read(run), cancellationToken);
         if (run.Json)
             run.Report.JsonLine(
                 new(RecoveryKind.Mount, vault.Backend.Location, path),
@@ -108,34 +116,84 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
 
     private async Task ServeFilesAsync(RecoverySession session, string path, string directory)
     {
-        var mounts = new VaultMounts(session.Source, session.Problems, AllowOther);
+        var mounts = new VaultMounts(session.Source, session.Problems, Options, Time);
         await using var mount = await mounts.MountSnapshotAsync(
             path,
             session.Snapshots[0],
             directory,
             session.Stopping
         );
-        Announce(session, path);
-        await UnmountWhenStoppedAsync(mount, session.Stopping);
+        await ServeAsync(session, mount, session.Stopping);
     }
 
-    private async Task ServeInsideAsync(RecoverySession session, string path, string partition)
+    private async Task ServeAsync(RecoverySession session, FuseMount mount, CancellationToken stop)
     {
+        session.BeforeStopAsync = async () =>
+        {
+            try
+            {
+                await mount.UnmountIfUnusedAsync(Time);
+            }
+            catch (FuseMountException error) when (error.IsBusy)
+            {
+                throw MountErrors.InUse(error);
+            }
+        };
+        Announce(session, mount.Path);
+        await UnmountWhenStoppedAsync(mount, stop);
+    }
+
+    private async Task ServeInsideAsync(RecoverySession session, InsideImage inside, string path, string directory)
+    {
+        if (!Environment.IsPrivilegedProcess)
+            throw OpenedImage.NeedsRoot();
+
+        // The helper of a mount must not end with another command.
+        var request = inside.ToRequest(session.Snapshots, [InsideImage.Rooted(directory)]) with
+        {
+            SharesHelper = false,
+        };
         await using var image = await OpenedImage.OpenAsync(
             session.Source,
             session.Problems,
-            session.Snapshots[0],
-            partition,
+            request,
             run.Report.Warn,
             Time,
             session.Stopping
         );
+        if (image.Host is { } host)
+        {
+            await ServeHostMountsAsync(session, host, path, directory);
+            return;
+        }
+
+        var mounts = new VaultMounts(session.Source, session.Problems, Options, Time);
+        await using var mount = await mounts.MountInsideAsync(
+            path,
+            image,
+            session.Snapshots[0],
+            directory,
+            session.Stopping
+        );
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(session.Stopping);
+        var serving = ServeAsync(session, mount, stop.Token);
+        var hasFailed = await Task.WhenAny(serving, image.Lost) != serving;
+        await stop.CancelAsync();
+        await serving;
+        if (hasFailed)
+            throw OpenedImage.HelperEnded();
+    }
+
+    private async Task ServeHostMountsAsync(RecoverySession session, HostMounts image, string path, string partition)
+    {
+        foreach (var node in image.LeftOut)
+            run.Report.Warn(ImageNodes.LeftOut($"/{node.Name}", node));
         if (partition.Trim('/') is { Length: > 0 } name && !image.Partitions.Contains(name))
         {
             throw new UsageException(
                 "invalid",
                 $"'{partition}' is not a partition of the image.",
-                "With --inside, mount the whole snapshot or one partition, as in SNAPSHOT:/p2."
+                "With a host mount, mount the whole snapshot or one partition, as in SNAPSHOT:/p2."
             );
         }
 
@@ -148,6 +206,7 @@ internal sealed class MountRun(Invocation run, VaultAccess access, SnapshotChoic
         }
 
         await image.AttachAsync(path, AllowOther, session.Stopping);
+        session.BeforeStopAsync = image.RequireUnusedAsync;
         Announce(session, path);
         try
         {

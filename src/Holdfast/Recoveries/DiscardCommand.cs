@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
@@ -57,7 +58,14 @@ internal sealed class DiscardCommand
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
         var name = run.Get(_client.Name);
-        var list = await _client.ListAsync(run, cancellationToken);
+        var list = await _client.ListUntilAsync(
+            run,
+            found =>
+                found.Has(name)
+                || (name.Length > 0 && _client.FindRunningAt(found, name) is not null)
+                || StateDirectory.Exists(name),
+            cancellationToken
+        );
         var isPath =
             name.Contains('/', StringComparison.Ordinal)
             || (Directory.Exists(name) && !list.Recoveries.Any(one => name == one.Name || name == one.Role));

@@ -13,8 +13,10 @@ namespace Holdfast.Cli.Recoveries;
 internal sealed class RecoveryClient
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
 
     private readonly HashSet<string> _direct = [];
+    private readonly HashSet<string> _seenHere = [];
     private readonly Option<bool> _local = new("--local")
     {
         Description = "Use only this machine's control sockets, without the cluster.",
@@ -38,11 +40,15 @@ internal sealed class RecoveryClient
     /// <summary>Whether a listed recovery is reached without the agent.</summary>
     public bool IsDirect(RecoveryInfo recovery) => _direct.Contains(recovery.Id);
 
+    /// <summary>Whether a recovery has answered on a control socket of this machine.</summary>
+    public bool RanHere(RecoveryInfo recovery) => recovery.Status is { } status && _seenHere.Contains(status.Id);
+
     public async Task<RecoveryList> ListAsync(Invocation run, CancellationToken cancellationToken)
     {
         // The agent is asked last, so that it also lists a recovery that has just started.
         var survey = await RecoveryLocations.Control(run).SurveyAsync(run.Surroundings.Time, cancellationToken);
         _runningHere = survey.Running;
+        _seenHere.UnionWith(survey.Running.Select(status => status.Id));
         var cluster = await ListClusterAsync(run, cancellationToken);
         var direct = survey
             .Running.Where(status => !cluster.Recoveries.Any(one => one.Status?.Id == status.Id || Runs(one, status)))
@@ -63,7 +69,24 @@ internal sealed class RecoveryClient
     }
 
     public async Task<RecoveryInfo> FindAsync(Invocation run, CancellationToken cancellationToken) =>
-        (await ListAsync(run, cancellationToken)).Find(run.Get(Name));
+        (await ListUntilAsync(run, list => list.Has(run.Get(Name)), cancellationToken)).Find(run.Get(Name));
+
+    /// <summary>Lists again while a recovery has not answered and may be the one that is wanted.</summary>
+    public async Task<RecoveryList> ListUntilAsync(
+        Invocation run,
+        Func<RecoveryList, bool> isFound,
+        CancellationToken cancellationToken
+    )
+    {
+        var start = run.Surroundings.Time.GetTimestamp();
+        while (true)
+        {
+            var list = await ListAsync(run, cancellationToken);
+            if (isFound(list) || !list.HasUnresponsive() || run.Surroundings.Time.GetElapsedTime(start) >= AnswerLimit)
+                return list;
+            await PauseAsync(run, cancellationToken);
+        }
+    }
 
     /// <summary>Finds a listed recovery by a directory of this machine; null if none runs there.</summary>
     public RecoveryInfo? FindRunningAt(RecoveryList list, string path)

@@ -164,6 +164,7 @@ internal sealed partial class RecoverySession : IAsyncDisposable
         }
 
         access.Locking(_run).RequireEnabled(); // A pin that is written beside a prune protects nothing.
+        access.Connection.WaitsForDirectory = true;
         _vault = await access.OpenAsync(_run, cancellationToken);
         var vault = _vault.Repository;
         _source = new(vault, Problems);

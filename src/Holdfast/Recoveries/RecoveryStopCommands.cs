@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Hydration;
 using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts;
@@ -28,6 +29,8 @@ internal static class RecoveryStopCommands
                     else
                         await run.Agent.CallAsync(RecoveryApi.Stop.At(recovery.Id), cancellationToken);
                     await WaitUntilStoppedAsync(run, client, recovery, cancellationToken);
+                    if (recovery is { Kind: RecoveryKind.InstantRestore, Role: null } && client.RanHere(recovery))
+                        RequireFinished(run, recovery);
                     var isKept = !client.IsDirect(recovery) || StateDirectory.Exists(recovery.StateDirectory);
                     var next =
                         recovery.Role is not null ? $" Start it again: holdfast recovery resume {recovery.Name}"
@@ -69,9 +72,9 @@ internal static class RecoveryStopCommands
         CancellationToken cancellationToken
     )
     {
-        var isDirect = client.IsDirect(recovery);
+        var isHere = client.IsDirect(recovery) || (recovery.Role is null && client.RanHere(recovery));
         var start = run.Surroundings.Time.GetTimestamp();
-        while (!await HasStoppedAsync() || (isDirect && IsLocked(recovery.StateDirectory)))
+        while (!await HasStoppedAsync() || (isHere && IsLocked(recovery.StateDirectory)))
         {
             if (run.Surroundings.Time.GetElapsedTime(start) >= StopLimit)
             {
@@ -94,13 +97,39 @@ internal static class RecoveryStopCommands
     {
         try
         {
-            await RecoveryLocations
+            var reply = await RecoveryLocations
                 .Control(run)
                 .SendAsync(recovery.Id, new RecoveryCommand.Shutdown(), cancellationToken);
+            foreach (
+                var problem in reply.Status?.Problems.Where(one => one.Code == InstantServer.ForeignFilesCode) ?? []
+            )
+                run.Report.Warn($"{problem.Message} [{problem.Code}]");
         }
         catch (HoldfastException error) when (error.Code is "recovery.not-running" or "recovery.command-failed")
         {
             // It ended before it could reply. The wait decides.
+        }
+    }
+
+    /// <summary>Repeats a finish that the server did not complete, so that its error is this command's.</summary>
+    private static void RequireFinished(Invocation run, RecoveryInfo recovery)
+    {
+        if (InstantDirectory.Find(recovery.StateDirectory) is not { IsHydrated: true } directory)
+            return;
+        try
+        {
+            using var state = StateDirectory.Open(directory.StatePath);
+            directory.Finish(run.Report.Warn);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "restore.write-failed",
+                $"{recovery.Name} has stopped, but its files are not in place in {directory.Target}: {error.Message.TrimEnd('.')}.",
+                "Fix the cause, and run the restore command again. The restored files are intact.",
+                error
+            );
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed class ConnectionOptions
     /// <summary>Occurs before each retry of an unreachable vault, with the error and the length of the pause.</summary>
     public event Action<HoldfastException, TimeSpan>? Waiting;
 
+    /// <summary>Gets or sets whether a vault in a directory is waited for like a server, once it has been opened.</summary>
+    public bool WaitsForDirectory { get; set; }
+
     public void AddTo(Command command)
     {
         foreach (var option in (ReadOnlySpan<Option>)[_authority, _upload, _download, _giveUpAfter, _cacheFolder, _noCache, _extended.Option]) command.Add(option);
@@ -50,6 +53,7 @@ internal sealed class ConnectionOptions
             Time = run.Surroundings.Time,
             Environment = VaultLogin.EnvironmentOf(logins, url, run.Surroundings.Environment),
             Retry = new() { GiveUpAfter = run.Get(_giveUpAfter) },
+            WaitsForDirectory = WaitsForDirectory,
             Waiting = (error, pause) =>
             {
                 notice.Tell(error, pause);

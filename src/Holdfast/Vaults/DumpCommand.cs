@@ -22,18 +22,24 @@ internal static class DumpCommand
         var file = new Argument<string>("FILE") { Description = "A file or directory; / for everything. A directory is written as a tar archive (extract with tar --xattrs --acls)." };
         var target = Arguments.Text("--target", "Write to this file instead of standard output.", "FILE");
         target.Aliases.Add("-t");
-        var inside = InsideOption.Create();
-        return filter.AddTo(access.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target, inside }))
+        var inside = new InsideImageOptions();
+        return filter.AddTo(access.AddTo(inside.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target })))
             .Does(async (run, cancellationToken) =>
             {
+                var insideImage = inside.Read(run);
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.LockedAsync(cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
                 RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
-                await using var image = run.Get(inside) ? await OpenedImage.OpenAsync(vault, snapshot, wanted, run.Report.Warn, run.Surroundings.Time, cancellationToken) : null;
-                var files = image is null ? null : ImageFileTree.ForDump(image, wanted);
+                await using var image = insideImage is null ? null : await insideImage.OpenAsync(vault, snapshot, [InsideImage.Rooted(wanted)], run.Report.Warn, run.Surroundings.Time, cancellationToken);
+                wanted = image is null ? wanted : await image.ResolveAsync(wanted, cancellationToken);
+                HashSet<string> leftOut = [];
+                var files = image is null ? null : ImageFileTree.ForDump(image, wanted, text =>
+                {
+                    if (leftOut.Add(text)) run.Report.Warn(text);
+                });
                 var (source, root) = (files ?? (IBlobSource)vault, files?.Root ?? snapshot.Tree);
                 var node = await TreePath.FindAsync(source, root, wanted, cancellationToken);
                 if (node is { Type: not (NodeType.File or NodeType.Directory) }) throw new HoldfastException(ErrorKind.Invalid, "dump.no-content", $"'{run.Get(file)}' is neither a file nor a directory.");
@@ -56,6 +62,8 @@ internal static class DumpCommand
                 {
                     throw new HoldfastException(ErrorKind.Unavailable, "output.not-written", $"'{name}' cannot be written: {full.Message.TrimEnd('.')}.", "The file is incomplete. Free some space, or choose another file.", full);
                 }
+
+                if (leftOut.Count > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The archive is incomplete. {leftOut.First()}", "Its other files are intact.");
             });
     }
 

@@ -24,13 +24,15 @@ internal static class ImageBackupStep
     private static void Summarise(Invocation run, Snapshot snapshot, VolumeBackupResult result, TimeSpan elapsed)
     {
         var isFull = snapshot.Facts.Type == SnapshotType.Full;
-        var (read, added, packed) = result.Image is { } image ? (image.ReadBytes, image.NewBytes, image.AddedBytes) : (0, 0, 0);
+        var (read, added, packed) = (result.ReadBytes, result.NewBytes, result.AddedBytes);
         var line = new ImageBackupSummaryLine(
             "summary", isFull ? "full" : "incremental", snapshot.Facts.Volumes[0], result.Info.Length, snapshot.Facts.UsedBytes, read, added, packed, result.HeldBy.ToString().ToLowerInvariant(), result.MapReason,
             elapsed.TotalSeconds, snapshot.Id, snapshot.Parent?.ToString());
         run.Report.Result(line, RunLinesJson.Default.ImageBackupSummaryLine, _ =>
         {
             run.Report.Info($"Image: {SizeText.Format(result.Info.Length)}, of which {SizeText.Format(snapshot.Facts.UsedBytes)} used; read: {SizeText.Format(read)}");
+            if (result.Info.Disk is { IsContainer: true, Format: var format }) run.Report.Info($"Format: {format}");
+            foreach (var (file, _) in result.BackingFiles) run.Report.Info($"Backing file: {run.Report.Name(file)}");
             if (snapshot.Parent is not null && isFull) run.Report.Info($"Everything was read: {result.MapReason}.");
             run.Report.Info(string.Create(CultureInfo.InvariantCulture, $"Added to the vault: {SizeText.Format(added)} ({SizeText.Format(packed)} stored) in {elapsed:h\\:mm\\:ss\\.f}"));
             run.Report.Info($"The snapshot {snapshot.ShortId} is saved.");

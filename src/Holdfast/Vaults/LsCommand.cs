@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Mounts;
 using Holdfast.Vault.Snapshots;
@@ -16,14 +17,19 @@ internal static class LsCommand
         var details = new Option<bool>("--long") { Description = "Show permissions, owner, size and modification time." };
         details.Aliases.Add("-l");
         var recursive = new Option<bool>("--recursive") { Description = "Include the subdirectories of DIR." };
-        var inside = InsideOption.Create();
-        return filter.AddTo(access.AddTo(new Verb("ls", "List the files in a snapshot.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive, inside }))
+        var inside = new InsideImageOptions();
+        return filter.AddTo(access.AddTo(inside.AddTo(new Verb("ls", "List the files in a snapshot.", "holdfast ls latest --vault /srv/vault", "holdfast ls -l latest:/srv/www --vault /srv/vault") { name, directory, details, recursive })))
             .Does(async (run, cancellationToken) =>
             {
+                var image = inside.Read(run);
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
-                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), filter.Read(run), run.Get(directory), run.Get(recursive), run.Get(inside), cancellationToken);
-                await foreach (var found in nodes) NodeText.Show(run, found, run.Get(details));
+                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), filter.Read(run), run.Get(directory), run.Get(recursive), image, cancellationToken);
+                await foreach (var found in nodes)
+                {
+                    if (found.Node.IsUnreadable) run.Report.Warn(ImageNodes.LeftOut(found.Path, found.Node));
+                    else NodeText.Show(run, found, run.Get(details));
+                }
             });
     }
 }

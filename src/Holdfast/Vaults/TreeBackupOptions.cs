@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Disks;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
@@ -33,6 +34,8 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _machine = new("--machine") { Description = "Back up this whole machine: its local volumes, disk layout and network settings, without shared disks. Needs root." };
     private readonly Option<string?> _volume = Arguments.Text("--volume", "With --image: the ID that links the volume's backups. Default: its file system UUID, or host and path.", "ID");
     private readonly Option<bool> _freeze = new("--freeze") { Description = "With --image: freeze the mounted file system while reading it. Writes block for up to 30 seconds." };
+    private readonly ImageFormatOptions _format = new("With --image: ", "what its extension says, or raw");
+    private readonly Option<string[]> _backingFiles = Arguments.Repeated("--backing-file", "With --image: a backing file of the image, nearest first. Default: those that a running qemu has open.", "FILE");
     private readonly Option<bool> _oneFileSystem = new("--one-file-system", "-x") { Description = "Do not cross file system boundaries." };
     private readonly Option<bool> _standardInput = new("--stdin") { Description = "Back up standard input as one file." };
     private readonly Option<bool> _fromCommand = new("--stdin-from-command") { Description = "Run the command given after -- and back up its output as one file. If it fails, no snapshot is saved." };
@@ -59,7 +62,7 @@ internal sealed class TreeBackupOptions
         _host.Aliases.Add("-H");
         command.Add(_paths);
         foreach (var option in _lists.All) command.Add(option);
-        foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, _volume, _freeze, _standardInput,
+        foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, .. _format.All, _backingFiles, _volume, _freeze, _standardInput,
             _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
 
@@ -84,6 +87,9 @@ internal sealed class TreeBackupOptions
         {
             Path = Utf8Values.RequireUtf8(run.Get(_image)!, "--image"),
             Volume = run.Get(_volume),
+            Format = _format.Read(run).Format,
+            SectorSize = _format.Read(run).SectorSize,
+            BackingFiles = Array.ConvertAll(run.Get(_backingFiles), path => path.Length > 0 ? Utf8Values.RequireUtf8(path, _backingFiles.Name) : throw new UsageException("invalid", "--backing-file cannot be empty.")),
             Host = HostOf(run),
             Tags = run.Get(_tags),
             Time = TimeOf(run),
@@ -105,7 +111,7 @@ internal sealed class TreeBackupOptions
         if (IsMachine(run)) CheckMachine(run);
         var hasSources = named.Length > 0 || _lists.AreIn(run) || IsMachine(run);
         var isStream = run.Get(_standardInput) || command is not null;
-        foreach (var option in (Option[])[_volume, _freeze])
+        foreach (var option in (Option[])[_volume, _freeze, _backingFiles, .. _format.All])
         {
             if (run.Has(option)) throw new UsageException("image-missing", $"{option.Name} requires --image.", "Name the volume with --image.");
         }

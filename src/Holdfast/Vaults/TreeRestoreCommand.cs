@@ -23,7 +23,7 @@ internal static class TreeRestoreCommand
         var includesIgnoringCase = Arguments.Repeated("--iinclude", "Like --include, but ignore case.", "PATTERN");
         excludes.Aliases.Add("-e");
         includes.Aliases.Add("-i");
-        var inside = InsideOption.Create();
+        var inside = new InsideImageOptions();
         var verify = new Option<bool>("--verify") { Description = "Read the restored files back and compare them." };
         var delete = new Option<bool>("--delete") { Description = "Delete files that are not in the snapshot from the directories that were backed up. Files that the backup skipped and other mounts are kept." };
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
@@ -32,12 +32,12 @@ internal static class TreeRestoreCommand
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
         var role = new RoleOptions();
-        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
+        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(inside.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
             "holdfast restore --vault /srv/vault --password-file /etc/vault.password --target /tmp/restored latest",
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, inside, verify, delete, sparse, noSparse, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes }))))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, sparse, noSparse, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.
@@ -48,6 +48,7 @@ internal static class TreeRestoreCommand
                     if (run.Has(one) && run.Has(opposite)) throw new UsageException("option-conflict", $"{one.Name} cannot be combined with {opposite.Name}.", "Remove one of them.");
                 }
 
+                var insideImage = inside.Read(run);
                 if (role.IsSet(run))
                 {
                     var keys = await RestoreKeys.CreateAsync(run, access, instant, run.Get(target), cancellationToken);
@@ -69,7 +70,7 @@ internal static class TreeRestoreCommand
                 Action<RestoreAction> list = action => display.Item(action.Kind.ToString().ToLowerInvariant(), action.Path, action.Bytes);
                 var outcome = await restore.RunAsync(new()
                 {
-                    Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = run.Get(inside),
+                    Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = insideImage,
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
                     ConfirmOverwrite = (inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
                     ConfirmDelete = run.Get(delete) ? () => guards.ConfirmDelete(run, restore.Snapshot, run.Get(dryRun)) : null,

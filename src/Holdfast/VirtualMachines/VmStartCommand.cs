@@ -21,6 +21,7 @@ internal sealed class VmStartCommand
     private readonly VaultAccess _access = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _choice = new();
     private readonly VmOptions _vm = new();
+    private readonly ImageFormatOptions _format = new();
     private readonly VmNetworkOptions _network = new();
     private readonly Option<string?> _name = Arguments.Text("--name", "The name in 'holdfast recovery list'.", "NAME");
 
@@ -59,7 +60,9 @@ internal sealed class VmStartCommand
             command._shutdownTimeout,
         };
         return command
-            ._access.AddTo(command._choice.AddTo(command._network.AddTo(command._vm.AddTo(verb))))
+            ._access.AddTo(
+                command._choice.AddTo(command._network.AddTo(command._vm.AddTo(command._format.AddTo(verb))))
+            )
             .Does(command.RunAsync);
     }
 
@@ -118,7 +121,7 @@ internal sealed class VmStartCommand
         }
 
         bool isChanged;
-        await using (var disks = await RecoveryDisks.OpenAsync(run, session, cancellationToken))
+        await using (var disks = await RecoveryDisks.OpenAsync(run, session, _format.Read(run), cancellationToken))
         {
             var definition = new VmDefinition(
                 session.State.Record!.Id,
@@ -128,7 +131,12 @@ internal sealed class VmStartCommand
             )
             {
                 VncPassword = vncPassword,
+                SectorSizes = [.. disks.Disks.Select(disk => disk.SectorSize)],
             };
+            if (definition.EffectiveDiskBus != hardware.DiskBus)
+                run.Report.Warn(
+                    "A disk has sectors of 4096 bytes, which qemu's SATA controller lacks, so the disks are NVMe."
+                );
             await RunGuestAsync(run, session, disks, definition);
             isChanged = disks.Disks.Any(disk => disk.ChangedBytes > 0);
         }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Serialization;
 using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Jobs;
@@ -16,6 +17,7 @@ internal sealed class VmVerifyCommand
     private readonly VaultAccess _access = new() { SpillsIndex = true };
     private readonly SnapshotChoiceOptions _choice = new();
     private readonly VmOptions _vm = new();
+    private readonly ImageFormatOptions _format = new();
 
     private readonly Option<string?> _screenshot = Arguments.Text(
         "--screenshot",
@@ -56,7 +58,9 @@ internal sealed class VmVerifyCommand
             command._timeout,
             command._scratch,
         };
-        return command._access.AddTo(command._choice.AddTo(command._vm.AddTo(verb))).Does(command.RunAsync);
+        return command
+            ._access.AddTo(command._choice.AddTo(command._vm.AddTo(command._format.AddTo(verb))))
+            .Does(command.RunAsync);
     }
 
     private async Task<int> RunAsync(Invocation run, CancellationToken cancellationToken)
@@ -93,7 +97,11 @@ internal sealed class VmVerifyCommand
         };
         var snapshots = await RecoverySnapshots.ChooseAsync(run, vault, choice, cancellationToken);
         var result = await new BootVerifier(vault, run.Surroundings.Time).RunAsync(
-            new(snapshots, hardware, scratch, expected, run.Get(_timeout)),
+            new(snapshots, hardware, scratch, expected, run.Get(_timeout))
+            {
+                Image = _format.Read(run),
+                Warn = run.Report.Warn,
+            },
             vm =>
             {
                 VmTexts.WarnOfEmulation(vm, run.Report.Warn);

@@ -133,5 +133,5 @@ public sealed class ExportTests
     }
 
     private static Task<ExportResult> ExportAsync(DiskWorld world, ExportRequest request) =>
-        ImageExport.RunAsync(world.Vault, world.Snapshot, request, default);
+        ImageExport.RunAsync(world.Vault, world.Snapshot, request, TimeProvider.System, default);
 }

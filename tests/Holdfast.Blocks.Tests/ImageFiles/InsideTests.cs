@@ -13,12 +13,12 @@ namespace Holdfast.Blocks.Tests.ImageFiles;
 public sealed class InsideTests
 {
     // A GPT disk with ext4, XFS and LVM, copied while a synced file is only in the journals.
-    private const string CreateDirtyDisk = """
+    internal const string CreateDirtyDisk = $"""
         truncate -s 340M live; printf 'label: gpt\n1M,16M\n17M,310M\n327M,1M\n' | sfdisk -q live
         mkfs.ext4 -q -E offset=1048576 live 16M; mkfs.xfs -q -d file,name=xfs,size=310m
         dd if=xfs of=live bs=1M seek=17 conv=notrunc,sparse status=none
         printf LABELONE | dd of=live bs=512 seek=$((327 * 2048 + 1)) conv=notrunc status=none
-        mkdir p1 p2; unshare --mount sh -ec '
+        mkdir p1 p2; unshare --mount sh -ec '{Workspace.DropRecoveries}
           mount -o loop,offset=1M,sizelimit=16M live p1; mount -o loop,offset=17M,sizelimit=310M live p2
           for p in p1 p2; do echo journal > $p/file; ln -s /etc $p/host; sync $p/file $p; done; cp live disk'
         $1 backup --image "$PWD/disk"
@@ -30,8 +30,9 @@ public sealed class InsideTests
         using var workspace = await Workspace.CreateAsync();
         await workspace.ShellAsync(
             MountTests.CreateFiles
-                + """
-                mkfs.ext4 -q disk 32M -I 256; mkdir fs; unshare --mount sh -ec 'mount disk fs; cp -a data fs; umount fs'
+                + $"""
+                mkfs.ext4 -q disk 32M -I 256; mkdir fs
+                unshare --mount sh -ec '{Workspace.DropRecoveries}mount disk fs; cp -a data fs; umount fs'
                 $1 backup --image "$PWD/disk"; $1 backup data --tag files
                 """
         );
@@ -74,6 +75,40 @@ public sealed class InsideTests
 
         (await mount.StopAsync()).Succeeded();
         Assert.Empty(workspace.Mounts());
+    }
+
+    [RootFact]
+    public async Task A_damaged_inode_or_partition_costs_only_itself()
+    {
+        using var workspace = await Workspace.CreateAsync();
+
+        await DamagedImage.AssertOnlyTheDamageIsLostAsync(workspace);
+
+        (await workspace.TryShellAsync("$1 ls latest --inside --luks-key-file disk.key")).FailedWith(
+            "inside.key-unreadable"
+        );
+        (await workspace.TryShellAsync("$1 ls latest --inside --luks-key-file tree/home/a")).FailedWith(
+            "inside.needs-helper"
+        );
+    }
+
+    [RootFact]
+    public async Task Without_qemu_the_host_mounts_the_image_and_warns()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        await workspace.ShellAsync(
+            """mkdir data; echo a > data/a; mkfs.ext4 -q -d data disk 16M; $1 backup --image "$PWD/disk" """
+        );
+        workspace.Variables["HOLDFAST_HOST_MOUNT"] = "";
+        workspace.Variables["LIBGUESTFS_HV"] = workspace["no-qemu"];
+
+        var (unasked, asked) = (
+            await workspace.TryShellAsync("$1 dump latest /a --inside"),
+            await workspace.TryShellAsync("$1 dump latest /a --inside --host-mount")
+        );
+
+        Assert.Equal(("a\n", "a\n", ""), (unasked.Succeeded(), asked.Succeeded(), asked.Errors));
+        Assert.Contains("This host's kernel reads the image", unasked.Errors);
     }
 
     [RootFact]

@@ -228,7 +228,15 @@ public sealed class MachineBackupTests
             """;
 
         var output = (
-            await space.RunAsync("unshare", "--mount", "sh", "-ec", Script, space.Root, Workspace.Program)
+            await space.RunAsync(
+                "unshare",
+                "--mount",
+                "sh",
+                "-ec",
+                Workspace.DropRecoveries + Script,
+                space.Root,
+                Workspace.Program
+            )
         ).Succeeded();
 
         Assert.Matches(

@@ -11,7 +11,7 @@ public sealed class CrashDiskTests
         await File.WriteAllTextAsync(workspace["disk/synced"], "kept");
         (await workspace.RunAsync("sync", "--file-system", workspace["disk"])).Succeeded();
         await workspace
-            .Start("unshare", "--mount", "sh", "-c", "echo ready; exec sleep 600")
+            .Start("unshare", "--mount", "sh", "-c", Workspace.DropRecoveries + "echo ready; exec sleep 600")
             .WaitForOutputAsync("ready");
 
         disk.PowerOff();

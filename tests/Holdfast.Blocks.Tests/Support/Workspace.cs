@@ -13,6 +13,9 @@ internal sealed class Workspace : IDisposable
 {
     public const string Password = "secret";
 
+    /// <summary>Begins a script in a new mount namespace. Its copies of other tests' mounts would refuse their stops.</summary>
+    public const string DropRecoveries = "umount --all --lazy --types fuse.holdfast || true; ";
+
     private static readonly string DotnetRoot = Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory());
 
     private readonly TempDirectory _directory = new("holdfast-blocks-");
@@ -28,6 +31,7 @@ internal sealed class Workspace : IDisposable
             ["HOLDFAST_PASSWORD"] = Password,
             ["HOLDFAST_PASSWORD_FILE"] = "",
             ["HOLDFAST_KEY_CACHE"] = "off",
+            ["HOLDFAST_HOST_MOUNT"] = "1",
             ["HOLDFAST_RUN"] = this["run"],
             ["RESTIC_REPOSITORY"] = Vault,
             ["RESTIC_PASSWORD"] = Password,

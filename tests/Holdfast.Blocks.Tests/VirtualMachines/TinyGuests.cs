@@ -92,6 +92,23 @@ internal static class TinyGuests
             """
         );
 
+    /// <summary>The same guest on a disk with sectors of 4096 bytes, in a qcow2 file that is not named so.</summary>
+    public static Task<string> BackUpLargeSectorGuestAsync(this Workspace workspace) =>
+        workspace.BackUpDiskAsync(
+            UefiSource + "\n",
+            """
+            objcopy -O pe-x86-64 guest.o
+            ld -m i386pep --subsystem 10 -e start -s -o guest.efi guest.o
+            truncate -s 8M disk.raw
+            printf 'g\nn\n1\n256\n1279\nt\nuefi\nw\n' | fdisk --sector-size 4096 disk.raw
+            mkfs.fat -C -S 4096 esp 4096
+            mmd -i esp ::EFI ::EFI/BOOT
+            mcopy -i esp guest.efi ::EFI/BOOT/BOOTX64.EFI
+            dd if=esp of=disk.raw bs=1M seek=1 conv=notrunc
+            qemu-img convert -O qcow2 disk.raw disk.img
+            """
+        );
+
     /// <summary>Runs a script that creates <c>disk.img</c> in a new directory, and backs that file up.</summary>
     public static async Task<string> BackUpDiskAsync(this Workspace workspace, string script)
     {

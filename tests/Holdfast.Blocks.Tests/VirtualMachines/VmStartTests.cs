@@ -117,6 +117,23 @@ public sealed class VmStartTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
+    public async Task A_guest_boots_from_a_container_with_large_sectors()
+    {
+        await _workspace.BackUpLargeSectorGuestAsync();
+        var variables = Path.Join(State, "recovery-data/uefi-variables.fd");
+
+        var vm = Start("--state", State, "--image-format", "qcow2", "--shutdown-timeout", "0s");
+
+        await vm.WaitForOutputAsync($"{Ready}UEFI");
+        await Wait.UntilAsync(
+            () => File.ReadAllBytes(variables).AsSpan().IndexOf(Encoding.Unicode.GetBytes(UefiVariable)) >= 0,
+            "the guest's variable"
+        );
+        Assert.Contains("the disks are NVMe", vm.Errors);
+    }
+
+    [Fact]
     public async Task VNC_asks_for_the_password()
     {
         await _workspace.BackUpBiosGuestAsync(Hang);

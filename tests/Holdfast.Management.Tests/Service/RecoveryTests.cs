@@ -113,6 +113,23 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
 
         Assert.Contains(files.EnumerateArray(), file => file.Text("name") == "note.txt");
         Assert.Equal("inside", note);
+        foreach (var route in (string[])["files", "content"])
+        {
+            var url = $"api/v1/snapshots/{snapshot}/{route}?vault=images&inside=true&path=/note.txt";
+            foreach (
+                var (option, code) in ((string, string)[])
+                    [
+                        ("imageFormat=vhdx", "image.wrong-format"),
+                        ($"with={snapshot}", "inside.same-disk"),
+                        ("luksKeyFile=/missing", "inside.key-unreadable"),
+                    ]
+            )
+            {
+                using var refusal = await Api.Http.GetAsync($"{url}&{option}");
+                Assert.Contains(code, await refusal.Content.ReadAsStringAsync());
+            }
+        }
+
         Assert.Contains(plan.GetProperty("changes").EnumerateArray(), change => change.Text("path") == "/note.txt");
         await RecoverySteps.RunAsync("qemu-img", "compare", "-q", exported, Path.Join(vault.Folder, "disk.img"));
     }

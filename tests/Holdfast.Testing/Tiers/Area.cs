@@ -50,6 +50,9 @@ public static class Area
     /// <summary>Instant restore, mounts, exports, iSCSI and VMs that start from a snapshot.</summary>
     public const string Instant = "instant";
 
+    /// <summary>Files inside images, read by the helper VM.</summary>
+    public const string Images = "images";
+
     /// <summary>Cluster shared volumes and the VMs on them.</summary>
     public const string Volumes = "volumes";
 

@@ -43,6 +43,8 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             Shape = PropertyShape.Phrases,
         },
         RecoveryKeys.State,
+        RecoveryKeys.ImageFormat,
+        RecoveryKeys.SectorSize,
         new("address", "An IP address of the node to listen on. The default is the addresses in depends-on.")
         {
             Option = null,

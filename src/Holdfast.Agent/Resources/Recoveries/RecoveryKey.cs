@@ -29,6 +29,9 @@ internal sealed record RecoveryKey(string Name, string Help)
     /// <summary>Gets what a value must be if it is invalid, or else null.</summary>
     public Func<string, string?> Requirement { get; init; } = _ => null;
 
+    /// <summary>Gets the record format from which nodes know it; null if all that know its type do.</summary>
+    public int? SinceFormat { get; init; }
+
     public PropertyRule Rule => new(Name, Shape, IsRequired, Help);
 
     public static RecoveryKey Flag(string name, string help) =>

@@ -1,11 +1,32 @@
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
 /// <summary>The keys that recovery resources share.</summary>
 internal static class RecoveryKeys
 {
+    public static RecoveryKey ImageFormat { get; } =
+        RecoveryKey.Choice(
+            "image-format",
+            "The format of the image, if its backup recorded none.",
+            [.. ImageFormats.All]
+        ) with
+        {
+            SinceFormat = InsideOptions.SinceFormat,
+        };
+
+    public static RecoveryKey SectorSize { get; } =
+        RecoveryKey.Choice(
+            "sector-size",
+            "The sector size of the image, if its backup recorded none.",
+            [.. ImageFormats.SectorSizes]
+        ) with
+        {
+            SinceFormat = InsideOptions.SinceFormat,
+        };
+
     public static RecoveryKey State { get; } =
         RecoveryKey.Directory(
             "state",

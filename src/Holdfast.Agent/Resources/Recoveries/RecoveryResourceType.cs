@@ -37,6 +37,11 @@ internal abstract class RecoveryResourceType : IResourceType
     public static RecoveryResourceType? Of(ResourceSpec resource) =>
         All.FirstOrDefault(type => type.Name == resource.Type);
 
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        from key in _keys
+        where key.SinceFormat is not null && key.IsSet(resource)
+        select (key.Name, key.SinceFormat!.Value);
+
     /// <summary>The name under which the recovery is listed.</summary>
     public static string NameOf(RoleSpec role, ResourceSpec resource) => $"{role.Name}.{resource.Name}";
 

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -20,7 +21,21 @@ internal sealed class SnapshotMountType()
             IsRequired = true,
         },
         RecoveryKeys.State,
+        RecoveryKeys.ImageFormat,
+        RecoveryKeys.SectorSize,
         RecoveryKey.Flag("inside", "Show the file systems inside a volume image: yes or no (the default)."),
+        RecoveryKey.Argument("with", "With inside: the snapshots of the guest's other disks.") with
+        {
+            Option = "--with",
+            Shape = PropertyShape.Phrases,
+            SinceFormat = InsideOptions.SinceFormat,
+        },
+        RecoveryKey.File("luks-key-files", "With inside: files that hold a LUKS passphrase or key.") with
+        {
+            Option = "--luks-key-file",
+            Shape = PropertyShape.Phrases,
+            SinceFormat = InsideOptions.SinceFormat,
+        },
         RecoveryKey.Flag("allow-other", "Let accounts other than root use the mount: yes or no (the default).")
     )
 {

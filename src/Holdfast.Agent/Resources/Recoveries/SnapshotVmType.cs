@@ -24,6 +24,8 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
             IsRequired = true,
         },
         RecoveryKeys.State,
+        RecoveryKeys.ImageFormat,
+        RecoveryKeys.SectorSize,
         RecoveryKey.Choice("firmware", "The firmware: auto (the default), bios or uefi.", "auto", "bios", "uefi"),
         VmKeys.Memory,
         VmKeys.Cpus,

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Contracts.Helpers.Vaults;
 
@@ -35,7 +36,13 @@ public static class ListingHelpers
 public sealed record SnapshotsRequest(VaultTarget Vault, string? Snapshot);
 
 /// <param name="Inside">Whether the path is one of the file systems inside an image.</param>
-public sealed record FilesRequest(VaultTarget Vault, string Snapshot, string Path, bool Inside);
+public sealed record FilesRequest(
+    VaultTarget Vault,
+    string Snapshot,
+    string Path,
+    bool Inside,
+    InsideOptions? InsideOptions = null
+);
 
 public sealed record FindFilesRequest(VaultTarget Vault, string Pattern);
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 
 namespace Holdfast.Contracts.Helpers.Vaults;
 
@@ -34,7 +35,8 @@ public sealed record RestorePreviewRequest(
     string Snapshot,
     string Target,
     IReadOnlyList<string> Includes,
-    bool Inside
+    bool Inside,
+    InsideOptions? InsideOptions = null
 );
 
 public sealed record RestorePreview(

@@ -8,7 +8,7 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
     : VaultJob(Vault),
         IWritableJob
 {
-    public static IReadOnlyList<string> Formats { get; } = ["raw", "qcow2", "vhdx", "vmdk"];
+    public static IReadOnlyList<string> Formats => ImageFormats.Exported;
 
     public static JobKind<ExportJob> Kind { get; } =
         new(
@@ -16,7 +16,8 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
             [
                 .. JobVault.Properties,
                 SharedKeys.Snapshot,
-                Text("format", "The format of the exported disk: raw, qcow2, vhdx or vmdk."),
+                Text("format", "The format of the exported disk: raw, qcow2, vhdx, vmdk, or vmdk-stream for ESXi."),
+                ImageKeys.Format,
                 SharedKeys.Target,
                 SharedKeys.Overwrite,
             ],
@@ -25,6 +26,9 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
         {
             SinceFormat = 2,
         };
+
+    /// <summary>Gets the format of the image in the snapshot; null for what its backup recorded.</summary>
+    public string? ImageFormat { get; init; }
 
     public override IEnumerable<string> DataPaths() => [Target];
 
@@ -35,6 +39,7 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
             .Write(Kind)
             .Add("snapshot", Snapshot)
             .Add("format", Format)
+            .Add(ImageKeys.Format.Name, ImageFormat)
             .Add("target", Target)
             .Add("overwrite", Overwrite);
 
@@ -50,6 +55,9 @@ public sealed record ExportJob(JobVault Vault, string Snapshot, string Format, s
             reader.Choice("format", Formats) ?? "",
             target,
             reader.Switch("overwrite")
-        );
+        )
+        {
+            ImageFormat = ImageKeys.ReadFormat(reader),
+        };
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using static Holdfast.Configuration.Jobs.JobProperties;
 
 namespace Holdfast.Contracts.Jobs;
@@ -34,8 +35,12 @@ public sealed record RestoreJob(
                 SharedKeys.Overwrite,
                 Text(
                     "inside",
-                    "Restore files from inside a volume image: on or off (the default). Partitions are /p1, /p2 and so on."
+                    "Restore files from inside a volume image: on or off (the default). Paths are as the guest sees them, or begin with a volume such as /p1."
                 ),
+                ImageKeys.With,
+                ImageKeys.LuksKeyFiles,
+                ImageKeys.Format,
+                ImageKeys.SectorSize,
                 SharedKeys.Database,
                 Text("database-id", "The database's system identifier, if several databases share the name."),
                 Text(
@@ -68,6 +73,8 @@ public sealed record RestoreJob(
     /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
     public bool Inside { get; init; }
 
+    public InsideOptions? InsideOptions { get; init; }
+
     public override IEnumerable<string> DataPaths() =>
         Include.Select(path => Path.Join(Target.TrimEnd('/'), path)).Append(Target);
 
@@ -77,7 +84,14 @@ public sealed record RestoreJob(
     {
         var keys = Vault.Write(Kind).Add("target", Target);
         return Database is not { } database
-            ? keys.Add("snapshot", Snapshot).Add("include", Include).Add("overwrite", Overwrite).Add("inside", Inside)
+            ? keys.Add("snapshot", Snapshot)
+                .Add("include", Include)
+                .Add("overwrite", Overwrite)
+                .Add("inside", Inside)
+                .Add(ImageKeys.With.Name, InsideOptions?.With)
+                .Add(ImageKeys.LuksKeyFiles.Name, InsideOptions?.LuksKeyFiles)
+                .Add(ImageKeys.Format.Name, InsideOptions?.ImageFormat)
+                .Add(ImageKeys.SectorSize.Name, InsideOptions?.SectorSize?.ToString(CultureInfo.InvariantCulture))
             : keys.Add("database", database.Name)
                 .Add("database-id", database.Id)
                 .Add("target-time", database.Time?.ToString("O", CultureInfo.InvariantCulture))
@@ -104,6 +118,8 @@ public sealed record RestoreJob(
             reader.Refuse("target", "contains a zero byte.");
         else if (target.StartsWith('/') && Path.GetFullPath(target) == "/" && include.Count == 0)
             reader.Refuse("target", "can be / only for files that are selected with include.");
+        if (!reader.Switch("inside"))
+            reader.RefuseAny("needs inside: on.", [.. ImageKeys.Names]);
         if (reader.Has("database"))
             return new(vault, target, null, [], Overwrite: false, ReadDatabase(reader))
             {
@@ -133,6 +149,12 @@ public sealed record RestoreJob(
         )
         {
             Inside = reader.Switch("inside"),
+            InsideOptions = new InsideOptions(
+                reader.List(ImageKeys.With.Name),
+                ImageKeys.ReadPaths(reader, ImageKeys.LuksKeyFiles),
+                ImageKeys.ReadFormat(reader),
+                ImageKeys.ReadSectorSize(reader)
+            ).OrNull(),
         };
     }
 

@@ -28,6 +28,7 @@ internal sealed class ExportWorker(TimeProvider time) : Worker<ExportJob>(Export
         var overwrite = job.Overwrite && assignment.Checkpoint is null;
         var request = new ExportRequest(job.Format, Path.GetFullPath(job.Target), overwrite)
         {
+            Image = new(job.ImageFormat),
             BeforePublish = () => talk.CheckpointAsync(JsonElement.Parse("\"publishing\""), stop),
         };
         var (summary, snapshot) = await new SnapshotExport(vault.Repository, report, time).RunAsync(

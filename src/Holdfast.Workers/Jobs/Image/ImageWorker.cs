@@ -33,6 +33,7 @@ internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob
         var request = new VolumeSnapshotRequest
         {
             Path = path, Host = job.Host, Job = assignment.Job, Run = assignment.Run, Recorder = assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfImage(assignment.Attached, path)), ReadAll = FullBackups.IsDue(job.Settings, assignment.Due, LastFull(snapshots, job), talk.Log), Progress = meter, OnWarning = talk.Log,
+            Format = job.ImageFormat, SectorSize = job.SectorSize, BackingFiles = job.BackingFiles,
             Resume = ReadCheckpoint(assignment.Checkpoint),
             OnCheckpoint = (checkpoint, cancellationToken) => talk.CheckpointAsync(JsonSerializer.SerializeToElement(checkpoint, ImageCheckpointJson.Default.ImageCheckpoint), cancellationToken),
         };
@@ -41,7 +42,7 @@ internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob
         return new WorkerMessage.Result(
             Completed: true, $"image of {path}, {SizeText.Format(result.Info.Length)}, snapshot {snapshot.ShortId}{(result.Mismatches.IsEmpty ? "" : ", but changed block tracking was wrong: see the job's log")}",
             Snapshot: snapshot.Id,
-            Figures: ImmutableSortedDictionary<string, long>.Empty.Add("bytes", result.Info.Length).Add("bytesRead", result.Image?.ReadBytes ?? 0).Add("bytesAdded", result.Image?.AddedBytes ?? 0)
+            Figures: ImmutableSortedDictionary<string, long>.Empty.Add("bytes", result.Info.Length).Add("bytesRead", result.ReadBytes).Add("bytesAdded", result.AddedBytes)
                 .Add("incremental", snapshot.Facts.Type == SnapshotType.Full ? 0 : 1)
                 .Add("mismatched", result.Mismatches.TotalBytes).Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
     }

@@ -17,6 +17,7 @@ internal sealed record RestoreCheckpoint(string Request, string Snapshot)
                 Encoding.UTF8.GetBytes(
                     string.Join('\0', [job.Vault.Location, job.Snapshot, job.Target, .. job.Include])
                         + (job.Inside ? "\0\0inside" : "")
+                        + string.Concat(job.InsideOptions?.ToArguments() ?? [])
                 )
             )
         );

@@ -61,7 +61,8 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
             {
                 Target = job.Target,
                 Includes = job.Include,
-                Inside = job.Inside,
+                // The leash ends all processes of a job with it, so no other command may depend on its helper.
+                Inside = job.Inside ? new(job.InsideOptions ?? new()) { SharesHelper = false } : null,
                 Verify = true,
                 ConfirmOverwrite = ConfirmAsync,
             },
