@@ -8,6 +8,8 @@ import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
 import { FolderInput } from '../parts/FolderInput';
 import { bytes, count, moment } from '../parts/format';
+import { insideFields, insideParameters, readInside, type InsideQuery } from '../parts/insideOptions';
+import { InsideOptionsForm } from '../parts/InsideOptionsForm';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { RestoreNode, RestoreRehearsal } from '../parts/RestoreRehearsal';
@@ -25,11 +27,11 @@ interface Choice {
 
 /** Brings something back: what, where to, what would change, go. */
 export function Restore({ vault, snapshot }: { vault: string; snapshot: string }) {
-  const inside = usePlace().query.get('inside') === 'true';
-  return <Steps key={String(inside)} vault={vault} snapshot={snapshot} inside={inside} />;
+  const inside = readInside(usePlace().query);
+  return <Steps key={JSON.stringify(inside)} vault={vault} snapshot={snapshot} inside={inside} />;
 }
 
-function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; inside: boolean }) {
+function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; inside: InsideQuery | null }) {
   const [step, setStep] = useState(0);
   const [instant, setInstant] = useState(false);
   const [draft, setChoice, clear] = useDraft<Choice>(`restore.${vault}.${snapshot}${inside ? '.inside' : ''}`, { paths: [], inPlace: false, target: '', node: '' });
@@ -55,13 +57,14 @@ function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; i
           <Stepper.Step label="Dry run" />
         </Stepper>
         {step === 0 && (kind === 'image' || inside) && (
-          <SegmentedControl mb="sm" aria-label="What to restore" value={String(inside)} onChange={value => setQuery({ inside: value === 'true' ? value : null })}
+          <SegmentedControl mb="sm" aria-label="What to restore" value={String(inside !== null)} onChange={value => setQuery({ inside: value === 'true' ? value : null })}
             data={[{ value: 'false', label: 'The whole image' }, { value: 'true', label: 'Files inside the image' }]} />
         )}
+        {step === 0 && inside && <InsideOptionsForm value={inside} />}
         {step === 0 && <Browse vault={vault} snapshot={snapshot} inside={inside} chosen={choice.paths} onChange={paths => setChoice({ ...choice, paths })} />}
-        {step === 1 && <Where choice={choice} inside={inside} onChange={setChoice} />}
+        {step === 1 && <Where choice={choice} inside={inside !== null} onChange={setChoice} />}
         {step === 2 && (
-          <RestoreRehearsal request={{ vault, snapshot, paths: choice.paths, target: choice.inPlace ? '/' : choice.target, node: choice.node, inside: inside || undefined }} overwrites={choice.inPlace} done={clear}
+          <RestoreRehearsal request={{ vault, snapshot, paths: choice.paths, target: choice.inPlace ? '/' : choice.target, node: choice.node, ...insideFields(inside) }} overwrites={choice.inPlace} done={clear}
             facts={[['Files', choice.paths.join(', ')], ['Node', choice.node], ['Destination', choice.inPlace ? 'Original location' : choice.target]]} />
         )}
         <Group justify="flex-end" gap="xs" mt="md">
@@ -73,9 +76,9 @@ function Steps({ vault, snapshot, inside }: { vault: string; snapshot: string; i
   );
 }
 
-function Browse({ vault, snapshot, inside, chosen, onChange }: { vault: string; snapshot: string; inside: boolean; chosen: string[]; onChange: (paths: string[]) => void }) {
+function Browse({ vault, snapshot, inside, chosen, onChange }: { vault: string; snapshot: string; inside: InsideQuery | null; chosen: string[]; onChange: (paths: string[]) => void }) {
   const [folder, setFolder] = useState(usePlace().query.get('path') ?? '/');
-  const files = usePaged('/snapshots/{id}/files', row => row.name, { id: snapshot, vault, path: folder, inside: inside || null }, 500);
+  const files = usePaged('/snapshots/{id}/files', row => row.name, { id: snapshot, vault, path: folder, ...insideParameters(inside) }, 500);
   const steps = folder.split('/').filter(Boolean);
   const can = useCan();
   return (
@@ -89,14 +92,14 @@ function Browse({ vault, snapshot, inside, chosen, onChange }: { vault: string; 
           { title: 'Select', look: 'tight', cell: row => {
             const full = joinPath(folder, row.name);
             const implied = chosen.some(other => other !== full && below(full, other));
-            return <Checkbox size="xs" aria-label={`Restore ${row.name}`} checked={implied || chosen.includes(full)} disabled={implied} onChange={() => onChange(toggled(chosen, full))} />;
+            return <Checkbox size="xs" aria-label={`Restore ${row.name}`} checked={implied || chosen.includes(full)} disabled={implied || Boolean(row.problem)} onChange={() => onChange(toggled(chosen, full))} />;
           } },
-          { title: 'Name', cell: row => (isFolder(row.kind) ? <Anchor component="button" type="button" size="sm" onClick={() => setFolder(joinPath(folder, row.name))}>{row.name}/</Anchor> : row.name) },
+          { title: 'Name', cell: row => (row.problem ? <>{row.name} <Text span size="sm" c="var(--warn)">Cannot be read. {row.problem}</Text></> : isFolder(row.kind) ? <Anchor component="button" type="button" size="sm" onClick={() => setFolder(joinPath(folder, row.name))}>{row.name}/</Anchor> : row.name) },
           { title: 'Size', cell: row => (isFolder(row.kind) ? '' : bytes(row.size)), look: 'right' },
           { title: 'Modified', cell: row => moment(row.modified), look: 'tight' },
           { title: 'Owner', cell: row => row.owner ?? '–' },
           { title: 'Mode', cell: row => <span className="mono">{row.mode ?? '–'}</span>, look: 'tight' },
-          { title: '', when: can(downloads), cell: row => (isFolder(row.kind) || row.kind === 'file') && <Download vault={vault} snapshot={snapshot} inside={inside} path={joinPath(folder, row.name) + (isFolder(row.kind) ? '/' : '')} name={row.name} /> },
+          { title: '', when: can(downloads), cell: row => !row.problem && (isFolder(row.kind) || row.kind === 'file') && <Download vault={vault} snapshot={snapshot} inside={inside} path={joinPath(folder, row.name) + (isFolder(row.kind) ? '/' : '')} name={row.name} /> },
         ]} />
       </div>
       {chosen.length > 0 && (

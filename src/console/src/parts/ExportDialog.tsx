@@ -13,7 +13,8 @@ import { told } from './told';
 const formats = [
   { value: 'qcow2', label: 'qcow2 (KVM, Proxmox)' },
   { value: 'vhdx', label: 'VHDX (Hyper-V)' },
-  { value: 'vmdk', label: 'VMDK (VMware)' },
+  { value: 'vmdk', label: 'VMDK (VMware Workstation, VirtualBox)' },
+  { value: 'vmdk-stream', label: 'Stream-optimized VMDK (ESXi)' },
   { value: 'raw', label: 'Raw' },
 ];
 
