@@ -154,8 +154,9 @@ public sealed class OpenedImage : IAsyncDisposable
             : pattern;
 
     /// <summary>Normalizes a path, and fails if it leads through something that is left out.</summary>
+    /// <param name="explainsLinks">Whether to fail for a link on the way. A restore has its own error for that.</param>
     /// <exception cref="HoldfastException"><c>inside.unsupported</c> or <c>inside.unreadable</c>.</exception>
-    public async Task<string> ResolveAsync(string path, CancellationToken cancellationToken)
+    public async Task<string> ResolveAsync(string path, bool explainsLinks, CancellationToken cancellationToken)
     {
         var names = GuestPathText.Split(await NormalizeAsync(path, cancellationToken));
         for (var count = 1; count <= names.Length; count++)
@@ -163,7 +164,7 @@ public sealed class OpenedImage : IAsyncDisposable
             var node = await FindAsync(names[..count], cancellationToken);
             if (node is { IsUnreadable: true })
                 throw Closed([(GuestPathText.Join(names[..count]), node)]);
-            if (node is { Type: NodeType.SymbolicLink } && count < names.Length)
+            if (node is { Type: NodeType.SymbolicLink } && count < names.Length && explainsLinks)
                 throw ThroughLink(GuestPathText.Join(names[..count]), node);
             if (node is not { Type: NodeType.Directory })
                 break;
@@ -259,7 +260,7 @@ public sealed class OpenedImage : IAsyncDisposable
     private static HoldfastException ThroughLink(string path, Node link) =>
         new(
             ErrorKind.NotFound,
-            "snapshot.path-not-found",
+            "snapshot.path-missing",
             ByteText.ToPrintable($"'{path}' in the image is a symbolic link to '{link.LinkTarget}'."),
             "Links are not followed. Use the path that it leads to."
         );

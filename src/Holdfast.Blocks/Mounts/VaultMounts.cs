@@ -51,7 +51,7 @@ public sealed class VaultMounts(PinnedBlobSource source, ProblemLog problems, Mo
         CancellationToken cancellationToken
     )
     {
-        path = await image.ResolveAsync(path, cancellationToken);
+        path = await image.ResolveAsync(path, explainsLinks: false, cancellationToken);
         var files = ImageFileTree.ForListing(image);
         await TreeRestore.FindAsync(files, files.Root, path, cancellationToken);
         var root = InsideNode.Root(image, path, snapshot.Time, options.Warn);

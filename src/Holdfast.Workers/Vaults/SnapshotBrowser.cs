@@ -35,7 +35,7 @@ internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn
         await using var image = inside is null
             ? null
             : await inside.OpenAsync(vault, snapshot, [InsideImage.Rooted(path)], warn, time, cancellationToken);
-        path = image is null ? path : await image.ResolveAsync(path, cancellationToken);
+        path = image is null ? path : await image.ResolveAsync(path, explainsLinks: true, cancellationToken);
         var files = image is null ? null : ImageFileTree.ForListing(image);
         var (source, root) = (files ?? (IBlobSource)vault, files?.Root ?? snapshot.Tree);
         var node = await TreePath.FindAsync(source, root, path, cancellationToken);

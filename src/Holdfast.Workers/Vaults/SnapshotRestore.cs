@@ -71,7 +71,7 @@ internal sealed class SnapshotRestore(
         string[] includes = [.. options.Includes, .. options.IncludesIgnoringCase];
         var paths = directory.Trim('/').Length > 0 || includes.Length == 0 ? [InsideImage.Rooted(directory)] : includes;
         await using var image = await inside.OpenAsync(vault, snapshot, paths, report.Warn, time, cancellationToken);
-        var top = await image.ResolveAsync(directory, cancellationToken);
+        var top = await image.ResolveAsync(directory, explainsLinks: false, cancellationToken);
         if (top.Length == 0)
         {
             options = options with

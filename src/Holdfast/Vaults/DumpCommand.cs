@@ -34,7 +34,7 @@ internal static class DumpCommand
                 RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
                 await using var image = insideImage is null ? null : await insideImage.OpenAsync(vault, snapshot, [InsideImage.Rooted(wanted)], run.Report.Warn, run.Surroundings.Time, cancellationToken);
-                wanted = image is null ? wanted : await image.ResolveAsync(wanted, cancellationToken);
+                wanted = image is null ? wanted : await image.ResolveAsync(wanted, explainsLinks: true, cancellationToken);
                 HashSet<string> leftOut = [];
                 var files = image is null ? null : ImageFileTree.ForDump(image, wanted, text =>
                 {

@@ -232,7 +232,8 @@ public sealed class SurroundingsTests
             "$SIG{ALRM} = sub { alarm 1 }; alarm 1; print -s $ARGV[0] // die $!",
             path
         );
-        var killed = workspace.Start("stat", path);
+        // Another name: the kernel makes a second lookup of one name wait for the first, without interruption.
+        var killed = workspace.Start("stat", $"{workspace["mnt"]}/snapshots/latest/{lab.Source.Split('/')[1]}/other");
         await lab.ProblemAsync("recovery.vault-unavailable");
         await Wait.UntilAsync(() => mount.Errors.Contains("no longer there"), "the mount's warning");
         await killed.KillAsync();

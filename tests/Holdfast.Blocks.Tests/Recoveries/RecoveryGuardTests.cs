@@ -84,7 +84,8 @@ public sealed class RecoveryGuardTests
         await mount.WaitForOutputAsync("Mounted");
 
         await server.KillAsync();
-        space.Start("qemu-io", "-f", "raw", "-c", "read 0 64k", target.Url());
+        // The first block is cached since the start.
+        space.Start("qemu-io", "-f", "raw", "-c", "read 0 1M", target.Url());
 
         await target.Program.WaitForOutputAsync("recovery.vault-unavailable");
         Assert.All(await Task.WhenAll(target.Program.StopAsync(), mount.StopAsync()), result => result.Succeeded());
