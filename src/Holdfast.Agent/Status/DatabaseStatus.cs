@@ -230,6 +230,9 @@ internal sealed class DatabaseStatus(
             _ when !member.State.IsServing() => $"Member {member.Node} is {member.State.ToWord()}.",
             { State: DatabaseMemberState.Standby, IsStreaming: false, IsDelaying: false } when _primary is not null =>
                 $"Member {member.Node} is not streaming from the primary.",
+            { State: DatabaseMemberState.Standby, IsStreaming: true }
+                when view.CurrentReportOf(role.Name, new(member.Node)) is { AdmitsClients: false } =>
+                $"Member {member.Node} does not admit clients yet.",
             { LagBytes: { } lag } when lag > _settings.Replication.MaxLagBytes =>
                 $"Member {member.Node} is {ByteSize.Describe(lag)} behind, more than max-lag.",
             _ => null,

@@ -33,6 +33,15 @@ public sealed class DatabaseStatusTests
     }
 
     [Fact]
+    public void It_is_not_healthy_while_a_standby_streams_but_refuses_clients()
+    {
+        var status = StatusOf(Serving.Report("c", report => report with { AdmitsClients = false }));
+
+        Assert.Equal(DatabaseHealth.Degraded, status.Health);
+        Assert.Equal(["Member c does not admit clients yet."], status.Problems);
+    }
+
+    [Fact]
     public void It_is_not_healthy_while_no_standby_can_take_over()
     {
         var status = StatusOf(Serving.Record(record => record with { Synchronous = [] }));
@@ -156,7 +165,7 @@ public sealed class DatabaseStatusTests
         Assert.Empty(Pending(Serving, "b"));
     }
 
-    private static Scene Admitting(Scene scene) => scene.Report("a", report => report with { AdmitsClients = true });
+    private static Scene Admitting(Scene scene) => "abc".Aggregate(scene, (next, node) => next.Report($"{node}", report => report with { AdmitsClients = true }));
 
     private static ReplicatedDatabase StatusOf(Scene scene, bool isViewCurrent = true)
     {
