@@ -14,10 +14,16 @@ public sealed class VolumeClient : IAsyncDisposable
     private readonly FuseMount _mount;
     private readonly CallQueue _calls;
     private readonly ClientConnection _connection;
+    private readonly DelegationClient _delegations;
     private readonly TimeProvider _time;
 
-    private VolumeClient(FuseMount mount, CallQueue calls, ClientConnection connection, TimeProvider time) =>
-        (_mount, _calls, _connection, _time) = (mount, calls, connection, time);
+    private VolumeClient(
+        FuseMount mount,
+        CallQueue calls,
+        ClientConnection connection,
+        DelegationClient delegations,
+        TimeProvider time
+    ) => (_mount, _calls, _connection, _delegations, _time) = (mount, calls, connection, delegations, time);
 
     /// <inheritdoc cref="VolumeClientOptions.OwnerTimeout"/>
     public TimeSpan OwnerTimeout
@@ -36,6 +42,12 @@ public sealed class VolumeClient : IAsyncDisposable
 
     /// <inheritdoc cref="CallQueue.IsConnected"/>
     public bool IsConnected => _calls.IsConnected;
+
+    /// <inheritdoc cref="ClientConnection.IsStalled"/>
+    public bool IsStalled => _connection.IsStalled;
+
+    /// <summary>Gets the highest <see cref="VolumeServerOptions.FenceRevision"/> that a server has told.</summary>
+    public long FenceRevision => _connection.FenceRevision;
 
     /// <inheritdoc cref="ClientConnection.SessionLost"/>
     public Task<string> SessionLost => _connection.SessionLost;
@@ -57,13 +69,17 @@ public sealed class VolumeClient : IAsyncDisposable
             HandlesLocks = true,
             MapsDirectFiles = true,
             CopiesWrites = true,
-            ReadDirectoryPlus = false,
-            Threads = 1, // No handler blocks, and the release of a flock must not be overtaken by the next request.
+            RevalidatesPages = true,
+            ReadAheadBytes = 1 << 20,
+            Threads = Math.Clamp(Environment.ProcessorCount, 2, 4),
+            KeepsOrder = true, // The release of a flock must not be overtaken by the next request.
         };
-        var calls = new CallQueue(options);
+        var (calls, nodes) = (new CallQueue(options), new NodeTable());
+        var delegations = new DelegationClient(calls, nodes, options);
         await FuseMount.ClearDeadAsync(directory);
-        var mount = await FuseMount.MountAsync(directory, new VolumeFileSystem(calls), fuse);
-        return new(mount, calls, new(connector, calls, options), options.Time);
+        var mount = await FuseMount.MountAsync(directory, new VolumeFileSystem(calls, nodes, delegations), fuse);
+        delegations.Kernel = mount.Notifier;
+        return new(mount, calls, new(connector, calls, delegations, options), delegations, options.Time);
     }
 
     public async Task WaitUntilOnlineAsync(CancellationToken cancellation)
@@ -71,6 +87,9 @@ public sealed class VolumeClient : IAsyncDisposable
         while (_calls.State != VolumeClientState.Online)
             await Task.Delay(TimeSpan.FromMilliseconds(10), _time, cancellation);
     }
+
+    /// <summary>Asks the server for its <see cref="FenceRevision"/> now, and not only with the next ping.</summary>
+    public void RefreshFenceRevision() => _calls.Post(new(Protocol.Operation.Ping));
 
     /// <summary>Drops the connection or attempt, and connects again at once. Call it when the owner changes.</summary>
     public void Reconnect() => _connection.Reconnect();
@@ -99,5 +118,6 @@ public sealed class VolumeClient : IAsyncDisposable
     {
         await _connection.LeaveAsync(waitForSync);
         await _connection.DisposeAsync();
+        _delegations.Dispose();
     }
 }

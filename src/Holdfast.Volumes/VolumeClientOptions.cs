@@ -9,5 +9,8 @@ public sealed record VolumeClientOptions(string Name, Action<string> Log)
     /// <summary>Gets the time without any answer after which a connection or an attempt is given up.</summary>
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Gets how many files and names the mount caches before it returns all delegations.</summary>
+    internal int MaxCacheWeight { get; init; } = 100_000;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

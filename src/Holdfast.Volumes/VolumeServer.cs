@@ -13,10 +13,11 @@ public sealed class VolumeServer : IAsyncDisposable
     public const string StateDirectory = ".holdfast-volume";
 
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SlowRecall = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CleaningInterval = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stopping = new();
-    private readonly WorkerPool _workers = new();
+    private readonly WorkerPool _workers;
     private readonly Lock _lock = new();
     private readonly string _directory;
     private readonly VolumeServerOptions _options;
@@ -24,10 +25,11 @@ public sealed class VolumeServer : IAsyncDisposable
     private readonly SessionManager _sessions;
     private readonly Task _background;
     private Task? _closing;
+    private string[] _silentNodes = [];
 
-    private VolumeServer(string directory, VolumeServerOptions options, Export export)
+    private VolumeServer(string directory, VolumeServerOptions options, Export export, WorkerPool workers)
     {
-        (_directory, _options, _export) = (directory, options, export);
+        (_directory, _options, _export, _workers) = (directory, options, export, workers);
         _sessions = new(directory, export, _workers, options);
         _background = Task.WhenAll(
             RunInBackgroundAsync(() => _sessions.RecoverAsync(_stopping.Token)),
@@ -52,9 +54,10 @@ public sealed class VolumeServer : IAsyncDisposable
     public static VolumeServer Start(string directory, VolumeServerOptions options)
     {
         Export? export = null;
+        var workers = new WorkerPool();
         try
         {
-            return new(directory, options, export = new(directory, options));
+            return new(directory, options, export = new(directory, options, workers), workers);
         }
         catch (Exception error) when (error is FuseException or DiskFailedException or InvalidDataException)
         {
@@ -98,7 +101,12 @@ public sealed class VolumeServer : IAsyncDisposable
     /// <summary>
     /// Sets the nodes whose leases have not ended. Afterwards no other node can write or holds a lock.
     /// </summary>
-    public Task SetMembersAsync(IReadOnlyCollection<VolumeMember> members) => _sessions.SetMembersAsync([.. members]);
+    /// <param name="fenceRevision">See <see cref="VolumeServerOptions.FenceRevision"/>.</param>
+    public Task SetMembersAsync(IReadOnlyCollection<VolumeMember> members, long fenceRevision = 0) =>
+        _sessions.SetMembersAsync([.. members], fenceRevision);
+
+    /// <summary>Turns <see cref="VolumeServerOptions.HasFormat3"/> on for good.</summary>
+    public Task EnableFormat3Async() => _sessions.EnableFormat3Async();
 
     /// <summary>
     /// Restricts access to one node, or with null to none. Afterwards no request of another is running.
@@ -167,8 +175,18 @@ public sealed class VolumeServer : IAsyncDisposable
         }
     }
 
+    private void ReportSilentNodes()
+    {
+        var seats = _export.Delegations.SeatsSilentFor(SlowRecall);
+        var silent = NodesWhere(session => seats.Contains(session.Seat.Number));
+        foreach (var node in silent.Except(_silentNodes))
+            _options.Log($"Changes of files that {node} has cached wait until it answers or its mount ends.");
+        _silentNodes = silent;
+    }
+
     private void Clean()
     {
+        ReportSilentNodes();
         _export.Locks.WakeAll();
         _export.State.Probe();
         try

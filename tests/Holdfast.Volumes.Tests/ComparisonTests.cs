@@ -23,7 +23,8 @@ public sealed class ComparisonTests
         int seed
     )
     {
-        await using var lab = await VolumeLab.StartAsync(nodes: 3, fileSystem);
+        await using var lab = await VolumeLab.StartAsync(nodes: 3, fileSystem, maxCacheWeight: 100 << seed);
+        await lab.DelegateEagerlyAsync();
         await using var local = await TestDisk.CreateAsync(fileSystem);
         await lab.RunAsync($"mkdir a/tree {local.Path}/tree");
 
@@ -32,7 +33,7 @@ public sealed class ComparisonTests
             {
                 using var expected = new RandomUser(seed, [.. lab.Nodes.Select(_ => $"{local.Path}/tree")]);
                 using var actual = new RandomUser(seed, [.. lab.Nodes.Select(node => node["tree"])]);
-                for (var step = 0; step < 1000 || !enough.IsCancellationRequested; step++)
+                for (var step = 0; step < 3000 || !enough.IsCancellationRequested; step++)
                     Assert.Equal($"{step}, {expected.Step()}", $"{step}, {actual.Step()}");
             });
         await lab.InjectDuringAsync(faults: 8, seed, meanPauseMilliseconds: 200, CompareAsync);

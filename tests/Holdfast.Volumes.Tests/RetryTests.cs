@@ -34,7 +34,8 @@ public sealed class RetryTests
     [RootFact]
     public async Task A_retried_truncation_does_not_destroy_what_another_node_wrote_since()
     {
-        await using var lab = await VolumeLab.StartAsync();
+        // With delegations, the second node would wait for the first to answer a recall.
+        await using var lab = await VolumeLab.StartAsync(hasFormat3: false);
         using var first = lab.A.Open("f");
         using var second = lab.B.Open("f");
 

@@ -88,6 +88,12 @@ public sealed unsafe class BackingHandle : SafeHandleMinusOneIsInvalid
         }
     }
 
+    public bool HasXattrs()
+    {
+        fixed (byte* path = Path)
+            return Check(LibC.listxattr(path, null, 0)) > 0;
+    }
+
     public byte[] ListXattrs()
     {
         var names = GC.AllocateUninitializedArray<byte>(MaxXattrBytes);

@@ -36,6 +36,9 @@ public readonly record struct FuseWrite(ulong Handle, long Offset, ReadOnlyMemor
 
     /// <summary>Gets the writing process, as a flush names it. Only direct I/O has one.</summary>
     public ulong LockOwner { get; init; }
+
+    /// <summary>Gets whether the data comes from the page cache.</summary>
+    public bool IsWriteback { get; init; }
 }
 
 /// <summary><c>F_RDLCK</c>, <c>F_WRLCK</c> and <c>F_UNLCK</c>.</summary>

@@ -11,9 +11,11 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
 {
     private const int MaxWrite = 1 << 20;
     private const int BufferSize = MaxWrite + 4096;
+    private const int LargeRequest = 64 << 10;
     private const uint MinorVersion = 33; // Linux 5.11; older kernels leave out the capabilities that they lack.
 
     private readonly FuseDispatcher _dispatcher = new(files, options.OnError);
+    private readonly Lock? _readingTurn = options.KeepsOrder ? new() : null;
     private readonly FuseInterrupts _interrupts = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,6 +81,16 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
         return isMounted;
     }
 
+    /// <summary>Sends a notification. Returns the errno, or 0.</summary>
+    public int Notify(int code, ReadOnlySpan<byte> message)
+    {
+        if (!TryEnterHandler())
+            return Errno.NotConnected;
+        var error = new FuseReply(device, 0).Notify(code, message);
+        LeaveHandler();
+        return error;
+    }
+
     private FuseCapabilities Wanted() =>
         FuseCapabilities.AsyncRead
         | FuseCapabilities.BigWrites
@@ -88,6 +100,7 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
         | (options.ReadDirectoryPlus ? FuseCapabilities.ReadDirPlus | FuseCapabilities.ReadDirPlusAuto : 0)
         | (options.HandlesLocks ? FuseCapabilities.PosixLocks | FuseCapabilities.FlockLocks : 0)
         | (options.MapsDirectFiles ? FuseCapabilities.InitExt : 0)
+        | (options.RevalidatesPages ? FuseCapabilities.AutoInvalidateData : 0)
         | (options.PosixAcls ? FuseCapabilities.PosixAcl | FuseCapabilities.DontMask : 0)
         | (options.WritebackCache ? FuseCapabilities.WritebackCache : 0)
         | (options.ClearsPrivileges ? FuseCapabilities.HandleKillPrivV2 : 0);
@@ -96,14 +109,16 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
     {
         var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
         var interrupted = new CancellationTokenSource();
-        while (Receive(buffer) is > 0 and var length)
+        while (ReceiveInTurn(buffer) is > 0 and var length)
         {
             var message = new FuseMessage(buffer, length);
             var (opcode, unique) = (message.Opcode, message.Unique);
             if (!TryEnterHandler())
             {
                 new FuseReply(device, unique).Fail(Errno.NotConnected);
-                break;
+                if (Ended.IsCompleted) // Until then, a notification may be waiting for the next request.
+                    break;
+                continue;
             }
 
             var handling = Handle(message, interrupted.Token);
@@ -122,8 +137,21 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
                 buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
         }
 
+        if (_readingTurn?.IsHeldByCurrentThread == true)
+            _readingTurn.Exit();
         Stop();
         ReleaseDevice();
+    }
+
+    /// <summary>Keeps the turn to read through small requests, because waking another thread costs more.</summary>
+    private int ReceiveInTurn(byte[] buffer)
+    {
+        if (_readingTurn?.IsHeldByCurrentThread == false)
+            _readingTurn.Enter();
+        var length = Receive(buffer);
+        if (length >= LargeRequest)
+            _readingTurn?.Exit();
+        return length;
     }
 
     private ValueTask Handle(FuseMessage message, CancellationToken interrupted)

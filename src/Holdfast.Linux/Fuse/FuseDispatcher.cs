@@ -123,7 +123,12 @@ internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onE
         var buffer = ArrayPool<byte>.Shared.Rent(size);
         try
         {
-            var count = await files.ReadAsync(request, message.UInt64(0), message.Int64(8), buffer.AsMemory(0, size));
+            var (handle, offset, isDirect) = (message.UInt64(0), message.Int64(8), message.HasFlag(20, 1));
+            var count = await (
+                isDirect
+                    ? files.ReadAsync(request, handle, offset, buffer.AsMemory(0, size))
+                    : files.ReadPagesAsync(request, handle, offset, buffer.AsMemory(0, size))
+            );
             reply.Bytes(buffer.AsSpan(0, count));
         }
         finally

@@ -60,6 +60,10 @@ public abstract class FuseFileSystem
     /// <summary>Fills the buffer and returns the count. A short read tells the kernel that the file ends.</summary>
     public abstract ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer);
 
+    /// <summary>Reads for the page cache, which <c>sendfile</c> and mappings use even with direct I/O.</summary>
+    public virtual ValueTask<int> ReadPagesAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer) =>
+        ReadAsync(request, handle, offset, buffer);
+
     public virtual ValueTask<int> WriteAsync(FuseRequest request, FuseWrite write) => throw NotImplemented();
 
     /// <summary>Called for each <c>close</c>, if it is implemented. It must release the owner's POSIX locks.</summary>

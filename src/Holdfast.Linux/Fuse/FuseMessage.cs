@@ -57,6 +57,7 @@ internal readonly struct FuseMessage(byte[] buffer, int length)
         {
             Flags = HasFlag(20, 0) ? 0 : Int32(32),
             LockOwner = UInt64(24),
+            IsWriteback = HasFlag(20, 0),
         };
 
     /// <summary>Reads <c>fuse_lk_in</c>.</summary>

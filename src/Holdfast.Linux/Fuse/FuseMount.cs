@@ -32,6 +32,8 @@ public sealed class FuseMount : IAsyncDisposable
     /// <summary>Gets a task that completes when anyone has unmounted it and the last handler has returned.</summary>
     public Task Ended => _connection.Ended;
 
+    public FuseNotifier Notifier => new(_connection);
+
     private bool IsAttached => !Ended.IsCompleted && _entry is not null && TopmostAt(Path) == _entry;
 
     /// <summary>Mounts a file system and serves it until it is unmounted or disposed.</summary>

@@ -53,6 +53,15 @@ public sealed record FuseOptions(string Source, Action<Exception> OnError)
     /// <summary>Gets the number of threads that run handlers. The default is 2.</summary>
     public int Threads { get; init; } = 2;
 
+    /// <summary>
+    /// Gets whether handlers start in the order of their requests. Only those of large writes then run beside others,
+    /// so none may block.
+    /// </summary>
+    public bool KeepsOrder { get; init; }
+
+    /// <summary>Gets whether a cached read refreshes expired attributes, and drops the pages of a changed file.</summary>
+    public bool RevalidatesPages { get; init; }
+
     /// <summary>Gets the kernel's read-ahead. Only root can raise it above the default of 128 KiB.</summary>
     public int ReadAheadBytes { get; init; } = 128 << 10;
 }

@@ -53,6 +53,7 @@ internal enum FuseCapabilities : uint
     BigWrites = 1 << 5,
     DontMask = 1 << 6,
     FlockLocks = 1 << 10,
+    AutoInvalidateData = 1 << 12,
     ReadDirPlus = 1 << 13,
     ReadDirPlusAuto = 1 << 14,
     AsyncDirectIO = 1 << 15,

@@ -30,7 +30,10 @@ internal readonly struct FuseReply(int device, ulong unique)
             Bytes(value);
     }
 
-    private unsafe void Write(int error, ReadOnlySpan<byte> payload)
+    /// <summary>Sends a notification, whose ID must be 0. Returns the errno, or 0.</summary>
+    public int Notify(int code, ReadOnlySpan<byte> message) => Write(code, message);
+
+    private unsafe int Write(int error, ReadOnlySpan<byte> payload)
     {
         var header = new FuseOutHeader(sizeof(FuseOutHeader) + payload.Length, error, unique);
         fixed (byte* start = payload)
@@ -42,7 +45,7 @@ internal readonly struct FuseReply(int device, ulong unique)
             };
 
             // It fails if the connection was aborted. The kernel itself fails a request whose reply is malformed.
-            _ = LibC.writev(device, vectors, 2);
+            return LibC.writev(device, vectors, 2) < 0 ? Marshal.GetLastPInvokeError() : 0;
         }
     }
 }

@@ -85,11 +85,29 @@ internal sealed class CallQueue(VolumeClientOptions options)
         return call.Task;
     }
 
-    public void Ping()
+    /// <summary>Sends a request that concerns only the current connection, if there is one.</summary>
+    public void Post(in Request request)
     {
         lock (_lock)
-            _link?.Enqueue(new(Operation.Ping));
+            _link?.Enqueue(request);
         _link?.Flush();
+    }
+
+    /// <summary>Tells the server of the files that were opened without it, ahead of every later request.</summary>
+    public void RegisterOpenFiles()
+    {
+        lock (_lock)
+        {
+            foreach (var request in _state.TakeUnregistered())
+                _link?.Enqueue(request);
+        }
+    }
+
+    /// <summary>Tells whether a reply ends the restoration of the session.</summary>
+    public bool IsResume(ulong id)
+    {
+        lock (_lock)
+            return id == _resumeId;
     }
 
     /// <summary>Restores the session on a new connection: reclaims, replays, retries, and then the resume.</summary>
@@ -270,7 +288,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     private void ResumeAfterReplays()
     {
         if (_replaying.Count == 0)
-            _link?.Enqueue(new(Operation.Resume) { Id = _resumeId = ++_lastId });
+            _link?.Enqueue(new(Operation.Resume) { Id = _resumeId = ++_lastId, Options = RequestOptions.Delegate });
     }
 
     private void SendWaiting()

@@ -8,12 +8,14 @@ internal sealed class ClientConnection : IAsyncDisposable
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IVolumeConnector _connector;
     private readonly CallQueue _calls;
+    private readonly DelegationClient _delegations;
     private readonly VolumeClientOptions _options;
     private readonly Task _running;
     private volatile CancellationTokenSource _attempt = new();
@@ -22,9 +24,14 @@ internal sealed class ClientConnection : IAsyncDisposable
     private Welcome? _lastWelcome;
     private long _lastHeard;
 
-    public ClientConnection(IVolumeConnector connector, CallQueue calls, VolumeClientOptions options)
+    public ClientConnection(
+        IVolumeConnector connector,
+        CallQueue calls,
+        DelegationClient delegations,
+        VolumeClientOptions options
+    )
     {
-        (_connector, _calls, _options) = (connector, calls, options);
+        (_connector, _calls, _delegations, _options) = (connector, calls, delegations, options);
         Hear();
         _running = Task.WhenAll(Task.Run(RunAsync), WatchAsync());
     }
@@ -34,6 +41,12 @@ internal sealed class ClientConnection : IAsyncDisposable
 
     /// <summary>Gets a task that completes with the reason when the session has ended. No other one is started.</summary>
     public Task<string> SessionLost => _lost.Task;
+
+    /// <inheritdoc cref="VolumeServerOptions.FenceRevision"/>
+    public long FenceRevision { get; private set; }
+
+    /// <summary>Gets whether several pings are unanswered.</summary>
+    public bool IsStalled => _options.Time.GetElapsedTime(Volatile.Read(ref _lastHeard)) > StallTime;
 
     public void Reconnect() => _ = _attempt.CancelAsync();
 
@@ -82,6 +95,7 @@ internal sealed class ClientConnection : IAsyncDisposable
             }
 
             var wasOnline = _calls.State == VolumeClientState.Online;
+            _delegations.OnDisconnected();
             _calls.Detach();
             if (wasOnline && !_isLeaving)
                 _options.Log($"The connection to the server was lost. {Reason}");
@@ -107,6 +121,14 @@ internal sealed class ClientConnection : IAsyncDisposable
         {
             Hear();
             var (reply, length) = await link.ReceiveAsync();
+            if (reply.Id == Recall.ReplyId)
+            {
+                var name = new byte[length];
+                await link.ReceivePayloadAsync(name);
+                _ = _delegations.AnswerAsync(Recall.Of(reply, name));
+                continue;
+            }
+
             if (_calls.Find(reply.Id) is { } call)
             {
                 var result = length <= call.Result.Length ? call.Result[..length] : new byte[length];
@@ -117,8 +139,17 @@ internal sealed class ClientConnection : IAsyncDisposable
             {
                 throw new InvalidDataException("The server sent data that was not requested.");
             }
+            else if (reply.Id == 0)
+            {
+                FenceRevision = Math.Max(FenceRevision, reply.Sequence);
+            }
+            else if (_calls.IsResume(reply.Id))
+            {
+                _delegations.OnResumed(grantsDelegations: reply.Count != 0);
+            }
 
             _calls.Complete(reply);
+            _delegations.Trim();
         }
     }
 
@@ -166,15 +197,20 @@ internal sealed class ClientConnection : IAsyncDisposable
         var pingInterval = TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, _options.SilenceTimeout.Ticks / 4));
         while (!_stopping.IsCancellationRequested)
         {
+            var asleep = _options.Time.GetTimestamp();
             await Task.WhenAny(Delay(WatchInterval, _stopping.Token));
+
+            // After a suspension of the node, TCP could back off for several more seconds.
+            var wasSuspended = _options.Time.GetElapsedTime(asleep) > StallTime;
             if (
                 !_calls.WithdrawExpired()
+                || wasSuspended
                 || _options.Time.GetElapsedTime(Volatile.Read(ref _lastHeard)) > _options.SilenceTimeout
             )
                 Reconnect();
             if (_options.Time.GetElapsedTime(pinged) >= pingInterval)
             {
-                _calls.Ping();
+                _calls.Post(new(Operation.Ping));
                 pinged = _options.Time.GetTimestamp();
             }
 

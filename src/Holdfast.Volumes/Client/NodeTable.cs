@@ -26,6 +26,17 @@ internal sealed class NodeTable
         }
     }
 
+    /// <summary>Returns a file's node ID, or null if the kernel has not been told of it.</summary>
+    public ulong? Find(FileId file)
+    {
+        lock (_lock)
+        {
+            return file == default ? FuseFileSystem.RootNode
+                : LinkTo(file) is not None and var node ? (ulong)node
+                : null;
+        }
+    }
+
     /// <summary>Counts one lookup, and returns the node ID.</summary>
     public ulong Add(FileId file)
     {
@@ -39,15 +50,17 @@ internal sealed class NodeTable
         }
     }
 
-    public void Forget(ulong node, ulong lookups)
+    /// <summary>Takes lookups back, and returns the file if none is left.</summary>
+    public FileId? Forget(ulong node, ulong lookups)
     {
         lock (_lock)
         {
             ref var entry = ref At((int)node);
             if (node == FuseFileSystem.RootNode || (entry.Lookups -= lookups) > 0)
-                return;
+                return null;
             LinkTo(entry.File) = entry.Next;
             (entry.Next, _free) = (_free, (int)node);
+            return entry.File;
         }
     }
 

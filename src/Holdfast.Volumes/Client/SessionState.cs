@@ -7,6 +7,7 @@ namespace Holdfast.Volumes.Client;
 internal sealed class SessionState
 {
     private readonly Dictionary<ulong, OpenFile> _open = [];
+    private readonly HashSet<ulong> _unregistered = [];
     private readonly HashSet<FileId> _unreportedLosses = [];
     private readonly LockTable _locks = new();
 
@@ -31,11 +32,31 @@ internal sealed class SessionState
         return _locks.On(file).Count > 0 && LocksOf(file, owner).Any();
     }
 
-    /// <summary>Forgets an open file, and returns the locks that end with it.</summary>
-    public FileLock[] Close(ulong handle) =>
-        _open.Remove(handle, out var open) && open.LockOwners is { } owners
-            ? [.. owners.Where(owner => LocksOf(open.File, owner).Any())]
-            : [];
+    /// <summary>Notes an open file that the server does not know.</summary>
+    public bool TryOpen(ulong handle, FileId file) => _open.TryAdd(handle, new(file)) && _unregistered.Add(handle);
+
+    /// <summary>Returns the requests that tell the server of those files.</summary>
+    public Request[] TakeUnregistered()
+    {
+        Request[] requests =
+        [
+            .. _unregistered.Select(handle => new Request(Operation.ReclaimOpen, _open[handle].File)
+            {
+                Handle = handle,
+            }),
+        ];
+        _unregistered.Clear();
+        return requests;
+    }
+
+    /// <summary>Forgets an open file. Returns the locks that end with it, and whether the server knows it.</summary>
+    public (FileLock[] Locks, bool IsRegistered) Close(ulong handle) =>
+        (
+            _open.Remove(handle, out var open) && open.LockOwners is { } owners
+                ? [.. owners.Where(owner => LocksOf(open.File, owner).Any())]
+                : [],
+            !_unregistered.Remove(handle)
+        );
 
     /// <summary>Takes over the payload of an answered request, and returns the reply for its caller.</summary>
     public Reply Apply(in Request request, Payload payload, Reply reply)

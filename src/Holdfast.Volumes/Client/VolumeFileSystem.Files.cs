@@ -7,6 +7,8 @@ namespace Holdfast.Volumes.Client;
 
 internal sealed partial class VolumeFileSystem
 {
+    private const int AccessModeBits = 3;
+    private const int DirectFlag = 0x4000; // O_DIRECT
     private const int AppendFlag = 0x400; // O_APPEND
     private const int DataSyncFlag = 0x1000; // O_DSYNC
     private const int SyncFlags = 0x101000; // O_SYNC
@@ -16,9 +18,26 @@ internal sealed partial class VolumeFileSystem
 
     public override async ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
     {
-        var handle = NewHandle();
-        await RunAsync(request, Through(handle, request, Operation.Open));
-        return Opened(handle);
+        // A cached write would be split at page boundaries, and an append would trust the cached size.
+        var open = Through(NewHandle(), request, Operation.Open);
+        var isCached = delegations.IsEnabled && (flags & (AccessModeBits | DirectFlag)) == LibC.ReadOnly;
+        if (!isCached)
+            await delegations.DropOwnPagesAsync(open.File); // The kernel does so too. This way, writes know it.
+        if (!isCached || !delegations.TryOpenLocally(open.Handle, open.File))
+            await RunAsync(request, open);
+        return isCached ? new(open.Handle, FuseCaching.KeepCache) : Opened(open.Handle);
+    }
+
+    public override async ValueTask<int> ReadPagesAsync(
+        FuseRequest request,
+        ulong handle,
+        long offset,
+        Memory<byte> buffer
+    )
+    {
+        var read = Through(handle, request, Operation.Read) with { Offset = offset, Length = buffer.Length };
+        delegations.NotePages(read.File);
+        return (await FetchAsync(request, read with { Options = RequestOptions.Delegate }, buffer: buffer)).Length;
     }
 
     public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
@@ -36,10 +55,13 @@ internal sealed partial class VolumeFileSystem
             Offset = write.Offset,
             Options =
                 ((write.Flags & AppendFlag) != 0 ? RequestOptions.Append : 0)
-                | (write.ClearSetId ? RequestOptions.ClearSetId : 0),
+                | (write.ClearSetId ? RequestOptions.ClearSetId : 0)
+                | (write.IsWriteback ? RequestOptions.Writeback : 0),
         };
         _lastWriterOfHandle[write.Handle] = write.LockOwner;
         var reply = await RunAsync(request, change, data);
+        if (!write.IsWriteback && reply.Count > 0)
+            await delegations.DropOwnPagesAsync(change.File, reply.Offset, reply.Count);
 
         // For direct I/O, the kernel leaves O_SYNC and O_DSYNC to the file system.
         if ((write.Flags & DataSyncFlag) != 0)
@@ -75,7 +97,7 @@ internal sealed partial class VolumeFileSystem
 
     public override async ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner)
     {
-        var (file, all) = (_nodes[request.Node], FileLock.WholeFile(lockOwner, isFlock: false));
+        var (file, all) = (nodes[request.Node], FileLock.WholeFile(lockOwner, isFlock: false));
 
         // sync(2) does not reach FUSE, so a writer's close is what makes "cp; sync" safe. A mapping has no writer.
         var hasWritten =
@@ -88,11 +110,13 @@ internal sealed partial class VolumeFileSystem
 
     public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
     {
-        var file = _nodes[request.Node];
+        var file = nodes[request.Node];
         _lastWriterOfHandle.TryRemove(handle, out _);
-        foreach (var all in calls.WithState(state => state.Close(handle)))
+        var (locks, isRegistered) = calls.WithState(state => state.Close(handle));
+        foreach (var all in locks)
             _ = UnlockAsync(file, all);
-        _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close)));
+        if (isRegistered)
+            _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close)));
         return default;
     }
 
@@ -162,7 +186,7 @@ internal sealed partial class VolumeFileSystem
     private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);
 
     private Request Through(ulong handle, in FuseRequest request, Operation operation) =>
-        new(operation, _nodes[request.Node]) { Handle = handle };
+        new(operation, nodes[request.Node]) { Handle = handle };
 
     private Task<Reply> UnlockAsync(FileId file, FileLock range) =>
         calls.SubmitAsync(new(new(Operation.Unlock, file), Payload.Of(range)));

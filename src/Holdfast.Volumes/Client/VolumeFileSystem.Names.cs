@@ -12,8 +12,26 @@ internal sealed partial class VolumeFileSystem
 
     public override async ValueTask<FuseEntry> LookupAsync(FuseRequest request, byte[] name)
     {
-        var reply = await calls.SubmitAsync(new(About(request, Operation.Lookup), new(name), request));
-        return reply.Error == Errno.NoSuchFile ? FuseEntry.Missing(TimeSpan.Zero) : EntryOf(Checked(reply));
+        var lookup = About(request, Operation.Lookup) with { Options = RequestOptions.Delegate };
+        if (Cache.FindName(lookup.File, name) is { } cached)
+            return cached;
+        var ticket = Cache.Ticket;
+        var reply = await calls.SubmitAsync(new(lookup, new(name), request));
+        if (reply.Error == Errno.NoSuchFile)
+        {
+            Cache.StoreName(ticket, lookup.File, name, null);
+            return FuseEntry.Missing(TimeSpan.Zero);
+        }
+
+        // For a file that it knows, the kernel would keep old ACLs beside these attributes.
+        var file = Checked(reply).File;
+        var isNew = nodes.Find(file) is null;
+        var node = nodes.Add(file);
+        var status = KernelTimeouts.StatusOf(
+            reply.Attributes,
+            Cache.Store(ticket, Description.Of(file, reply)) && isNew
+        );
+        return KernelTimeouts.EntryOf(node, file, status, Cache.StoreName(ticket, lookup.File, name, file));
     }
 
     public override async ValueTask<byte[]> ReadLinkAsync(FuseRequest request) =>
@@ -29,29 +47,27 @@ internal sealed partial class VolumeFileSystem
         while (true)
         {
             var create = Creation(request, Operation.MakeNode, creation) with { Handle = NewHandle() };
-            var reply = await calls.SubmitAsync(new(create, new(name), request));
+            var (reply, mayCacheName) = await ChangeAsync(new(create, new(name), request), name);
             if (reply.Error != Errno.Exists || (flags & LibC.Exclusive) != 0)
-                return (EntryOf(Checked(reply)), Opened(create.Handle));
+                return (EntryOf(Checked(reply), mayCacheName), Opened(create.Handle));
             if (await OpenExistingAsync(request, name, flags) is { } existing)
                 return existing;
         }
     }
 
-    public override async ValueTask<FuseEntry> MakeNodeAsync(FuseRequest request, byte[] name, FuseCreation creation) =>
-        EntryOf(await RunAsync(request, Creation(request, Operation.MakeNode, creation), new(name)));
+    public override ValueTask<FuseEntry> MakeNodeAsync(FuseRequest request, byte[] name, FuseCreation creation) =>
+        AddNameAsync(new(Creation(request, Operation.MakeNode, creation), new(name), request), name);
 
-    public override async ValueTask<FuseEntry> MakeDirectoryAsync(
-        FuseRequest request,
-        byte[] name,
-        FuseCreation creation
-    ) => EntryOf(await RunAsync(request, Creation(request, Operation.MakeDirectory, creation), new(name)));
+    public override ValueTask<FuseEntry> MakeDirectoryAsync(FuseRequest request, byte[] name, FuseCreation creation) =>
+        AddNameAsync(new(Creation(request, Operation.MakeDirectory, creation), new(name), request), name);
 
-    public override async ValueTask<FuseEntry> SymlinkAsync(FuseRequest request, byte[] name, byte[] target) =>
-        EntryOf(await RunAsync(request, About(request, Operation.Symlink), Pair(name, target)));
+    public override ValueTask<FuseEntry> SymlinkAsync(FuseRequest request, byte[] name, byte[] target) =>
+        AddNameAsync(new(About(request, Operation.Symlink), Pair(name, target), request), name);
 
-    public override async ValueTask<FuseEntry> LinkAsync(FuseRequest request, byte[] name, ulong existingNode) =>
-        EntryOf(
-            await RunAsync(request, About(request, Operation.Link) with { Other = _nodes[existingNode] }, new(name))
+    public override ValueTask<FuseEntry> LinkAsync(FuseRequest request, byte[] name, ulong existingNode) =>
+        AddNameAsync(
+            new(About(request, Operation.Link) with { Other = nodes[existingNode] }, new(name), request),
+            name
         );
 
     public override async ValueTask RenameAsync(
@@ -62,15 +78,15 @@ internal sealed partial class VolumeFileSystem
         uint flags
     )
     {
-        var rename = About(request, Operation.Rename) with { Other = _nodes[newDirectory], Flags = (int)flags };
-        await RunAsync(request, rename, Pair(name, newName));
+        var rename = About(request, Operation.Rename) with { Other = nodes[newDirectory], Flags = (int)flags };
+        Checked((await ChangeAsync(new(rename, Pair(name, newName), request), name, newName)).Reply);
     }
 
     public override async ValueTask UnlinkAsync(FuseRequest request, byte[] name) =>
-        await RunAsync(request, About(request, Operation.Unlink), new(name));
+        Checked((await ChangeAsync(new(About(request, Operation.Unlink), new(name), request), name)).Reply);
 
     public override async ValueTask RemoveDirectoryAsync(FuseRequest request, byte[] name) =>
-        await RunAsync(request, About(request, Operation.RemoveDirectory), new(name));
+        Checked((await ChangeAsync(new(About(request, Operation.RemoveDirectory), new(name), request), name)).Reply);
 
     public override async ValueTask ReadDirectoryAsync(
         FuseRequest request,
@@ -80,6 +96,20 @@ internal sealed partial class VolumeFileSystem
     )
     {
         var listing = About(request, Operation.ReadDirectory) with { Offset = offset, Length = entries.Capacity };
+        if (Cache.TryList(listing.File, offset, entries))
+            return;
+        if (Cache.ContinuesListing(listing.File, offset))
+        {
+            var (ticket, call) = (
+                Cache.Ticket,
+                new Call(listing with { Operation = Operation.ListDirectory }, default, request)
+            );
+            var reply = Checked(await calls.SubmitAsync(call));
+            Cache.StoreListing(ticket, listing.File, offset, call.Result.Span, isLast: reply.Count != 0);
+            if (Cache.TryList(listing.File, offset, entries))
+                return;
+        }
+
         var records = await FetchAsync(request, listing);
         while (!records.IsEmpty)
         {
@@ -95,8 +125,14 @@ internal sealed partial class VolumeFileSystem
     /// <summary>Succeeds at once, because every change of a directory is durable before it returns.</summary>
     public override ValueTask SyncDirectoryAsync(FuseRequest request, ulong handle, bool dataOnly) => default;
 
-    private FuseEntry EntryOf(in Reply reply) =>
-        new(_nodes.Add(reply.File), StatusOf(reply), TimeSpan.Zero, (uint)reply.File.Signature);
+    private async ValueTask<FuseEntry> AddNameAsync(Call call, byte[] name)
+    {
+        var (reply, mayCacheName) = await ChangeAsync(call, name);
+        return EntryOf(Checked(reply), mayCacheName);
+    }
+
+    private FuseEntry EntryOf(in Reply reply, bool mayCacheName = false) =>
+        KernelTimeouts.EntryOf(nodes.Add(reply.File), reply.File, StatusOf(reply), mayCacheName);
 
     private Request Creation(in FuseRequest request, Operation operation, FuseCreation creation) =>
         About(request, operation) with
@@ -124,7 +160,7 @@ internal sealed partial class VolumeFileSystem
         if ((flags & LibC.Truncate) != 0)
         {
             var options = request.User == 0 ? 0 : RequestOptions.ClearSetId;
-            var truncated = await calls.SubmitAsync(
+            var (truncated, _) = await ChangeAsync(
                 new(new(Operation.Truncate, found.File) { Options = options }, default, request)
             );
             if (truncated.Error == Errno.Stale)

@@ -5,21 +5,30 @@ using Holdfast.Volumes.Protocol;
 namespace Holdfast.Volumes.Client;
 
 /// <summary>
-/// Turns FUSE requests into calls. The kernel checks permissions, and caches no data, name or attribute.
+/// Turns FUSE requests into calls, unless a delegation lets it answer. The kernel checks permissions.
 /// </summary>
-internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
+internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes, DelegationClient delegations)
+    : FuseFileSystem
 {
     private const uint SetIdBits = 0xC00;
 
-    // Programs size their buffers by st_blksize, and every read or write is a round trip.
-    private const uint PreferredTransferBytes = 128 << 10;
+    private MetadataCache Cache => delegations.Metadata;
 
-    private readonly NodeTable _nodes = new();
+    public override void Forget(ulong node, ulong lookups)
+    {
+        if (nodes.Forget(node, lookups) is { } file)
+            delegations.ForgetPages(file);
+    }
 
-    public override void Forget(ulong node, ulong lookups) => _nodes.Forget(node, lookups);
-
-    public override async ValueTask<FuseStatus> GetAttributesAsync(FuseRequest request, ulong? handle) =>
-        StatusOf(await RunAsync(request, About(request, Operation.GetAttributes)));
+    public override async ValueTask<FuseStatus> GetAttributesAsync(FuseRequest request, ulong? handle)
+    {
+        var query = About(request, Operation.GetAttributes) with { Options = RequestOptions.Delegate };
+        if (Cache.FindAttributes(query.File) is { } cached)
+            return cached;
+        var ticket = Cache.Ticket;
+        var reply = await RunAsync(request, query);
+        return KernelTimeouts.StatusOf(reply.Attributes, Cache.Store(ticket, Description.Of(query.File, reply)));
+    }
 
     public override async ValueTask<FuseStatus> SetAttributesAsync(FuseRequest request, FuseChanges changes)
     {
@@ -47,12 +56,16 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
     public override async ValueTask<byte[]?> GetXattrAsync(FuseRequest request, byte[] name)
     {
         var call = new Call(About(request, Operation.GetXattr), new(name), request);
+        if (Cache.LacksXattrs(call.Request.File))
+            return null;
         var reply = await calls.SubmitAsync(call);
         return reply.Error == Errno.NoData ? null : ResultOf(call, reply).ToArray();
     }
 
     public override async ValueTask<byte[]> ListXattrsAsync(FuseRequest request) =>
-        (await FetchAsync(request, About(request, Operation.ListXattrs))).ToArray();
+        Cache.LacksXattrs(nodes[request.Node])
+            ? []
+            : (await FetchAsync(request, About(request, Operation.ListXattrs))).ToArray();
 
     public override async ValueTask SetXattrAsync(FuseRequest request, byte[] name, byte[] value, int flags)
     {
@@ -67,8 +80,8 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
     public override async ValueTask<FuseSpace> GetSpaceAsync(FuseRequest request) =>
         Wire.Read<FuseSpace>((await FetchAsync(request, new(Operation.GetSpace))).Span);
 
-    private static FuseStatus StatusOf(in Reply reply) =>
-        new(reply.Attributes with { BlockSize = PreferredTransferBytes }, TimeSpan.Zero);
+    // The kernel takes the attributes in the reply to a change even if a recall has overtaken it.
+    private static FuseStatus StatusOf(in Reply reply) => KernelTimeouts.StatusOf(reply.Attributes, mayCache: false);
 
     private static Payload Pair(byte[] first, byte[] second) => new((byte[])[.. first, 0, .. second]);
 
@@ -78,10 +91,30 @@ internal sealed partial class VolumeFileSystem(CallQueue calls) : FuseFileSystem
         reply.Error == 0 ? call.Result : throw new FuseException(reply.Error);
 
     private Request About(in FuseRequest request, Operation operation) =>
-        new(operation, _nodes[request.Node]) { User = request.User, Group = request.Group };
+        new(operation, nodes[request.Node]) { User = request.User, Group = request.Group };
 
     private async ValueTask<Reply> RunAsync(FuseRequest caller, Request request, Payload payload = default) =>
-        Checked(await calls.SubmitAsync(new(request, payload, caller)));
+        Checked(
+            request.Operation.IsChange()
+                ? (await ChangeAsync(new(request, payload, caller))).Reply
+                : await calls.SubmitAsync(new(request, payload, caller))
+        );
+
+    /// <summary>Every change must pass through here. The server recalls nothing from the session that makes it.</summary>
+    /// <param name="name">The name that the change creates, removes or renames.</param>
+    private async ValueTask<(Reply Reply, bool MayCacheName)> ChangeAsync(
+        Call call,
+        byte[]? name = null,
+        byte[]? newName = null
+    )
+    {
+        var request = call.Request;
+        var ticket = Cache.BeginChange(request, name, newName);
+        if (request.Operation is Operation.Unlink or Operation.Rename)
+            calls.RegisterOpenFiles();
+        var reply = await calls.SubmitAsync(call);
+        return (reply, Cache.EndChange(ticket, request, name, reply, reply.Error == 0 ? call.Result.Span : []));
+    }
 
     private async ValueTask<Memory<byte>> FetchAsync(
         FuseRequest caller,

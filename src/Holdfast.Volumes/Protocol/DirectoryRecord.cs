@@ -18,5 +18,7 @@ internal readonly ref struct DirectoryRecord(ReadOnlySpan<byte> bytes)
     /// <summary>Gets the file type, as in <c>st_mode</c>.</summary>
     public uint Mode => (uint)_bytes[18] << 12;
 
+    public bool IsDot => Name is [(byte)'.'] or [(byte)'.', (byte)'.'];
+
     public ReadOnlySpan<byte> Name => _bytes.Slice(NameOffset, _bytes[NameOffset..].IndexOf((byte)0));
 }

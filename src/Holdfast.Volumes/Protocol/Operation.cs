@@ -12,6 +12,9 @@ internal enum Operation : byte
     Sync = 7,
     Open = 8,
     Close = 9,
+    ReturnDelegations = 10,
+    CachesDropped = 11,
+    RecallDone = 12,
 
     Lock = 16,
     Unlock = 17,
@@ -27,6 +30,7 @@ internal enum Operation : byte
     GetXattr = 38,
     ListXattrs = 39,
     GetSpace = 40,
+    ListDirectory = 41,
 
     Write = 64,
     Truncate = 65,

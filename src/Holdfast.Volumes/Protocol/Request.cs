@@ -11,6 +11,12 @@ internal enum RequestOptions : ushort
     /// <summary>A data change that an earlier server answered.</summary>
     Replay = 4,
     DataOnly = 8,
+
+    /// <summary>The client would cache the result. A server that grants no delegations ignores it.</summary>
+    Delegate = 16,
+
+    /// <summary>A write from a shared mapping, which does not wait for other nodes to drop their pages.</summary>
+    Writeback = 32,
 }
 
 /// <summary>The header of a request. An operation leaves the fields that it does not use at zero.</summary>

@@ -19,15 +19,15 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
 
     private readonly Lock _lock = new();
     private readonly Lock _checkpointLock = new();
-    private readonly Lock[] _fileLocks = NewLocks();
-    private readonly Lock[] _syncLocks = NewLocks();
+    private readonly FileLocks _fileLocks = new();
+    private readonly FileLocks _syncLocks = new();
     private readonly Dictionary<FileId, (Guid Session, long Sequence)> _writers = [];
     private long _sequence = (long)state.Epoch << SequenceBitsPerEpoch;
 
     public ChangeRecord Apply(Seat seat, in Request request, ReadOnlySpan<byte> data)
     {
         using var lease = open.Use(request.File, write: true);
-        lock (LockOf(_fileLocks, request.File))
+        lock (_fileLocks[request.File])
         {
             TakeOver(seat, request.File);
             var record = new ChangeRecord(
@@ -76,24 +76,20 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
     {
         using var lease = open.Use(file, write: false);
         long covered;
-        lock (LockOf(_fileLocks, file))
+        lock (_fileLocks[file])
         {
             TakeOver(seat, file);
             covered = Volatile.Read(ref _sequence);
         }
 
         // Of two concurrent syncs, only one would be told of a failure.
-        lock (LockOf(_syncLocks, file))
+        lock (_syncLocks[file])
             state.Health.Require(() => lease.File.Sync(dataOnly));
         return covered;
     }
 
     /// <summary>Makes every answered change durable, so that the clients can drop their copies.</summary>
     public void Checkpoint() => CheckpointThrough(Volatile.Read(ref _sequence));
-
-    private static Lock[] NewLocks() => [.. Enumerable.Range(0, 1024).Select(_ => new Lock())];
-
-    private static Lock LockOf(Lock[] locks, FileId file) => locks[file.Signature % (ulong)locks.Length];
 
     /// <summary>Fixes the offset of an append. It is in the journal before the file's new size can be.</summary>
     private static long ReserveEnd(Seat seat, in Request request, BackingHandle file)

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
+using Microsoft.Win32.SafeHandles;
 using static Holdfast.Linux.Fuse.BackingHandle;
 
 namespace Holdfast.Volumes.Server;
@@ -29,6 +30,32 @@ internal static unsafe class DirectoryCalls
             );
             return result < 0 && Marshal.GetLastPInvokeError() == Errno.NoSuchFile ? null : new((int)result);
         }
+    }
+
+    /// <summary>Reads the next <c>linux_dirent64</c> records of an open directory.</summary>
+    public static Span<byte> ReadRecords(this BackingHandle directory, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+            return buffer[..(int)Check(LibC.getdents64(directory.Number, start, (nuint)buffer.Length))];
+    }
+
+    /// <summary>Tells whether a directory that is open as a path has only its two dot entries.</summary>
+    public static bool IsEmpty(this BackingHandle located)
+    {
+        const int DotRecords = 48;
+        using var directory = located.Reopen(LibC.Directory | LibC.NoAccessTime);
+        return directory.ReadRecords(stackalloc byte[512]).Length <= DotRecords;
+    }
+
+    /// <summary>Tells whether a directory that is open as a path matches names in any case.</summary>
+    public static bool IgnoresCase(this BackingHandle located)
+    {
+        const uint GetFlags = 0x80086601; // FS_IOC_GETFLAGS
+        const int CaseFold = 0x40000000;
+        using var directory = located.Reopen(LibC.Directory | LibC.NoAccessTime);
+        using var borrowed = new SafeFileHandle(directory.Number, ownsHandle: false);
+        var flags = 0L;
+        return LibC.ioctl(borrowed, GetFlags, &flags) == 0 && (flags & CaseFold) != 0;
     }
 
     public static void MakeNode(this BackingHandle directory, byte[] name, uint mode, ulong device = 0)

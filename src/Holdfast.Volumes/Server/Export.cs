@@ -9,9 +9,10 @@ internal sealed class Export : IDisposable
 {
     private readonly Orphans _orphans;
     private readonly MetadataChanges _metadata;
+    private readonly ChangeRunner _changes;
     private volatile string? _maintenanceNode;
 
-    public Export(string directory, VolumeServerOptions options)
+    public Export(string directory, VolumeServerOptions options, WorkerPool workers)
     {
         State = new(directory);
         try
@@ -21,7 +22,11 @@ internal sealed class Export : IDisposable
             _orphans = new(State.Orphans, Tree, Open, options.Time);
             _metadata = new(State, Tree, Open, _orphans, options.BeforeRecord);
             Data = new(State, Open, options.BeforeRecord);
-            Queries = new(Tree, Open, _orphans, _metadata);
+            Delegations = new(State.Epoch, options.PauseAfterRecall, options.Time);
+            Queries = new(Tree, Open, _orphans, _metadata, Delegations);
+            _changes = new(this, _metadata, _orphans.Lookups, workers);
+            if (options.HasFormat3)
+                EnableFormat3();
             MaintenanceNode = options.MaintenanceNode;
             _metadata.Recover();
         }
@@ -42,6 +47,10 @@ internal sealed class Export : IDisposable
 
     public Queries Queries { get; }
 
+    public Delegations Delegations { get; }
+
+    public bool HasFormat3 { get; private set; }
+
     public LockService Locks { get; } = new();
 
     public string? MaintenanceNode
@@ -56,14 +65,26 @@ internal sealed class Export : IDisposable
         && node != session.Member.Node
         && operation is not (Operation.Sync or Operation.Checkpoint or Operation.Close or Operation.Unlock);
 
+    /// <summary>Turns on what a server before record format 3 could not take over: delegations and lanes.</summary>
+    public void EnableFormat3() => HasFormat3 = _metadata.UsesAllLanes = true;
+
+    /// <summary>Runs a request on the calling thread. Only a change that waits for a recall leaves it.</summary>
     /// <exception cref="DiskFailedException">The request must not be answered.</exception>
-    public Reply Execute(Session session, in Request request, ReadOnlySpan<byte> payload, out Payload result)
+    public async ValueTask<(Reply Reply, Payload Result)> ExecuteAsync(
+        Session session,
+        Request request,
+        Payload payload,
+        CancellationToken closed
+    )
     {
-        result = default;
         Reply reply;
+        Payload result;
         try
         {
-            reply = Dispatch(session, request, payload, out result);
+            if (request.Operation.IsChange() && !request.Has(RequestOptions.Replay))
+                (reply, result) = await _changes.RunAsync(session, request, payload, closed);
+            else
+                reply = Dispatch(session, request, payload.Span, out result);
         }
         catch (FuseException error)
         {
@@ -72,7 +93,9 @@ internal sealed class Export : IDisposable
         }
 
         // The kernel makes a file system read-only after an error.
-        return reply.Error == Errno.ReadOnlyFileSystem ? throw new DiskFailedException("it is read-only") : reply;
+        return reply.Error == Errno.ReadOnlyFileSystem
+            ? throw new DiskFailedException("it is read-only")
+            : (reply, result);
     }
 
     /// <summary>Deletes the deleted files that nobody has open. Every session must have reclaimed its files.</summary>
@@ -94,8 +117,6 @@ internal sealed class Export : IDisposable
         var seat = session.Seat;
         if (request.Has(RequestOptions.Replay))
             Data.Replay(request, payload);
-        else if (request.Operation.IsChange())
-            return Change(session, request, payload);
         else if (request.Operation == Operation.Sync)
             return new() { Sequence = Data.Sync(seat, request.File, request.Has(RequestOptions.DataOnly)) };
         else if (request.Operation == Operation.Checkpoint)
@@ -111,7 +132,7 @@ internal sealed class Export : IDisposable
 
     private Reply Query(Seat seat, in Request request, ReadOnlySpan<byte> payload, out Payload result)
     {
-        var reply = Queries.Answer(request, payload, out result);
+        var reply = Queries.Answer(seat, request, payload, out result);
         if (request.Operation == Operation.Lookup && reply.Error == 0)
             _orphans.Lookups.Add(reply.File, seat.Number);
         return reply;
@@ -121,36 +142,5 @@ internal sealed class Export : IDisposable
     {
         Open.Remove(seat.Number, request.Handle);
         _metadata.RemoveIfUnused(request.File);
-    }
-
-    private Reply Change(Session session, in Request request, ReadOnlySpan<byte> payload)
-    {
-        var seat = session.Seat;
-        var record = seat[request.Slot];
-        var isRetry = record.RequestId == request.Id && record.State != ChangeState.None;
-        if (!isRetry && Refuses(session, request.Operation))
-            return new() { Error = Errno.Busy };
-        if (!isRetry || record.State == ChangeState.Appending)
-            record = request.Operation.ChangesData()
-                ? Data.Apply(seat, request, payload)
-                : _metadata.Apply(seat, request, payload);
-        else if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
-            Open.Add(seat.Number, request.Handle, record.File);
-
-        var reply = record.ToReply();
-        var described = request.Operation == Operation.Truncate ? request.File : record.File;
-        try
-        {
-            if (record.Error == 0 && described != default)
-                reply.Attributes = Queries.Describe(described);
-        }
-        catch (FuseException)
-        {
-            // The change was made, and another node has deleted the file since.
-            State.Probe();
-            reply.Attributes = new() { Mode = record.Mode == 0 ? DirectoryCalls.RegularFile : record.Mode };
-        }
-
-        return reply;
     }
 }

@@ -37,6 +37,9 @@ internal sealed unsafe class ExportedTree
 
     public FileId Root { get; }
 
+    /// <summary>Clients call the root zero.</summary>
+    public FileId ForClient(FileId file) => file == Root ? default : file;
+
     public bool IsHidden(FileId directory, ReadOnlySpan<byte> terminatedName) =>
         directory == Root && terminatedName.StartsWith(StateName);
 

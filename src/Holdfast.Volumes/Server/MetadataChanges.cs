@@ -8,8 +8,8 @@ namespace Holdfast.Volumes.Server;
 
 /// <summary>Changes names and attributes exactly once, and durably before the reply.</summary>
 /// <remarks>
-/// Under one lock, the journal gets the intent, the change and its record. A crash keeps a prefix of the journal, so at
-/// most one change lacks its record, and nothing has touched its name since. Commits run outside the lock and merge.
+/// Under the locks of its files, the journal gets the intent, the change and its record. A crash keeps a prefix of the
+/// journal, so nothing has touched the name of a change that lacks its record. Commits run outside the locks.
 /// </remarks>
 internal sealed class MetadataChanges(
     VolumeState state,
@@ -22,35 +22,42 @@ internal sealed class MetadataChanges(
     private const int RenameNoReplace = 1;
     private const int RenameExchange = 2;
 
-    private readonly Lock _lock = new();
+    private readonly FileLocks _locks = new();
+    private readonly GroupCommit _journal = new();
     private readonly ConcurrentDictionary<(Seat Seat, int Slot), (FileId Directory, byte[] Name)> _uncommitted = [];
 
+    /// <summary>Gets or sets whether every later server will recover all lanes.</summary>
+    public bool UsesAllLanes { get; set; }
+
     /// <summary>
-    /// Writes the missing record if the last server crashed after a change. It runs before any request.
+    /// Writes the missing records if the last server crashed after changes. It runs before any request.
     /// </summary>
     public void Recover()
     {
-        var intent = state.ReadIntent();
-        var request = intent.Request;
-        var seat = state.Seats.FirstOrDefault(seat => !seat.IsFree && seat.Session == intent.Session);
-        if (seat is null || seat[request.Slot].RequestId >= request.Id)
-            return;
-        try
-        {
-            using var subject = tree.Locate(request.File);
-            using var file = Observe(request, subject, [.. Names.First(intent.Name), 0], out var now);
-            if (now != intent.Before)
-                seat.Save(request.Slot, new(request.Id, File: now, Mode: file?.Stat().Mode ?? 0u));
-        }
-        catch (FuseException error) when (error.Number == Errno.Stale)
-        {
-            // The directory was already deleted, so the change cannot have succeeded.
-        }
-
-        state.WriteIntent(default);
+        foreach (var lane in state.Lanes)
+            Recover(lane);
     }
 
-    public ChangeRecord Apply(Seat seat, in Request request, ReadOnlySpan<byte> payload)
+    /// <summary>Returns the files that a change would alter now, beginning with that of the request.</summary>
+    public ChangeTarget[] TargetsOf(in Request request, ReadOnlySpan<byte> payload) =>
+        request.Operation switch
+        {
+            Operation.Link => [new(request.File), new(request.Other)],
+            Operation.Unlink or Operation.RemoveDirectory => TargetsOfRemoval(
+                request.Operation,
+                request.File,
+                Names.First(payload)
+            ),
+            Operation.Rename =>
+            [
+                .. TargetsOfRemoval(request.Operation, request.File, Names.First(payload)),
+                .. TargetsOfRemoval(request.Operation, request.Other, Names.Second(payload)),
+            ],
+            _ => [new(request.File)],
+        };
+
+    /// <summary>Makes a change, or returns null if it would no longer alter exactly these targets.</summary>
+    public ChangeRecord? TryApply(Seat seat, in Request request, ReadOnlySpan<byte> payload, ChangeTarget[] targets)
     {
         var name = NameOf(request, payload);
         using var subject = tree.Locate(request.File);
@@ -58,20 +65,17 @@ internal sealed class MetadataChanges(
         try
         {
             ChangeRecord record;
-            lock (_lock)
+            using (_locks.Enter(targets.Select(target => target.File)))
             {
+                if (!TargetsOf(request, payload).SequenceEqual(targets))
+                    return null;
                 if (request.Operation.CreatesName())
                     _uncommitted[(seat, request.Slot)] = (request.File, name);
-                removed.Add(WriteIntent(seat, request, subject, name));
-                record = Change(request, subject, name, payload, removed);
-                state.Health.Require(beforeRecord);
-                seat.Save(request.Slot, record);
-                if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
-                    open.Add(seat.Number, request.Handle, record.File);
+                record = ChangeAndRecord(seat, request, subject, name, payload, removed);
             }
 
             if (record.Error == 0)
-                seat.Commit();
+                _journal.Commit();
             return record;
         }
         finally
@@ -98,7 +102,7 @@ internal sealed class MetadataChanges(
     public void Open(Seat seat, ulong handle, FileId id)
     {
         using var file = tree.Locate(id);
-        lock (_lock)
+        lock (_locks[id])
         {
             if (file.Stat().Links == 0)
                 throw new FuseException(Errno.Stale);
@@ -111,9 +115,83 @@ internal sealed class MetadataChanges(
         if (!orphans.Contains(orphan))
             return;
         BackingHandle? file;
-        lock (_lock)
+        lock (_locks[orphan])
             file = orphans.IsUnused(orphan) ? orphans.Remove(orphan) : null;
         file?.Dispose();
+    }
+
+    private void Recover(IntentLane lane)
+    {
+        var intent = lane.Read();
+        var request = intent.Request;
+        var seat = state.Seats.FirstOrDefault(seat => !seat.IsFree && seat.Session == intent.Session);
+        if (seat is null || seat[request.Slot].RequestId >= request.Id)
+            return;
+        try
+        {
+            using var subject = tree.Locate(request.File);
+            using var file = Observe(request, subject, [.. Names.First(intent.Name), 0], out var now);
+            if (now != intent.Before)
+                seat.Save(request.Slot, new(request.Id, File: now, Mode: file?.Stat().Mode ?? 0u));
+        }
+        catch (FuseException error) when (error.Number == Errno.Stale)
+        {
+            // The directory was already deleted, so the change cannot have succeeded.
+        }
+
+        lane.Clear();
+    }
+
+    // Recalling a directory's name detaches what other nodes have mounted on it, so a futile removal names none.
+    private ChangeTarget[] TargetsOfRemoval(Operation operation, FileId parent, ReadOnlySpan<byte> name)
+    {
+        var terminated = VisibleName(parent, name);
+        using var directory = tree.Locate(parent);
+        using var file = directory.Find(terminated);
+        if (file is null)
+            return [new(parent)];
+        var isFutile = operation == Operation.RemoveDirectory && !file.IsEmpty();
+        return [new(parent, isFutile ? null : name.ToArray()), new(tree.Identify(file))];
+    }
+
+    private ChangeRecord ChangeAndRecord(
+        Seat seat,
+        in Request request,
+        BackingHandle subject,
+        byte[] name,
+        ReadOnlySpan<byte> payload,
+        List<BackingHandle?> removed
+    )
+    {
+        var lane = state.Lanes[UsesAllLanes ? (seat.Number + request.Slot) % state.Lanes.Count : 0];
+        lock (lane.Lock)
+        {
+            var isCtimeOnly = ChangesOnlyCtime(request, subject, payload);
+            removed.Add(WriteIntent(lane, seat, request, subject, name));
+            var record = Change(request, subject, name, payload, removed);
+            state.Health.Require(beforeRecord);
+            if (!isCtimeOnly)
+                _journal.Record(seat, request.Slot, record);
+            if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
+                open.Add(seat.Number, request.Handle, record.File);
+            return record;
+        }
+    }
+
+    /// <summary>Archivers set the owner and mode that a new file already has. That needs no commit of its own.</summary>
+    private static bool ChangesOnlyCtime(in Request request, BackingHandle file, ReadOnlySpan<byte> payload)
+    {
+        const uint Permissions = 0x1FF;
+        const uint AllModeBits = 0xFFF;
+        if (request.Operation != Operation.SetAttributes)
+            return false;
+        var (changes, now) = (Wire.Read<AttributeChanges>(payload), file.Stat());
+        return !changes.SetsTimes
+            && (now.Mode & AllModeBits) <= Permissions
+            && (changes.Mode == AttributeChanges.Unchanged || (changes.Mode & AllModeBits) == (now.Mode & AllModeBits))
+            && (changes.User == AttributeChanges.Unchanged || changes.User == now.User)
+            && (changes.Group == AttributeChanges.Unchanged || changes.Group == now.Group)
+            && !file.HasXattrs();
     }
 
     private byte[] NameOf(in Request request, ReadOnlySpan<byte> payload) =>
@@ -131,7 +209,13 @@ internal sealed class MetadataChanges(
             ? throw new FuseException(Errno.NotPermitted)
             : component;
 
-    private BackingHandle? WriteIntent(Seat seat, in Request request, BackingHandle subject, byte[] name)
+    private BackingHandle? WriteIntent(
+        IntentLane lane,
+        Seat seat,
+        in Request request,
+        BackingHandle subject,
+        byte[] name
+    )
     {
         if (request.Operation == Operation.SetAttributes)
             return null; // Repeating it changes nothing.
@@ -140,7 +224,7 @@ internal sealed class MetadataChanges(
         var file = Observe(request, subject, name, out intent.Before);
         try
         {
-            state.WriteIntent(intent);
+            lane.Write(intent);
             return file;
         }
         catch

@@ -6,7 +6,7 @@ using Holdfast.Volumes.Protocol;
 namespace Holdfast.Volumes.Server;
 
 /// <summary>Hidden links that keep deleted files while they are open, also across a move or a power cut.</summary>
-/// <remarks>Changes are made under <see cref="MetadataChanges"/>' lock.</remarks>
+/// <remarks>A file's link is changed under its lock in <see cref="MetadataChanges"/>.</remarks>
 internal sealed class Orphans
 {
     // Lock files are small. The space of a large file must be free when its deletion returns.

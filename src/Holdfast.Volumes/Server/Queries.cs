@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
@@ -6,17 +7,25 @@ using static Holdfast.Linux.Fuse.BackingHandle;
 namespace Holdfast.Volumes.Server;
 
 /// <summary>The requests that change nothing, and can be repeated.</summary>
-internal sealed unsafe class Queries(ExportedTree tree, OpenFiles open, Orphans orphans, MetadataChanges metadata)
+internal sealed unsafe class Queries(
+    ExportedTree tree,
+    OpenFiles open,
+    Orphans orphans,
+    MetadataChanges metadata,
+    Delegations delegations
+)
 {
     private const int MaxLinkBytes = 4096;
+    private const int ListingBytes = 32 << 10;
 
-    public Reply Answer(in Request request, ReadOnlySpan<byte> name, out Payload result)
+    public Reply Answer(Seat seat, in Request request, ReadOnlySpan<byte> name, out Payload result)
     {
         result = default;
+        var grantee = request.Has(RequestOptions.Delegate) ? seat : null;
         switch (request.Operation)
         {
             case Operation.GetAttributes:
-                return new() { Attributes = Describe(request.File) };
+                return Describe(request.File, grantee).ToReply();
             case Operation.Read:
                 using (var lease = open.Use(request.File, write: false))
                 {
@@ -32,7 +41,9 @@ internal sealed unsafe class Queries(ExportedTree tree, OpenFiles open, Orphans 
 
         using var file = tree.Locate(request.File);
         if (request.Operation == Operation.Lookup)
-            return Lookup(request.File, file, Names.Component(name));
+            return Lookup(request.File, file, Names.Component(name), grantee);
+        if (request.Operation == Operation.ListDirectory)
+            return List(request, file, seat, out result);
         var bytes = request.Operation switch
         {
             Operation.ReadLink => ReadLink(file),
@@ -46,16 +57,23 @@ internal sealed unsafe class Queries(ExportedTree tree, OpenFiles open, Orphans 
         return new() { Error = bytes is null ? Errno.NoData : 0 };
     }
 
-    public FuseAttributes Describe(FileId id)
+    /// <param name="grantee">The session that gets a delegation if it can.</param>
+    public Description Describe(FileId id, Seat? grantee, bool mayBeEmpty = false)
     {
         if (open.TryUse(id, write: false, out var lease))
         {
             using (lease)
-                return orphans.Describe(id, lease.File);
+                return Describe(id, lease.File, grantee);
         }
 
         using var file = tree.Locate(id);
-        return orphans.Describe(id, file);
+        var described = Describe(id, file, grantee);
+        return mayBeEmpty && described.Grants != Grants.None && file.IsEmpty()
+            ? described with
+            {
+                Grants = described.Grants | Grants.EmptyDirectory,
+            }
+            : described;
     }
 
     /// <summary>Reads without blocking, if all the data is in the page cache.</summary>
@@ -95,33 +113,86 @@ internal sealed unsafe class Queries(ExportedTree tree, OpenFiles open, Orphans 
         return new ReadOnlySpan<byte>(target, length).ToArray();
     }
 
-    private Reply Lookup(FileId directoryId, BackingHandle directory, byte[] name)
+    private Description Describe(FileId id, BackingHandle file, Seat? grantee)
+    {
+        const uint TypeBits = 0xF000;
+        const uint Directory = 0x4000;
+        var isGranted = grantee is not null && delegations.TryGrant(grantee.Number, id);
+        var attributes = orphans.Describe(id, file);
+
+        // A client compares names byte by byte.
+        return !isGranted || attributes.Links == 0 || ((attributes.Mode & TypeBits) == Directory && file.IgnoresCase())
+            ? new(id, attributes)
+            : new(id, attributes, Grants.Metadata | (file.HasXattrs() ? Grants.None : Grants.NoXattrs));
+    }
+
+    private Reply Lookup(FileId directoryId, BackingHandle directory, byte[] name, Seat? grantee)
     {
         using var file = tree.IsHidden(directoryId, name) ? null : directory.Find(name);
         if (file is null)
             return new() { Error = Errno.NoSuchFile };
         metadata.CommitIfNew(directoryId, directory, name);
-        var id = tree.Identify(file);
-        return new() { File = id, Attributes = orphans.Describe(id, file) };
+        return Describe(tree.Identify(file), file, grantee).ToReply();
     }
 
     /// <summary>Returns <c>linux_dirent64</c> records. Their offsets are the disk's, so they survive a move.</summary>
     private byte[] ReadDirectory(in Request request, BackingHandle located)
     {
-        using var directory = located.Reopen(LibC.Directory | LibC.NoAccessTime);
-        Check(LibC.lseek(directory.Number, request.Offset, 0));
-        var records = new byte[LengthOf(request)];
-        int length;
-        fixed (byte* start = records)
-            length = (int)Check(LibC.getdents64(directory.Number, start, (nuint)records.Length));
-        for (var at = 0; at < length; )
+        using var directory = OpenAt(located, request.Offset);
+        return ReadVisible(request.File, directory, LengthOf(request));
+    }
+
+    /// <summary>Returns a description and a record for each entry, and a count of 1 if the last is among them.</summary>
+    private Reply List(in Request request, BackingHandle located, Seat grantee, out Payload result)
+    {
+        using var directory = OpenAt(located, request.Offset);
+        var listing = new ArrayBufferWriter<byte>();
+        for (ReadOnlySpan<byte> rest = ReadVisible(request.File, directory, ListingBytes); !rest.IsEmpty; )
         {
-            var record = new DirectoryRecord(records.AsSpan(at));
-            if (tree.IsHidden(request.File, records.AsSpan(at + DirectoryRecord.NameOffset)))
-                return [.. records.AsSpan(0, at), .. records.AsSpan((at + record.Length)..length)];
+            var record = new DirectoryRecord(rest);
+            var entry = record.IsDot ? default : DescribeEntry(request.File, located, [.. record.Name, 0], grantee);
+            listing.Write(Wire.Bytes(entry));
+            listing.Write(rest[..record.Length]);
+            rest = rest[record.Length..];
+        }
+
+        result = new(listing.WrittenSpan.ToArray());
+        return new() { Count = directory.ReadRecords(stackalloc byte[512]).IsEmpty ? 1 : 0 };
+    }
+
+    private Description DescribeEntry(FileId directoryId, BackingHandle directory, byte[] name, Seat grantee)
+    {
+        try
+        {
+            var found = Lookup(directoryId, directory, name, grantee);
+            return Description.Of(found.File, found);
+        }
+        catch (FuseException)
+        {
+            return default; // A lookup of it reports the error.
+        }
+    }
+
+    private static BackingHandle OpenAt(BackingHandle located, long offset)
+    {
+        var directory = located.Reopen(LibC.Directory | LibC.NoAccessTime);
+        if (LibC.lseek(directory.Number, offset, 0) >= 0)
+            return directory;
+        using (directory)
+            throw FuseException.Last();
+    }
+
+    private byte[] ReadVisible(FileId id, BackingHandle directory, int capacity)
+    {
+        var records = directory.ReadRecords(new byte[capacity]);
+        for (var at = 0; at < records.Length; )
+        {
+            var record = new DirectoryRecord(records[at..]);
+            if (tree.IsHidden(id, records[(at + DirectoryRecord.NameOffset)..]))
+                return [.. records[..at], .. records[(at + record.Length)..]];
             at += record.Length;
         }
 
-        return records[..length];
+        return records.ToArray();
     }
 }

@@ -23,6 +23,7 @@ internal sealed class ServerConnection(
     private readonly FrameLink<Request, Reply> _link = new(stream);
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _closed = new();
     private readonly Dictionary<ulong, FileId> _reclaimedFiles = [];
     private readonly List<(FileId, FileLock)> _reclaimedLocks = [];
     private List<(Request Request, Payload Payload)>? _deferred = [];
@@ -48,7 +49,7 @@ internal sealed class ServerConnection(
                 var payload = Payload.Rent(length);
                 await _link.ReceivePayloadAsync(payload.Memory);
                 if (IsRecovery(request))
-                    await workers.RunAsync(() => Run(request, payload));
+                    await RunInOrderAsync(request, payload);
                 else
                     Receive(request, payload);
             }
@@ -75,6 +76,7 @@ internal sealed class ServerConnection(
         lock (_lock)
             _isClosed = true;
         _link.Abort();
+        _ = _closed.CancelAsync();
     }
 
     private static FileLock ValidLock(FileLock wanted) =>
@@ -111,13 +113,17 @@ internal sealed class ServerConnection(
             if (_isClosed)
                 return;
             if (request.Operation == Operation.Ping)
-                Send(request.Id, default, default);
+                Send(request.Id, new() { Sequence = sessions.FenceRevision }, default);
             else if (request.Operation == Operation.ReclaimOpen && !_hasResumed)
                 _reclaimedFiles[request.Handle] = request.File;
+            else if (request.Operation == Operation.ReclaimOpen)
+                export.Open.Add(session.Seat.Number, request.Handle, request.File);
+            else if (request.Operation is >= Operation.ReturnDelegations and <= Operation.RecallDone)
+                ReceiveAboutDelegations(request);
             else if (request.Operation == Operation.ReclaimLock && !_hasResumed)
                 _reclaimedLocks.Add((request.File, LockOf(payload)));
             else if (request.Operation == Operation.Resume && !_hasResumed)
-                Resume(request.Id);
+                Resume(request);
             else if (Interlocked.Add(ref _backlogBytes, payload.Length + RequestOverheadBytes) > MaxBacklogBytes)
                 throw new InvalidDataException("Too many requests are unanswered.");
             else if (_deferred is not null)
@@ -129,15 +135,33 @@ internal sealed class ServerConnection(
         _link.Flush();
     }
 
-    private void Resume(ulong id)
+    // Before the resume, the session's open files are not registered. Its recalls are sent again then.
+    private void ReceiveAboutDelegations(in Request request)
+    {
+        if (!_hasResumed)
+            return;
+        if (request.Operation == Operation.ReturnDelegations)
+            export.Delegations.ReturnAll(session.Seat.Number);
+        else if (request.Operation == Operation.CachesDropped)
+            export.Delegations.CachesDropped(session.Seat.Number);
+        else
+            export.Delegations.Complete(session.Seat.Number, request.Offset, holdsOtherNames: request.Flags != 0);
+    }
+
+    private void SendRecall(Recall recall) =>
+        SendNow(Recall.ReplyId, recall.ToReply() with { File = export.Tree.ForClient(recall.File) }, new(recall.Name));
+
+    private void Resume(in Request request)
     {
         _hasResumed = true;
         export.Open.Replace(session.Seat.Number, _reclaimedFiles);
         export.Locks.Replace(session.Seat.Number, _reclaimedLocks);
         _reclaimedFiles.Clear();
         _reclaimedLocks.Clear();
+        if (request.Has(RequestOptions.Delegate) && export.HasFormat3)
+            export.Delegations.Attach(session.Seat.Number, SendRecall);
         sessions.MarkResumed(session);
-        _ = StartDeferredAsync(id);
+        _ = StartDeferredAsync(request.Id);
     }
 
     private async Task StartDeferredAsync(ulong resumeId)
@@ -149,7 +173,7 @@ internal sealed class ServerConnection(
             {
                 if (_isClosed)
                     return;
-                Send(resumeId, default, default);
+                Send(resumeId, new() { Count = export.Delegations.IsAttached(session.Seat.Number) ? 1 : 0 }, default);
                 foreach (var (request, payload) in _deferred!)
                     Start(request, payload);
                 _deferred = null;
@@ -167,6 +191,8 @@ internal sealed class ServerConnection(
     private void Start(Request request, Payload payload)
     {
         var size = payload.Length + RequestOverheadBytes;
+        if (request.Operation == Operation.Read && request.Has(RequestOptions.Delegate))
+            export.Delegations.Add(session.Seat.Number, request.File, isOfPages: true);
         if (TryAnswerAtOnce(request, payload))
         {
             Interlocked.Add(ref _backlogBytes, -size);
@@ -174,14 +200,16 @@ internal sealed class ServerConnection(
         }
 
         Interlocked.Increment(ref _users);
-        var work = () =>
-        {
-            Run(request, payload);
-            Interlocked.Add(ref _backlogBytes, -size);
-            Leave();
-        };
+        Action work = () => _ = RunAndLeaveAsync();
         if (!SocketPoller.TryKeep(work))
             workers.Post(work);
+
+        async Task RunAndLeaveAsync()
+        {
+            await AnswerAsync(request, payload);
+            Interlocked.Add(ref _backlogBytes, -size);
+            Leave();
+        }
     }
 
     private bool TryAnswerAtOnce(in Request request, Payload payload)
@@ -212,12 +240,22 @@ internal sealed class ServerConnection(
         return wanted;
     }
 
-    private void Run(in Request request, Payload payload)
+    private async Task RunInOrderAsync(Request request, Payload payload)
+    {
+        await workers.SwitchTo();
+        await AnswerAsync(request, payload);
+    }
+
+    private async ValueTask AnswerAsync(Request request, Payload payload)
     {
         try
         {
-            if (!_isClosed)
-                SendNow(request.Id, export.Execute(session, request, payload.Span, out var result), result);
+            if (!_isClosed && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer)
+                SendNow(request.Id, answer.Reply, answer.Result);
+        }
+        catch (OperationCanceledException) when (_isClosed)
+        {
+            // It was waiting for a recall.
         }
         catch (InvalidDataException error)
         {

@@ -37,8 +37,12 @@ internal sealed class SessionManager
                 seat.Free();
         }
 
+        FenceRevision = options.FenceRevision;
         CheckReclaimed();
     }
+
+    /// <inheritdoc cref="VolumeServerOptions.FenceRevision"/>
+    public long FenceRevision { get; private set; }
 
     /// <summary>Gets a task that completes when the grace period is over.</summary>
     public Task Recovered => _recovered.Task;
@@ -50,11 +54,7 @@ internal sealed class SessionManager
     /// <summary>Waits for the stored sessions, ends those that do not return, and then lets requests run.</summary>
     public async Task RecoverAsync(CancellationToken stopping)
     {
-        try
-        {
-            await _reclaimed.Task.WaitAsync(_options.ReclaimTimeout, _options.Time, stopping);
-        }
-        catch (TimeoutException)
+        if (!await _reclaimed.Task.CompletesWhileRunningAsync(_options.ReclaimTimeout, _options.Time, stopping))
         {
             var reason = $"it did not reconnect within {_options.ReclaimTimeout.TotalSeconds:0.#} s";
             await InTurnAsync(() => RemoveAsync(session => session.IsAwaited, reason));
@@ -107,11 +107,22 @@ internal sealed class SessionManager
         CheckReclaimed();
     }
 
-    public Task SetMembersAsync(HashSet<VolumeMember> members) =>
-        InTurnAsync(() =>
+    public Task SetMembersAsync(HashSet<VolumeMember> members, long fenceRevision) =>
+        InTurnAsync(async () =>
         {
             _members = members;
-            return RemoveAsync(session => !members.Contains(session.Member), "its lease ended");
+            await RemoveAsync(session => !members.Contains(session.Member), "its lease ended");
+            FenceRevision = fenceRevision;
+        });
+
+    /// <summary>Clients learn of delegations when they reconnect.</summary>
+    public Task EnableFormat3Async() =>
+        InTurnAsync(() =>
+        {
+            if (_export.HasFormat3)
+                return Task.CompletedTask;
+            _export.EnableFormat3();
+            return Task.WhenAll(_sessions.Select(session => session.DisconnectAsync()));
         });
 
     public Task SetMaintenanceAsync(string? node) =>
@@ -196,6 +207,7 @@ internal sealed class SessionManager
             _sessions = _sessions.Remove(session);
             _export.Locks.Replace(session.Seat.Number, []);
             _export.Open.Replace(session.Seat.Number, ImmutableDictionary<ulong, FileId>.Empty);
+            _export.Delegations.Detach(session.Seat.Number);
             _options.Log($"The session of {session.Member.Node} was ended because {reason}.");
         }
 

@@ -30,6 +30,21 @@ internal sealed class StateFile(BackingHandle file, DiskHealth health) : IDispos
     public void Write<T>(string name, T record)
         where T : unmanaged => health.Require(() => file.SetXattr(Key(name), Wire.Bytes(record), 0));
 
+    /// <summary>Writes a record that the volume can do without. Returns false if the disk is full.</summary>
+    public bool TryAdd<T>(string name, T record)
+        where T : unmanaged
+    {
+        try
+        {
+            file.SetXattr(Key(name), Wire.Bytes(record), 0);
+            return true;
+        }
+        catch (FuseException error) when (error.Number == Errno.NoSpace)
+        {
+            return false;
+        }
+    }
+
     /// <summary>
     /// Makes the last record durable, and with it every earlier change of metadata in the file system.
     /// </summary>

@@ -14,12 +14,13 @@ internal sealed class VolumeState : IDisposable
 
     private const int FormatVersion = 1;
     private const string HeaderName = "volume";
-    private const string IntentName = "intent";
+    private const int LaneCount = 8;
     private const long Ext4 = 0xEF53;
     private const long Xfs = 0x58465342;
 
     private readonly List<IDisposable> _owned = [];
     private readonly List<Seat> _seats = [];
+    private readonly List<IntentLane> _lanes = [];
     private readonly StateFile _file;
     private Header _header;
 
@@ -43,10 +44,12 @@ internal sealed class VolumeState : IDisposable
                 throw new InvalidDataException();
             for (ushort number = 0; number < SeatCount; number++)
                 _seats.Add(new(number, Own(StateFile.Open(state, $"seat-{number}", Health)), isNew: stored is null));
+            _lanes.Add(new(0, _file));
             if (stored is null)
-                WriteIntent(default);
+                _lanes[0].Clear();
             _header = stored ?? new(FormatVersion, 0, 0, new(RandomNumberGenerator.GetBytes(16)));
             Write(_header with { Epoch = _header.Epoch + 1 });
+            OpenFurtherLanes(state);
         }
         catch
         {
@@ -72,9 +75,8 @@ internal sealed class VolumeState : IDisposable
     /// </summary>
     public long Checkpoint { get; private set; }
 
-    public Intent ReadIntent() => _file.Read<Intent>(IntentName) ?? throw new InvalidDataException();
-
-    public void WriteIntent(in Intent intent) => _file.Write(IntentName, intent);
+    /// <summary>Gets the lanes for intents. Servers before record format 3 know only the first.</summary>
+    public IReadOnlyList<IntentLane> Lanes => _lanes;
 
     /// <summary>
     /// Makes every completed change durable, then the records of the data changes, then the checkpoint.
@@ -119,6 +121,22 @@ internal sealed class VolumeState : IDisposable
             return directory;
         directory.Dispose();
         throw new InvalidDataException();
+    }
+
+    // A full disk gets fewer lanes, and the others at a later start.
+    private void OpenFurtherLanes(BackingHandle state)
+    {
+        try
+        {
+            for (var number = 1; number < LaneCount; number++)
+            {
+                var lane = new IntentLane(number, Own(StateFile.Open(state, $"intent-{number}", Health)));
+                if (!lane.TryInitialize())
+                    return;
+                _lanes.Add(lane);
+            }
+        }
+        catch (FuseException error) when (error.Number == Errno.NoSpace) { }
     }
 
     private void Write(Header header)

@@ -1,12 +1,15 @@
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Processes;
 
 namespace Holdfast.Volumes.Tests.Support;
 
 /// <summary>A node with the volume mounted by a process of its own. Its socket proves its identity.</summary>
-internal sealed class LabNode : IAsyncDisposable
+internal sealed partial class LabNode : IAsyncDisposable
 {
+    private const int ForcedUnmount = 1;
+
     private readonly Socket _listener;
     private readonly string _path;
     private readonly Action<string> _log;
@@ -33,9 +36,16 @@ internal sealed class LabNode : IAsyncDisposable
     public static ChildProcess StartProgram(params string[] arguments) =>
         ChildProcess.Start(new("dotnet", [typeof(Program).Assembly.Location, .. arguments]));
 
-    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout)
+    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout, int maxCacheWeight = 5000)
     {
-        var process = _process = StartProgram("mount", _path, $"{_path}.sock", $"{ownerTimeout}", $"{silenceTimeout}");
+        var process = _process = StartProgram(
+            "mount",
+            _path,
+            $"{_path}.sock",
+            $"{ownerTimeout}",
+            $"{silenceTimeout}",
+            $"{maxCacheWeight}"
+        );
         _ = Shell.InBackground(() =>
         {
             while (process.StandardError.ReadLine() is { } line)
@@ -75,6 +85,8 @@ internal sealed class LabNode : IAsyncDisposable
         if (_process is null)
             return;
         _process.Kill();
+        using (new PosixFile(_path, LibC.PathOnly))
+            _ = umount2(_path, ForcedUnmount); // As the leash does: it only aborts the connection of a busy mount.
         await _process.WaitForExitAsync(default);
         _process.Dispose();
         _process = null;
@@ -86,6 +98,9 @@ internal sealed class LabNode : IAsyncDisposable
         _listener.Dispose();
         await FuseMount.ClearDeadAsync(_path);
     }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int umount2(string target, int flags);
 
     private async Task<string> CommandAsync(string command)
     {

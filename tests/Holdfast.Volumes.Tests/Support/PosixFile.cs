@@ -43,6 +43,25 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
         return buffer[..Handle.Read(buffer, offset)];
     }
 
+    /// <summary>Reads through the page cache, without asking for the attributes first.</summary>
+    public string Send(int length)
+    {
+        using var copy = new BackingHandle(memfd_create("copy", 1));
+        var (offset, buffer) = (0L, new byte[length]);
+        BackingHandle.Check(sendfile(copy.Number, Handle.Number, &offset, length));
+        return Encoding.ASCII.GetString(buffer, 0, copy.Read(buffer, 0));
+    }
+
+    /// <summary>Reads through a new shared mapping.</summary>
+    public string Map(int length)
+    {
+        const int Readable = 1;
+        var start = (byte*)BackingHandle.Check(mmap(0, length, Readable, Shared, Handle.Number, 0));
+        var text = Encoding.ASCII.GetString(start, length);
+        BackingHandle.Check(munmap(start, length));
+        return text;
+    }
+
     public void Write(string text, long offset = 0) =>
         Assert.Equal(text.Length, Handle.Write(Encoding.ASCII.GetBytes(text), offset));
 
@@ -73,4 +92,16 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int flock(int descriptor, int operation);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int memfd_create(string name, uint flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial long sendfile(int to, int from, long* offset, long count);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial long mmap(nint address, long length, int protection, int flags, int file, long offset);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int munmap(byte* address, long length);
 }

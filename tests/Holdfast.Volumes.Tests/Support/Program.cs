@@ -15,17 +15,22 @@ internal static class Program
         if (args is ["serve", var disk, var listening, var node])
         {
             var member = new VolumeMember(node, "1");
-            await using var server = VolumeServer.Start(disk, new([member], Console.Error.WriteLine));
+            await using var server = VolumeServer.Start(
+                disk,
+                new([member], Console.Error.WriteLine) { HasFormat3 = true }
+            );
             using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
             await ReadLineAsync();
         }
-        else if (args is ["mount", var directory, var socket, var ownerTimeout, var silenceTimeout])
+        else if (args is ["mount", var directory, var socket, var ownerTimeout, var silenceTimeout, .. var weight])
         {
             var options = new VolumeClientOptions("test", Console.Error.WriteLine)
             {
                 OwnerTimeout = TimeSpan.Parse(ownerTimeout, CultureInfo.InvariantCulture),
                 SilenceTimeout = TimeSpan.Parse(silenceTimeout, CultureInfo.InvariantCulture),
             };
+            if (weight is [var limit])
+                options = options with { MaxCacheWeight = int.Parse(limit, CultureInfo.InvariantCulture) };
             await using var client = await VolumeClient.MountAsync(directory, new Connector(socket), options);
             Console.WriteLine("mounted");
             for (; await ReadLineAsync() is { } command; Console.WriteLine(client.Status))

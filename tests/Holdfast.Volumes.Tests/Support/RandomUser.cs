@@ -19,9 +19,11 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
     /// <summary>Runs one operation, and describes its result.</summary>
     public string Step()
     {
-        var (kind, root, slot) = (_random.Next(34), Pick(roots), _random.Next(_files.Length));
+        var (kind, root, slot) = (_random.Next(44), Pick(roots), _random.Next(_files.Length));
         try
         {
+            if (kind >= 34)
+                return $"{kind}: {Observe(kind, $"{root}/{Pick(Directories)}", Pick(Entries))}";
             return $"{kind}: {(kind < 14 || _files[slot] is null ? UseName(kind, root, slot) : UseFile(kind, _files[slot]!))}";
         }
         catch (FuseException error)
@@ -50,6 +52,35 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
         }
 
         bool IsDirectory(string path) => Directory.Exists($"{root}/{path}");
+    }
+
+    /// <summary>Reads in the ways that fill a node's caches.</summary>
+    private static string Observe(int kind, string directory, string name)
+    {
+        if (kind < 37)
+        {
+            var entries = Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : [];
+            return string.Join(' ', entries.Order(StringComparer.Ordinal).Select(DescribeEntry));
+        }
+
+        using var file = new PosixFile($"{directory}/{name}", LibC.ReadOnly);
+        if (file.Handle.Stat() is not { IsRegularFile: true, Size: > 0 and var size })
+            return Convert.ToHexString(file.Handle.ListXattrs().Order().ToArray());
+        var content = (kind % 3) switch
+        {
+            0 => file.Send((int)size),
+            1 => file.Map((int)size),
+            _ => Encoding.ASCII.GetString(file.Read(0, 2 << 20)),
+        };
+        return $"{content.GetHashCode(StringComparison.Ordinal)} {file.Handle.GetXattr("user.f"u8)?.Length}";
+    }
+
+    private static string DescribeEntry(string path)
+    {
+        BackingHandle.Check(
+            LibC.statx(LibC.AtCurrentDirectory, path, LibC.AtNoFollow, LibC.BasicStats, out var status)
+        );
+        return $"{Path.GetFileName(path)} {Describe(status)}";
     }
 
     private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];

@@ -29,6 +29,11 @@ internal sealed class VolumeLab : IAsyncDisposable
 
     public TimeSpan ReclaimTimeout { get; set; } = TimeSpan.FromHours(1);
 
+    public bool HasFormat3 { get; private init; }
+
+    /// <summary>Gets or sets the pause of the next server; null for the product's.</summary>
+    public TimeSpan? PauseAfterRecall { get; set; }
+
     public TimeProvider ServerTime { get; set; } = TimeProvider.System;
 
     public static async Task<VolumeLab> StartAsync(
@@ -36,10 +41,12 @@ internal sealed class VolumeLab : IAsyncDisposable
         string fileSystem = "ext4",
         int megabytes = 400,
         TimeSpan? ownerTimeout = null,
-        TimeSpan? silenceTimeout = null
+        TimeSpan? silenceTimeout = null,
+        bool hasFormat3 = true,
+        int maxCacheWeight = 5000
     )
     {
-        var lab = new VolumeLab(await TestDisk.CreateAsync(fileSystem, megabytes));
+        var lab = new VolumeLab(await TestDisk.CreateAsync(fileSystem, megabytes)) { HasFormat3 = hasFormat3 };
         try
         {
             foreach (var name in "abc"[..nodes])
@@ -47,7 +54,9 @@ internal sealed class VolumeLab : IAsyncDisposable
             lab.Members.AddRange(lab._nodes.Select(node => node.Member));
             lab.StartServer();
             await Task.WhenAll(
-                lab._nodes.Select(node => node.MountAsync(ownerTimeout ?? Wait.Limit, silenceTimeout ?? Wait.Limit))
+                lab._nodes.Select(node =>
+                    node.MountAsync(ownerTimeout ?? Wait.Limit, silenceTimeout ?? Wait.Limit, maxCacheWeight)
+                )
             );
             await lab.WaitUntilServingAsync();
             return lab;
@@ -87,10 +96,20 @@ internal sealed class VolumeLab : IAsyncDisposable
             {
                 ReclaimTimeout = ReclaimTimeout,
                 Time = ServerTime,
+                HasFormat3 = HasFormat3,
+                PauseAfterRecall = PauseAfterRecall ?? VolumeServerOptions.DefaultPauseAfterRecall,
                 CheckpointInterval = Timeout.InfiniteTimeSpan,
                 BeforeRecord = () => Interlocked.Exchange(ref _afterChange, null)?.Invoke(),
             }
         );
+
+    /// <summary>Restarts the server so that it delegates a file again right after its recall.</summary>
+    public async Task DelegateEagerlyAsync()
+    {
+        PauseAfterRecall = TimeSpan.Zero;
+        await InjectAsync(Fault.Crash);
+        await WaitUntilServingAsync();
+    }
 
     public async Task StopServerAsync(Fault fault)
     {

@@ -1,4 +1,6 @@
-namespace Holdfast.Volumes.Server;
+using System.Runtime.CompilerServices;
+
+namespace Holdfast.Volumes;
 
 /// <summary>
 /// Threads for system calls that block. The thread pool would add them too slowly, and starve the streams.
@@ -46,6 +48,9 @@ internal sealed class WorkerPool : IDisposable
         return done.Task;
     }
 
+    /// <summary>Continues the caller on one of the threads, where it may block.</summary>
+    public Switch SwitchTo() => new(this);
+
     /// <summary>Lets the threads end when the queue is empty.</summary>
     public void Dispose()
     {
@@ -77,5 +82,16 @@ internal sealed class WorkerPool : IDisposable
             _threads--;
             return null;
         }
+    }
+
+    public readonly struct Switch(WorkerPool pool) : INotifyCompletion
+    {
+        public bool IsCompleted => false;
+
+        public Switch GetAwaiter() => this;
+
+        public void OnCompleted(Action continuation) => pool.Post(continuation);
+
+        public void GetResult() { }
     }
 }
