@@ -1,6 +1,7 @@
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Agent.Leases;
@@ -11,6 +12,7 @@ internal sealed partial class LeaseKeeper
     private readonly Lock _gate = new();
     private Task _lastChange = Task.CompletedTask;
     private object? _policyRoles;
+    private bool _policyFencesVolumes;
     private long _rolesRevision;
     private bool _maySuspend;
     private ClockReading? _requestedDeadline;
@@ -127,19 +129,21 @@ internal sealed partial class LeaseKeeper
     private async Task UpdateSuspensionAsync(ClusterView view, CancellationToken cancellationToken)
     {
         var isCurrent = view.Leases.TryGetValue(node, out var own) && own.Revision > _foundAt;
-        if (!isCurrent || !FailsafeRules.AppliesTo(view, node) || ReferenceEquals(view.Roles, _policyRoles))
+        var isTold = ReferenceEquals(view.Roles, _policyRoles) && _policyFencesVolumes == view.FencesVolumes();
+        if (!isCurrent || !FailsafeRules.AppliesTo(view, node) || isTold)
             return;
 
         var isAnnounced = Terms is { RolesRevision: > 0 };
+        string[] volumes = view.FencesVolumes() ? [SuspensionPolicy.SharedVolumes] : [];
         var policy = new SuspensionPolicy(
             FailsafeRules.SuspensionLimit,
-            isAnnounced ? [.. FailsafeRules.FencedDisks(view)] : []
+            isAnnounced ? [.. FailsafeRules.FencedDisks(view), .. volumes] : volumes
         );
         _maySuspend = true;
         await leash.SetSuspensionAsync(policy, cancellationToken);
         _rolesRevision = view.Roles.Values.Select(role => role.Revision).Append(1).Max();
         if (isAnnounced)
-            _policyRoles = view.Roles;
+            (_policyRoles, _policyFencesVolumes) = (view.Roles, view.FencesVolumes());
     }
 
     /// <summary>Asks whether a lease of another boot may be replaced. One consent is enough (leases rule 25).</summary>

@@ -94,7 +94,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             await Task.Delay(probe.Interval, context.Time, cancellationToken);
             var asked = context.Time.GetTimestamp();
             if (await AskAsync(spec, probe, cancellationToken) is not { } answer) continue;
-            if (answer.Reason is not { } problem || OnlyWaited(asked))
+            if (answer.Reason is not { } problem || OnlyWaited(asked) || WaitsForVolume())
             {
                 failures = 0;
                 if (noticed) Notice(spec.Name, null, ref noticed);
@@ -140,7 +140,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             await Task.Delay(interval, context.Time, cancellationToken);
             var asked = context.Time.GetTimestamp();
             if (await LookAsync(name, async () => new ProbeOutcome(await resource.CheckAsync(cancellationToken))) is not { Reason: var problem }) continue;
-            if (problem is not null && OnlyWaited(asked)) continue;
+            if (problem is not null && (OnlyWaited(asked) || WaitsForVolume())) continue;
             if (problem is not null && !machine().Observing) return problem;
             if (problem is not null != noticed) Notice(name, problem, ref noticed);
         }
@@ -148,6 +148,9 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
 
     /// <summary>Whether a question since then may have waited for a disk that was held still for a rehearsal: a service must not be restarted for one.</summary>
     private bool OnlyWaited(long since) => context.Freezes?.WasHeldSince(new RoleName(warrant.Role!), since) == true;
+
+    /// <summary>Whether I/O on one of the role's shared volumes is frozen. A restart would only wait too.</summary>
+    private bool WaitsForVolume() => machine().Spec.SharedVolumes.Any(volume => context.MountReportOf(volume) is { IsWaiting: true });
 
     /// <summary>Asks whether anybody uses the resource; idle is what was so for as many times in a row as the threshold says.</summary>
     private async Task<string> AskWhetherIdleAsync(ResourceSpec spec, ProbeSpec probe, CancellationToken cancellationToken)

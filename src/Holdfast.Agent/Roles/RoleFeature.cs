@@ -19,6 +19,7 @@ using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Vaults;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
 using static Holdfast.Contracts.Http.NodeApi;
 
@@ -95,6 +96,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             Logins = vaults.Logins.FindAsync,
             Databases = _databases,
             IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),
+            MountReportOf = volume => MountReport.Read(new(node.Options.RunDirectory, volume.Value)),
             Migrations = _migrations,
             WriteBacks = operations.WriteBacks,
             DeviceClaims = claims,

@@ -13,6 +13,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
@@ -35,6 +36,9 @@ internal sealed record RoleRunContext(
 
     /// <inheritdoc cref="ResourceContext.IsVolumeInUse"/>
     public Func<RoleName, bool> IsVolumeInUse { get; init; } = _ => false;
+
+    /// <summary>Gets what this node's mount of a shared volume last reported, if anything.</summary>
+    public Func<RoleName, MountReport?> MountReportOf { get; init; } = _ => null;
 
     /// <summary>Gets where write-backs are recorded.</summary>
     public IWriteBackRecords? WriteBacks { get; init; }

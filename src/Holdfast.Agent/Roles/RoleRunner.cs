@@ -7,6 +7,7 @@ using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
@@ -24,6 +25,7 @@ internal sealed partial class RoleRunner(
 {
     private const int MostReports = 200; // In one commit, which fails as a whole when one of the placements has moved on.
     private static readonly TimeSpan StrayPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FencePause = TimeSpan.FromMilliseconds(20);
     private readonly Dictionary<RoleName, RoleRun> _runs = [];
     private readonly HashSet<RoleName> _releasing = [];
     private readonly HashSet<RoleName> _straying = [];
@@ -33,6 +35,7 @@ internal sealed partial class RoleRunner(
     private ImmutableArray<HeldUnit> _held = [];
     private long _incarnation;
     private bool _stopping;
+    private bool _awaitsFence;
     private readonly RecurringSignal _nudge = new();
 
     /// <summary>Gets how many roles run here.</summary>
@@ -91,8 +94,17 @@ internal sealed partial class RoleRunner(
     }
 
     /// <summary>The planner judged by a report, and a mount may have failed since. What already runs is adopted anyway.</summary>
-    private bool AwaitsVolume(RoleSpec spec) =>
-        !_stopping && spec.SharedVolumes.Any(volume => _runs.GetValueOrDefault(volume.On(context.Node)) is not { IsWhole: true }) && !_held.Any(unit => unit.Role == spec.Name.Value);
+    private bool AwaitsVolume(ClusterView view, RoleSpec spec) =>
+        !_stopping && !_held.Any(unit => unit.Role == spec.Name.Value)
+        && spec.SharedVolumes.Any(volume => _runs.GetValueOrDefault(volume.On(context.Node)) is not { IsWhole: true } || AwaitsFence(view, volume));
+
+    /// <summary>The volume's server may still accept the writes of a node whose lease has ended (leases rule 29).</summary>
+    private bool AwaitsFence(ClusterView view, RoleName volume)
+    {
+        var awaits = (context.MountReportOf(volume)?.FenceRevision ?? 0) < view.FenceRevision();
+        _awaitsFence |= awaits;
+        return awaits;
+    }
 
     private void AbandonRuns()
     {
@@ -123,6 +135,7 @@ internal sealed partial class RoleRunner(
                 _takeovers.See(state, context.Clock.Now);
 
                 if (await ReportAsync(state.View, cancellationToken)) pause = keeper.LongestRest;
+                if (_awaitsFence) pause = FencePause;
             }
 
             try
@@ -147,6 +160,7 @@ internal sealed partial class RoleRunner(
         }
 
         var wall = context.Time.GetUtcNow();
+        _awaitsFence = false;
         foreach (var (name, placement) in view.Placements)
         {
             if (view.WhyFrozen(name) is not null) continue; // What runs goes on, and nothing is begun.
@@ -162,7 +176,7 @@ internal sealed partial class RoleRunner(
             if (!mine || placement.Value.IsFree || _straying.Contains(name) || !TryFindSpec(view, name, wall, out var spec)) continue;
             if (placement.Value.Phase == PlacementPhase.Assigned)
             {
-                if (run is null && AwaitsVolume(spec)) continue;
+                if (run is null && AwaitsVolume(view, spec)) continue;
                 if (run is null) Begin(view, spec, placement.Value, incarnation, leaving: _stopping);
                 else if (run.Spec != spec) run.Declare(spec);
             }

@@ -39,7 +39,11 @@ internal sealed class VolumeConfigWriter(
             settings.OwnerTimeout,
             view.AttachmentOf(volume.Name) is { } attachment ? PeerOf(view, attachment) : null,
             [.. view.RunningMountsOf(volume.Name).Select(mount => PeerOf(view, mount)).OfType<VolumePeer>()]
-        );
+        )
+        {
+            RecordFormat = view.Settings?.Format ?? 0,
+            FenceRevision = view.FenceRevision(),
+        };
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -20,6 +20,9 @@ internal sealed partial class LeashCore
     /// <summary>Gets the unit that prevented the last suspension; null when none did.</summary>
     public UnitEntry? Obstacle { get; private set; }
 
+    /// <summary>Gets whether a mounted shared volume allows a suspension.</summary>
+    public bool AreVolumesFenced => _fencedMounts.Contains(SuspensionPolicy.SharedVolumes);
+
     public void SetSuspension(SuspensionPolicy policy) =>
         (_suspensionLimit, _fencedMounts) = (policy.Limit, [.. policy.FencedMounts]);
 

@@ -88,6 +88,16 @@ internal sealed unsafe class FileSystemMount(string device, string target)
         fixed (byte* path = Libc.Text(target)) Libc.umount2(path, NoFollow | (lazily ? DetachLazily : 0));
     }
 
+    /// <summary>Ends a FUSE mount's connection. A descriptor keeps it busy, so that the forced unmount does no more.</summary>
+    public static void Abort(string target)
+    {
+        const int PathOnly = 0x200000, Force = 1;
+        var busy = Libc.Open(target, PathOnly | Libc.O_NOFOLLOW);
+        if (busy < 0) return;
+        fixed (byte* path = Libc.Text(target)) Libc.umount2(path, NoFollow | Force);
+        Libc.close(busy);
+    }
+
     /// <summary>FS_IOC_SHUTDOWN without flushing the log, as ext4, xfs, f2fs and btrfs know it. Others answer ENOTTY: there only the unmount helps.</summary>
     public static bool ShutDown(int root)
     {

@@ -11,9 +11,12 @@ namespace Holdfast.Leash.Revoking;
 internal sealed class FuseRevocation(string directory) : Revocation
 {
     private readonly string _prefix = directory.TrimEnd('/') + "/";
+    private bool _isAborted;
 
     public override bool Step(RevocationPass pass)
     {
+        if (pass is { Urgent: true, ProcessesOver: false })
+            AbortVolumes();
         if (!pass.ProcessesOver && !pass.IsLast)
             return false;
 
@@ -23,6 +26,21 @@ internal sealed class FuseRevocation(string directory) : Revocation
         foreach (var mount in mounts)
             FileSystemMount.Detach(mount.Target, lazily: true);
         return mounts.Count == 0;
+    }
+
+    /// <summary>
+    /// Fails all requests to a shared volume's mount, which stays in place. Its killed process cannot exit while one of
+    /// its threads waits in the kernel for such a request, in order to drop a cache.
+    /// </summary>
+    public void AbortVolumes()
+    {
+        if (Interlocked.Exchange(ref _isAborted, true))
+            return;
+        foreach (var mount in MountTable.Read())
+        {
+            if (mount.FileSystem == SuspensionPolicy.SharedVolumes && IsServed(mount))
+                FileSystemMount.Abort(mount.Target);
+        }
     }
 
     private bool IsServed(MountTable.Entry mount) =>

@@ -26,7 +26,7 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
     /// <summary>Loads the code that a suspension needs, which would take too long at the deadline.</summary>
     public void WarmUp()
     {
-        UnmanagedMounts.TryCheck(new List<int> { Environment.ProcessId }, out _);
+        UnmanagedMounts.TryCheck(new List<int> { Environment.ProcessId }, areVolumesFenced: false, out _);
         SuspensionMarker.Write(Shell.Settings.RunDirectory, default);
     }
 
@@ -77,7 +77,7 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
             return true;
         if (problem is null && AnyAddress(units, static address => !address.IsWithdrawn))
             return false;
-        if (problem is null && !UnmanagedMounts.TryCheck(InitProcesses(units), out problem))
+        if (problem is null && !UnmanagedMounts.TryCheck(InitProcesses(units), AreVolumesFenced(), out problem))
             return false;
 
         lock (Shell.Gate)
@@ -97,6 +97,12 @@ internal sealed class Suspender(LeashShell shell) : GuardThread("suspension", sh
         Shell.WakeGuards();
         Shell.Reactor.Ring();
         return true;
+    }
+
+    private bool AreVolumesFenced()
+    {
+        lock (Shell.Gate)
+            return Shell.Core.AreVolumesFenced;
     }
 
     private List<int> InitProcesses(ReadOnlySpan<UnitEntry> units)

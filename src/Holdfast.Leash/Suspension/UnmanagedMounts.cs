@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Leash.Mounts;
 using Holdfast.Leash.Native;
+using Holdfast.Leash.Protocol;
 
 namespace Holdfast.Leash.Suspension;
 
@@ -19,7 +20,6 @@ internal static class UnmanagedMounts
         "ceph",
         "fuse.ceph-fuse",
         "fuse.glusterfs",
-        "fuse.holdfast-volume",
         "lustre",
         "gfs2",
         "ocfs2",
@@ -27,18 +27,21 @@ internal static class UnmanagedMounts
 
     /// <summary>Checks the units with these init processes.</summary>
     /// <param name="initProcesses">The init process of each unit.</param>
+    /// <param name="areVolumesFenced">Whether shared volumes may stay mounted.</param>
     /// <param name="problem">Why the units cannot be suspended; null when they can.</param>
     /// <returns>
     /// False while a unit is exiting. Its mounts can no longer be listed, but may be written until it is gone.
     /// </returns>
-    public static bool TryCheck(IEnumerable<int> initProcesses, out string? problem)
+    public static bool TryCheck(IEnumerable<int> initProcesses, bool areVolumesFenced, out string? problem)
     {
         problem = null;
         try
         {
             var host = MountTable.Read();
             problem = initProcesses
-                .Select(pid => Find(host, MountTable.Read(pid.ToString(CultureInfo.InvariantCulture))))
+                .Select(pid =>
+                    Find(host, MountTable.Read(pid.ToString(CultureInfo.InvariantCulture)), areVolumesFenced)
+                )
                 .OfType<MountTable.Entry>()
                 .Select(mount => $"suspended roles could still write to {mount.Target} ({mount.FileSystem})")
                 .FirstOrDefault();
@@ -56,11 +59,16 @@ internal static class UnmanagedMounts
     }
 
     /// <summary>Returns a writable network file system, or a block device that only the unit has mounted.</summary>
-    public static MountTable.Entry? Find(List<MountTable.Entry> host, List<MountTable.Entry> unit) =>
+    public static MountTable.Entry? Find(
+        List<MountTable.Entry> host,
+        List<MountTable.Entry> unit,
+        bool areVolumesFenced
+    ) =>
         unit.Find(mount =>
             mount.IsWritable
             && (
                 SharedFileSystems.Contains(mount.FileSystem)
+                || (mount.FileSystem == SuspensionPolicy.SharedVolumes && !areVolumesFenced)
                 || (IsOnDevice(mount) && !host.Exists(known => known.Number == mount.Number))
             )
         );

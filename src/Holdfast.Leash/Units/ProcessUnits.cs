@@ -109,6 +109,7 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
         }
 
         unit.Ending.Add(answer);
+        if (unit.Phase == UnitPhase.Ending && grace == TimeSpan.Zero) AbortVolumes(unit);
         if (unit.Phase == UnitPhase.Preparing) Abandon(unit, Refusal.Failure($"{name} was stopped while starting."));
         if (unit.IsReaped) BeginRevoking(unit);
         if (grace > TimeSpan.Zero) shell.Reactor.After(grace, () => KillIfHeld(unit));
@@ -354,6 +355,14 @@ internal sealed unsafe class ProcessUnits(LeashShell shell, UnitCommand commands
     private void KillIfHeld(ProcessUnit unit)
     {
         lock (shell.Gate) unit.Kill(); // The descriptors are -1 once it is over.
+        AbortVolumes(unit);
+    }
+
+    /// <summary>Once the unit is over, a mount at the same path belongs to its successor.</summary>
+    private static void AbortVolumes(ProcessUnit unit)
+    {
+        if (unit.IsReaped) return;
+        foreach (var revocation in unit.Revocations) (revocation as FuseRevocation)?.AbortVolumes();
     }
 
     private static void Resolve(ProcessUnit unit, Refusal? failure)

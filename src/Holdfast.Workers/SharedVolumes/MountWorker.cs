@@ -16,10 +16,11 @@ internal static class MountWorker
             connector,
             new(worker.Files.Volume, worker.Log) { OwnerTimeout = connector.Config.OwnerTimeout, Time = worker.Time }
         );
+        var reporter = new MountReporter(worker, client, connector);
         var isReady = false;
         try
         {
-            await TaskRace.RunAsync([FollowServerAsync, ServeAsync, WatchSessionAsync], stop);
+            await TaskRace.RunAsync([FollowServerAsync, ServeAsync, WatchSessionAsync, reporter.RunAsync], stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
         catch
@@ -45,6 +46,7 @@ internal static class MountWorker
             await client.WaitUntilOnlineAsync(cancellationToken);
             worker.MarkReady(VolumeFiles.Mount);
             isReady = true;
+            reporter.Wake();
             await client.Ended.WaitAsync(cancellationToken);
             throw new HoldfastException(
                 ErrorKind.Unavailable,
@@ -66,6 +68,7 @@ internal static class MountWorker
                 (connector.Config, client.OwnerTimeout) = (config, config.OwnerTimeout);
                 if (hasMoved)
                     client.Reconnect();
+                reporter.Wake();
                 var status = client.Status;
                 var isServed = client.IsConnected && status.State != VolumeClientState.Unavailable;
                 if (isReady && detector.IsCutOff(config, isServed))

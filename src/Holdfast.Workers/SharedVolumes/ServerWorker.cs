@@ -28,7 +28,12 @@ internal sealed class ServerWorker(VolumeWorker worker, Task<VolumeServer> start
         using var remote = config.CertificateFile is null ? null : Listen(config.Port);
 
         // I/O is paused, so the handshakes run while the server reads its state.
-        var options = new VolumeServerOptions(MembersOf(config), worker.Log) { Time = worker.Time };
+        var options = new VolumeServerOptions(MembersOf(config), worker.Log)
+        {
+            Time = worker.Time,
+            FenceRevision = config.FenceRevision,
+            HasFormat3 = config.RecordFormat >= 3,
+        };
         var started = Task.Run(() => VolumeServer.Start(worker.Directory, options), CancellationToken.None);
         var host = new ServerWorker(worker, started, config);
         var serving = TaskRace.RunAsync(
@@ -93,8 +98,10 @@ internal sealed class ServerWorker(VolumeWorker worker, Task<VolumeServer> start
         var server = await started;
         await foreach (var next in worker.FollowConfigAsync(cancellationToken))
         {
-            await server.SetMembersAsync(MembersOf(next));
+            await server.SetMembersAsync(MembersOf(next), next.FenceRevision);
             _config = next;
+            if (next.RecordFormat >= 3)
+                await server.EnableFormat3Async();
         }
     }
 

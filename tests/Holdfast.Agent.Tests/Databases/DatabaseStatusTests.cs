@@ -165,7 +165,8 @@ public sealed class DatabaseStatusTests
         Assert.Empty(Pending(Serving, "b"));
     }
 
-    private static Scene Admitting(Scene scene) => "abc".Aggregate(scene, (next, node) => next.Report($"{node}", report => report with { AdmitsClients = true }));
+    private static Scene Admitting(Scene scene) =>
+        "abc".Aggregate(scene, (next, node) => next.Report($"{node}", report => report with { AdmitsClients = true }));
 
     private static ReplicatedDatabase StatusOf(Scene scene, bool isViewCurrent = true)
     {

@@ -126,7 +126,11 @@ public sealed class SuspendedProcessTests
             new("/data", "source", "0:50", false) { FileSystem = type, IsWritable = writable },
         ];
 
-        Assert.Equal(prevents, UnmanagedMounts.Find(mounts, mounts) is not null);
+        Assert.Equal(prevents, UnmanagedMounts.Find(mounts, mounts, areVolumesFenced: false) is not null);
+        Assert.Equal(
+            prevents && type != SuspensionPolicy.SharedVolumes,
+            UnmanagedMounts.Find(mounts, mounts, areVolumesFenced: true) is not null
+        );
     }
 
     private static async Task SuspendAsync(RunningLeash leash, string expected = "processes are frozen")

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -61,13 +62,19 @@ internal static class ShareConfiguration
             {(users.IsEmpty ? OfEverybody : $"valid users = {string.Join(' ', users)}")}
             strict sync = yes
             sync always = yes
-            veto files = /.holdfast-share/.holdfast/
+            veto files = /.holdfast-share/.holdfast/{(IsOnSharedVolume(role, resource) ? NoClientCaching : "")}
 
             """);
     }
 
     /// <summary>Who gives no name is nobody when a file is made, but not its owner when it is opened again (their security identifiers differ): so everybody may write it.</summary>
     private const string OfEverybody = "guest ok = yes\nforce create mode = 0666\nforce directory mode = 0777";
+
+    /// <summary>Only Samba itself breaks oplocks and leases, so a client would miss what other nodes write.</summary>
+    private const string NoClientCaching = "\noplocks = no\nlevel2 oplocks = no\n[global]\nsmb2 leases = no";
+
+    private static bool IsOnSharedVolume(RoleSpec role, ResourceSpec resource) =>
+        !role.SharedVolumes.IsEmpty && RoleDisks.Find(role, resource, resource.RequiredText("path")) is null;
 
     private static bool IsReadOnly(ResourceSpec resource) => resource.Text("read-only") is "yes";
 }

@@ -17,6 +17,9 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     // A hung server must be reported before the mounts conclude that they are cut off.
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
+    // Other nodes' changes wait for a mount that hangs. Checks are counted, because a suspension skips them.
+    private const int MostChecksWithoutHeartbeat = 20;
+
     // These shorten the pause in a move. Peers are pinned, so the system's certificates need not be loaded.
     private static readonly string[] QuickStart =
     [
@@ -31,6 +34,7 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
 
     private bool _isHung;
+    private (long? Value, int Checks) _heartbeat;
 
     public TimeSpan? CheckInterval => TimeSpan.FromSeconds(_isMount ? 1 : 2);
 
@@ -49,7 +53,12 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
         File.Delete(_files.ReadyMarker(Worker));
         _isHung = false;
         if (_isMount)
+        {
+            File.Delete(_files.Report);
             ReportHiddenFiles();
+            ReportKernelLimit();
+        }
+
         var log = new RecoveryLog(_logFile);
         var request = new StartRequest
         {
@@ -95,12 +104,34 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
         if (_isMount)
-            return IsMounted() ? null : $"{_path} is no longer mounted";
+            return IsMounted() ? CheckMountReport() : $"{_path} is no longer mounted";
         _isHung = !await ServerAnswersAsync(cancellationToken);
         return _isHung ? $"its server did not answer within {Durations.Format(AnswerLimit)}" : null;
     }
 
     private bool IsMounted() => RecoveryMounts.FindMounted([_path]).Count > 0;
+
+    private string? CheckMountReport()
+    {
+        var report = MountReport.Read(_files);
+        _heartbeat = (
+            report?.Heartbeat,
+            report is not null && report.Heartbeat == _heartbeat.Value ? _heartbeat.Checks + 1 : 0
+        );
+        _isHung = _heartbeat.Checks >= MostChecksWithoutHeartbeat;
+        return _isHung ? $"the process that mounts {_path} has hung for {MostChecksWithoutHeartbeat} s" : null;
+    }
+
+    private void ReportKernelLimit()
+    {
+        if (Environment.OSVersion.Version >= new Version(6, 6))
+            return;
+        context.Tell(
+            "volume.mappings-limited",
+            $"Programs on {context.Node} can create shared mappings on volume {_files.Volume} only of files that are "
+                + "open read-only. Others, such as SQLite's WAL index, fail with 'No such device'. Linux 6.6 lifts this."
+        );
+    }
 
     // Refusing to mount would turn a stray log file into an outage.
     private void ReportHiddenFiles()

@@ -27,6 +27,12 @@ public sealed record VolumeConfig(
     /// Gets a number that changes while the attached node renews its lease; null unless it reports a working server.
     /// </summary>
     public long? ServerHeartbeat { get; init; }
+
+    /// <summary>Gets the cluster's record format; 0 if the agent is older than format 3.</summary>
+    public int RecordFormat { get; init; }
+
+    /// <summary>Gets the store revision up to which <see cref="Mounts"/> reflects the ends of leases.</summary>
+    public long FenceRevision { get; init; }
 }
 
 /// <summary>One placement of a volume's server or mount.</summary>
@@ -36,4 +42,5 @@ public sealed record VolumePeer(string Node, string Address, string Epoch, IRead
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(VolumeConfig))]
+[JsonSerializable(typeof(MountReport))]
 public sealed partial class VolumeConfigJson : JsonSerializerContext;

@@ -14,6 +14,9 @@ public sealed record VolumeFiles(string RunDirectory, string Volume)
     /// <summary>Gets the <see cref="VolumeConfig"/>, which the agent replaces atomically.</summary>
     public string Config => Path.Combine(Directory, $"{Volume}.json");
 
+    /// <summary>Gets the <see cref="MountReport"/>, which the mount replaces atomically.</summary>
+    public string Report => Path.Combine(Directory, $"{Volume}.mount-report");
+
     /// <summary>Gets where the server listens for this node's mount.</summary>
     public string Socket => Path.Combine(Directory, $"{Volume}.sock");
 
