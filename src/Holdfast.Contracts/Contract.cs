@@ -74,6 +74,9 @@ public abstract record Contract
     /// </summary>
     public Type? ReadOnlyFieldsOf { get; init; }
 
+    /// <summary>Gets whether the request opens a WebSocket, whose binary messages carry a <see cref="Stream"/>.</summary>
+    public bool IsWebSocket { get; init; }
+
     public bool Changes => Method != "GET";
 
     /// <summary>Gets the path and query of one call; see <see cref="ContractCalls"/>.</summary>

@@ -9,6 +9,7 @@ export default defineConfig(async () => ({
   build: {
     outDir: 'dist',
     sourcemap: false,
+    target: 'es2022', // noVNC awaits at the top level.
     // An inlined asset would be a data: URL, which the service's Content-Security-Policy does not allow for scripts and fonts.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
@@ -23,6 +24,7 @@ export default defineConfig(async () => ({
       },
     },
   },
-  server: { port: 7480, proxy: process.env.HOLDFAST_MOCK ? undefined : { '/api': service, '/openapi': service, '/health': service } },
+  optimizeDeps: { esbuildOptions: { target: 'es2022' } },
+  server: { port: 7480, proxy: process.env.HOLDFAST_MOCK ? undefined : { '/api': { target: service, ws: true }, '/openapi': service, '/health': service } },
   test: { environment: 'node', pool: 'threads', isolate: false, include: ['src/**/*.test.ts', 'dev/**/*.test.ts'] },
 }));

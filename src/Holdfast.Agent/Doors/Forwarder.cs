@@ -121,6 +121,7 @@ internal sealed class Forwarder : IDisposable
             if (!request.Headers.TryAddWithoutValidation(name, (IEnumerable<string?>)values)) request.Content?.Headers.TryAddWithoutValidation(name, (IEnumerable<string?>)values);
         }
 
+        if (WebSocketProxy.IsRequested(http)) WebSocketProxy.ForwardHandshake(http, request);
         if (said?.Caller is { } caller) request.Headers.TryAddWithoutValidation(CallerText.Header, caller);
         if (said is not null)
         {
@@ -146,6 +147,7 @@ internal sealed class Forwarder : IDisposable
 
         using (answer)
         {
+            if (await WebSocketProxy.TryRelayAsync(http, answer)) return;
             http.Response.StatusCode = (int)answer.StatusCode;
             foreach (var (name, values) in answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated))
             {

@@ -27,6 +27,7 @@ using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Upgrades;
 using Holdfast.Agent.Vaults;
 using Holdfast.Agent.VmBackups;
+using Holdfast.Agent.Vms;
 using Holdfast.Agent.Volumes;
 using Holdfast.Leash.Protocol;
 
@@ -74,7 +75,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new DeploymentFeature(node, operations, membership, doctor),
             new InstantRecoveryFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
-            new VmBackupFeature(node, _roles, peers),
+            new VmBackupFeature(node, _roles, peers), new VmFeature(node, _roles, peers),
             new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
         ];
         _routes = new(MapEndpoints);

@@ -103,6 +103,9 @@ public sealed record ResourceContext
     /// <summary>Gets what shows in the resource's status why its start takes long.</summary>
     public Action<string> ReportWaiting { get; init; } = _ => { };
 
+    /// <summary>Gets what shows one of the <see cref="Impairments"/> in the resource's status; null ends it.</summary>
+    public Action<string?> ReportImpairment { get; init; } = _ => { };
+
     /// <summary>Gets what records an event about the resource, given its kind and its message.</summary>
     public Action<string, string> Tell { get; init; } = (_, _) => { };
 

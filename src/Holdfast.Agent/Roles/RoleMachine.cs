@@ -36,6 +36,9 @@ internal abstract record RoleInput
     /// <summary>A readiness probe fails, with what is wrong, or passes again.</summary>
     internal sealed record Readiness(ResourceName Resource, string? Problem) : RoleInput;
 
+    /// <summary>The resource has one of the <see cref="Impairments"/>, or none any more.</summary>
+    internal sealed record Impaired(ResourceName Resource, string? Impairment) : RoleInput;
+
     /// <summary>It failed to start, or its probes failed.</summary>
     /// <param name="WorksElsewhere">Another node is known not to have the cause, so waiting here only delays the failover.</param>
     internal sealed record Failed(ResourceName Resource, string Reason, bool WorksElsewhere = false) : RoleInput;
@@ -98,6 +101,9 @@ internal sealed record ResourceCell(ResourceSpec Spec, OnlineState State, string
 
     /// <summary>Gets whether its readiness probes pass; it says something only while it is online.</summary>
     public bool IsReady { get; init; } = true;
+
+    /// <summary>Gets why it does not do its work; it says something only while it is online.</summary>
+    public string? Impairment { get; init; }
 
     /// <summary>Gets the exits told while it starts, or waits to be gone on with, and its process is not known: one of them may be that process's.</summary>
     public ImmutableArray<RoleInput.Exited> Exits { get; init; } = [];
@@ -166,6 +172,7 @@ internal sealed record RoleMachine
             RoleInput.Idled idled => Cells.TryGetValue(idled.Resource, out var cell) ? With(idled.Resource, cell with { Idle = idled.Idle }) : this,
             RoleInput.Readiness ready => Cells.TryGetValue(ready.Resource, out var cell) && cell is { State: OnlineState.Online, Cycle: false }
                 ? With(ready.Resource, cell with { Reason = ready.Problem is { } problem ? $"running, but not ready: {problem}" : Well, IsReady = ready.Problem is null }) : this,
+            RoleInput.Impaired impaired => Cells.TryGetValue(impaired.Resource, out var cell) ? With(impaired.Resource, cell with { Impairment = impaired.Impairment }) : this,
             RoleInput.WentOffline went => Cells.TryGetValue(went.Resource, out var cell) ? AfterOffline(went.Resource, cell) : this,
             RoleInput.Failed failed => AfterFailure(failed, now),
             RoleInput.NotAdopted left => Cells.TryGetValue(left.Resource, out var cell) && cell.State == OnlineState.Starting
@@ -193,6 +200,7 @@ internal sealed record RoleMachine
         if (Observing && wanted.Where(r => Cells[r.Name] is not { State: OnlineState.Online, Problem: null }).ToList() is [var first, ..] amiss) return Observed(first, amiss.Count);
         if (wanted.All(r => Cells[r.Name].State == OnlineState.Online))
         {
+            if (wanted.Find(r => Cells[r.Name].Impairment is not null) is { } impaired) return (OnlineState.Online, $"{impaired.Name} is {Cells[impaired.Name].Impairment}");
             var waiting = wanted.Where(r => !Cells[r.Name].IsReady).Select(r => r.Name.Value).ToList();
             return (OnlineState.Online, waiting.Count == 0 ? "every resource is online" : $"every resource is online, but not ready: {string.Join(", ", waiting)}");
         }
@@ -332,7 +340,7 @@ internal sealed record RoleMachine
             switch (cell.State)
             {
                 case OnlineState.Offline when up && cell.Spec.DependsOn.All(d => next.Cells.TryGetValue(d, out var on) && on.State == OnlineState.Online && !on.Cycle):
-                    next = next.With(name, cell with { State = OnlineState.Starting, Reason = "starting", ProcessId = 0, Exits = cell.Held ? cell.Exits : [], Held = false, IsReady = true });
+                    next = next.With(name, cell with { State = OnlineState.Starting, Reason = "starting", ProcessId = 0, Exits = cell.Held ? cell.Exits : [], Held = false, IsReady = true, Impairment = null });
                     stoodOn.UnionWith(next.Beneath(cell));
                     actions.Add(new RoleAction.Start(name));
                     break;

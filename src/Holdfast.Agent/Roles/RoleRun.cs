@@ -247,6 +247,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
+                ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
@@ -453,7 +454,9 @@ internal sealed class RoleRun
         && disks.TrueForAll(disk => DiskResourceType.TrustsReservation(disk) && _runs.TryGetValue(disk.Name, out var run) && run.IsReserved);
 
     private static ResourceStatus StatusOf(ResourceName name, ResourceCell cell) =>
-        cell is { State: OnlineState.Online, Problem: { } problem } ? new(name, OnlineState.Failed, problem) : new(name, cell.Abandoned ? OnlineState.Failed : cell.State, cell.Reason);
+        cell is { State: OnlineState.Online, Problem: { } problem } ? new(name, OnlineState.Failed, problem)
+        : cell is { State: OnlineState.Online, Impairment: { } impairment } ? new(name, OnlineState.Online, impairment)
+        : new(name, cell.Abandoned ? OnlineState.Failed : cell.State, cell.Reason);
 
     private ImmutableArray<TakeoverMeasure> Measured(TimeSpan start, ClockReading now) => _arrival.Kind is not { } kind ? _arrival.Earlier
         : [new(_context.Node, kind, start, _arrival.Since is { } since ? now.ObservedSince(since) : null), .. _arrival.Earlier.Take(RoleStatus.MeasuresKept - 1)];

@@ -307,7 +307,7 @@ internal sealed class StatusReport(
                     .Select(r => new ResourceSummary(
                         r.resource.Name.Value,
                         r.resource.Type,
-                        (r.told?.State ?? OnlineState.Offline).ToString().ToLowerInvariant(),
+                        Impairments.Of(r.told) ?? (r.told?.State ?? OnlineState.Offline).ToString().ToLowerInvariant(),
                         r.told?.Reason ?? ""
                     )),
             ],
@@ -341,6 +341,8 @@ internal sealed class StatusReport(
                 : spec.WriteBack is null ? "its desired state is offline"
                 : "it is held by a volume recovery"
             );
+        if (status is not null && Impairments.IsPaused(status))
+            return (Impairments.Paused, WithMigration(status.Reason, placement.Migration));
         return status is null
             ? ("starting", "its owner has not reported yet")
             : (status.State.ToString().ToLowerInvariant(), WithMigration(status.Reason, placement.Migration));

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Blocks.Devices;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
+using Holdfast.Linux.Qemu;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Blocks.Overlays;
@@ -54,6 +55,7 @@ internal sealed class MirrorTarget : IDisposable
     }
 
     /// <summary>Opens the target of a new mirror. A missing or empty file is given the disk's length.</summary>
+    /// <remarks>The length is padded, so that a VM role can use the file on a shared volume.</remarks>
     public static MirrorTarget OpenNew(string path, long length, bool overwrite) =>
         Open(
             path,
@@ -69,7 +71,7 @@ internal sealed class MirrorTarget : IDisposable
                     );
                 target.RequireUnused();
                 if (!target.IsDevice && target.Length == 0)
-                    RandomAccess.SetLength(target._handle, length);
+                    RandomAccess.SetLength(target._handle, RawImageAlignment.Pad(length));
                 target.RequireLength(length);
                 if (!overwrite && target.HoldsData())
                     throw new HoldfastException(

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Holdfast.Linux.Processes;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Blocks.VirtualMachines;
 
@@ -8,11 +9,11 @@ internal static class HostBridge
 {
     public static async Task AttachAsync(string tap, string bridge, CancellationToken cancellationToken)
     {
-        // 'ip link set master' also accepts a bond, which would then send part of the host's traffic to the guest.
-        var bridges = await IpAsync(bridge, ["-oneline", "link", "show", "type", "bridge"], cancellationToken);
-        if (!bridges.Split('\n').Any(line => line.Split(": ") is [_, var name, ..] && name == bridge))
-            throw Failed(bridge, "there is no such bridge", "List the bridges: ip link show type bridge");
-        await IpAsync(bridge, ["link", "set", "dev", tap, "master", bridge, "up"], cancellationToken);
+        var links = await IpAsync(bridge, [.. TapAttachment.Query], cancellationToken);
+        var commands = TapAttachment.Plan(links, tap, bridge)
+            ?? throw Failed(bridge, "there is no such bridge", "List the bridges: ip link show type bridge");
+        foreach (var arguments in commands)
+            await IpAsync(bridge, arguments, cancellationToken);
     }
 
     private static async Task<string> IpAsync(string bridge, string[] arguments, CancellationToken cancellationToken)

@@ -148,4 +148,12 @@ public enum AlertTrigger
     /// <summary>An item has an open coverage gap. Needs record format 3.</summary>
     [JsonStringEnumMemberName("coverage-gap")]
     CoverageGap,
+
+    /// <summary>A virtual machine is paused after a disk error. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("vm-paused")]
+    VmPaused,
+
+    /// <summary>The guest agent or the qemu of a virtual machine does not answer. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("vm-unresponsive")]
+    VmUnresponsive,
 }

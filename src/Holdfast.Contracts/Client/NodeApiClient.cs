@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
@@ -81,6 +82,15 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
     /// <inheritdoc cref="FollowAsync{T}"/>
     public IAsyncEnumerable<T> FollowAsync<TBody, T>(Contract<TBody, IAsyncEnumerable<T>> contract, TBody body, CancellationToken cancellationToken) =>
         StreamAsync(contract.ToRequest(body), ClientJson.ForReading<T>(), cancellationToken);
+
+    /// <summary>Opens the WebSocket of a contract that <see cref="Contract.IsWebSocket"/>.</summary>
+    public async Task<WebSocket> OpenWebSocketAsync(Contract<Stream> contract, CancellationToken cancellationToken)
+    {
+        var request = contract.ToRequest();
+        Http.WebSocketProxy.AddHandshake(request);
+        var response = await SendAsync(request, cancellationToken);
+        return WebSocket.CreateFromStream(await response.Content.ReadAsStreamAsync(cancellationToken), new WebSocketCreationOptions());
+    }
 
     public void Dispose() => _http.Dispose();
 
@@ -169,6 +179,7 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
             throw Lost(broken);
         }
 
+        if (response.StatusCode == HttpStatusCode.SwitchingProtocols) return response;
         if (response.IsSuccessStatusCode && response.StatusCode != HttpStatusCode.Accepted) return response;
         using (response)
         {

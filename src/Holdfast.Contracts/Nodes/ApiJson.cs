@@ -31,6 +31,8 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(RoleExplain))]
 [JsonSerializable(typeof(IReadOnlyList<Standby>))]
 [JsonSerializable(typeof(MoveRequest))]
+[JsonSerializable(typeof(Vms.VmStatus))]
+[JsonSerializable(typeof(Vms.VmResizeRequest))]
 [JsonSerializable(typeof(MaintenanceRequest))]
 [JsonSerializable(typeof(WhatIfAnswer))]
 [JsonSerializable(typeof(RebootAnswer))]

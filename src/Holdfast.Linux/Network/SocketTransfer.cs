@@ -1,14 +1,15 @@
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Network;
 
-/// <summary>Shares an open socket with another process (SCM_RIGHTS in unix(7)).</summary>
+/// <summary>Shares an open socket or file with another process (SCM_RIGHTS in unix(7)).</summary>
 public static class SocketTransfer
 {
-    /// <summary>Sends a socket over a Unix socket, attached to one space character.</summary>
+    /// <summary>Sends a descriptor over a Unix socket, attached to one space character.</summary>
     /// <returns>False if the receiver has closed its end, or reads nothing.</returns>
-    public static unsafe bool TrySend(Socket channel, Socket sent)
+    public static unsafe bool TrySend(Socket channel, SafeHandle sent)
     {
         const int SocketLevel = 1;
         const int Rights = 1;
@@ -17,7 +18,7 @@ public static class SocketTransfer
         var vector = new LibC.IoVector(&space, 1);
 
         // struct cmsghdr, whose length has 64 bits, then the descriptor and its padding.
-        var control = stackalloc int[] { 20, 0, SocketLevel, Rights, (int)sent.Handle, 0 };
+        var control = stackalloc int[] { 20, 0, SocketLevel, Rights, (int)sent.DangerousGetHandle(), 0 };
         var message = new LibC.MessageHeader
         {
             Vectors = &vector,
@@ -26,14 +27,5 @@ public static class SocketTransfer
             ControlLength = 24,
         };
         return LibC.sendmsg((int)channel.Handle, &message, DontWaitAndNoSignal) == 1;
-    }
-
-    /// <summary>Makes a socket non-blocking for every process that shares it.</summary>
-    /// <remarks><see cref="Socket.Blocking"/> remembers the mode, and misses a change by another process.</remarks>
-    public static void SetNonBlocking(Socket socket)
-    {
-        const int SetStatusFlags = 4;
-        if (LibC.fcntl((int)socket.Handle, SetStatusFlags, LibC.NonBlocking) != 0)
-            throw Errno.Failure("fcntl");
     }
 }

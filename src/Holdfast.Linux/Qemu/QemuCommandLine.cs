@@ -14,6 +14,12 @@ public static class QemuCommandLine
 
     public const int LogBytes = 1 << 20;
 
+    private static readonly (string Name, string Value)[] Tablet =
+    [
+        ("-device", "qemu-xhci"),
+        ("-device", "usb-tablet"),
+    ];
+
     /// <param name="vm">A definition whose firmware and accelerator are not <c>Auto</c>.</param>
     public static IReadOnlyList<string> Build(VmDefinition vm) =>
         [
@@ -27,6 +33,8 @@ public static class QemuCommandLine
                 .Concat(Network(vm))
                 .Concat(Cards(vm))
                 .Concat(GuestAgent(vm))
+                .Concat(CdRom(vm))
+                .Concat(vm is { HasTablet: true, Hardware.Vnc: null } ? Tablet : [])
                 .SelectMany(option => (string[])[option.Name, option.Value]),
         ];
 
@@ -41,20 +49,31 @@ public static class QemuCommandLine
         if (vm.MonitorSockets.Count == 0)
             yield return ("-qmp", "stdio");
         foreach (var socket in vm.MonitorSockets)
-            yield return ("-qmp", $"unix:{socket.Replace(",", ",,", StringComparison.Ordinal)},server=on,wait=off");
+            yield return ("-qmp", $"unix:{Escape(socket)},server=on,wait=off");
         if (vm.IsIncoming)
             yield return ("-incoming", "defer");
-        yield return ("-sandbox", "on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny");
+
+        // qemu changes its IDs inside the sandbox. After that it has no capability to change them again.
+        var changeIds = vm.AccountOption is null ? "deny" : "allow";
+        yield return ("-sandbox", $"on,obsolete=deny,elevateprivileges={changeIds},spawn=deny,resourcecontrol=deny");
+        if (vm.AccountOption is { } account)
+            yield return account;
         yield return ("-machine", vm.MachineType);
         yield return ("-accel", accelerator);
 
         // Without enforce, a host that lacks a feature of the model would accept the guest and then crash it.
         yield return ("-cpu", vm.CpuModel is { } model ? $"{model},enforce=on" : cpu);
         yield return ("-smp", $"sockets=1,cores={vm.Hardware.Cpus},threads=1");
-        yield return ("-m", $"{vm.Hardware.MemoryBytes >> 20}M");
+        var mebibytes = vm.Hardware.MemoryBytes >> 20;
+        yield return ("-m", vm.PadsMemory ? $"{(mebibytes << 10) + 8}K" : $"{mebibytes}M");
         yield return ("-boot", "strict=on");
-        yield return ("-action", $"shutdown={(vm.ExitsAtPowerOff ? "poweroff" : "pause")},panic=none");
+        var faults = vm.PausesOnFaults ? "panic=pause,watchdog=pause" : "panic=none";
+        yield return ("-action", $"shutdown={(vm.ExitsAtPowerOff ? "poweroff" : "pause")},{faults}");
         yield return ("-device", "pvpanic");
+
+        // Every q35 has the chipset's watchdog. Letting it act adds no device, so older guests can still migrate here.
+        if (vm.PausesOnFaults)
+            yield return ("-global", "ICH9-LPC.noreboot=false");
 
         // Without sleep states, the power button cannot suspend the guest.
         yield return ("-global", "ICH9-LPC.disable_s3=1");
@@ -80,18 +99,25 @@ public static class QemuCommandLine
         yield return ("-device", "VGA");
 
         // Ring buffers, so that a guest cannot fill the host's disk with output.
-        yield return ("-chardev", $"ringbuf,id={SerialLog},size={LogBytes}");
+        yield return (
+            "-chardev",
+            vm.SerialSocket is { } serial
+                ? $"socket,id={SerialLog},path={Escape(serial)},server=on,wait=off"
+                : $"ringbuf,id={SerialLog},size={LogBytes}"
+        );
         yield return ("-serial", $"chardev:{SerialLog}");
         yield return ("-chardev", $"ringbuf,id={FirmwareLog},size={LogBytes}");
         yield return ("-device", $"isa-debugcon,iobase=0x402,chardev={FirmwareLog}");
+        if (vm.ScreenSocket is { } screen)
+            yield return ("-vnc", $"unix:{Escape(screen)},id=screen,share=force-shared");
         if (vm.Hardware.Vnc is not { } vnc)
             yield break;
 
         var host = vnc.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{vnc.Address}]" : $"{vnc.Address}";
         var password = vm.VncPassword is null ? "" : ",password=on";
         yield return ("-vnc", $"{host}:{vnc.Port - VmHardware.FirstVncPort}{password}");
-        yield return ("-device", "qemu-xhci");
-        yield return ("-device", "usb-tablet");
+        foreach (var device in Tablet)
+            yield return device;
     }
 
     private static IEnumerable<(string Name, string Value)> Disks(VmDefinition vm)
@@ -100,13 +126,13 @@ public static class QemuCommandLine
             yield return ("-device", "virtio-scsi-pci");
         foreach (var (index, node) in vm.NbdSockets.Select(NbdNode).Concat(vm.Images.Select(ImageNode)).Index())
         {
-            // By default qemu would pause the guest when the overlay's disk is full. Its NVMe device never does.
-            const string ReportErrors = "werror=report,rerror=report";
+            // By default qemu would pause only for a write to a full disk. Its NVMe device never pauses.
+            var onError = vm.PausesOnFaults ? "werror=stop,rerror=stop" : "werror=report,rerror=report";
             var device = vm.Hardware.DiskBus switch
             {
-                DiskBus.Sata => $"ide-hd,bus=ide.{index},{ReportErrors}",
-                DiskBus.Virtio => $"virtio-blk-pci,{ReportErrors}",
-                DiskBus.Scsi => $"scsi-hd,{ReportErrors}",
+                DiskBus.Sata => $"ide-hd,bus=ide.{index},{onError}",
+                DiskBus.Virtio => $"virtio-blk-pci,{onError}",
+                DiskBus.Scsi => $"scsi-hd,{onError}",
                 _ => $"nvme,serial=disk{index}",
             };
             if (vm.SectorSizes.ElementAtOrDefault(index) is > 512 and var sector)
@@ -115,7 +141,7 @@ public static class QemuCommandLine
             yield return ("-blockdev", node.ToJsonString());
 
             // The firmware hides a disk without a boot index from the boot loader.
-            yield return ("-device", $"{device},drive=disk{index},bootindex={index}");
+            yield return ("-device", $"{device},drive=disk{index},bootindex={index + (vm.BootsFromCdRom ? 1 : 0)}");
         }
     }
 
@@ -144,16 +170,29 @@ public static class QemuCommandLine
         }
     }
 
-    // It comes last, so that the other devices keep their PCI addresses when it is added.
+    // It follows the older devices, so that they keep their PCI addresses when it is added.
     private static (string Name, string Value)[] GuestAgent(VmDefinition vm) =>
-        vm.GuestAgentSocket?.Replace(",", ",,", StringComparison.Ordinal) is { } socket
+        vm.GuestAgentSocket is { } socket
             ?
             [
-                ("-chardev", $"socket,id=guest-agent,path={socket},server=on,wait=off"),
+                ("-chardev", $"socket,id=guest-agent,path={Escape(socket)},server=on,wait=off"),
                 ("-device", "virtio-serial-pci"),
                 ("-device", "virtserialport,chardev=guest-agent,name=org.qemu.guest_agent.0"),
             ]
             : [];
+
+    // It takes the last port of the SATA controller, whatever the bus of the disks.
+    private static IEnumerable<(string Name, string Value)> CdRom(VmDefinition vm)
+    {
+        if (vm.CdRom is not { } image)
+            yield break;
+
+        var (port, bootIndex) = (VmHardware.MaxDisks - 1, vm.BootsFromCdRom ? 0 : VmHardware.MaxDisks);
+        yield return ("-blockdev", FileNode("cdrom", image, readOnly: true));
+        yield return ("-device", $"ide-cd,bus=ide.{port},drive=cdrom,bootindex={bootIndex}");
+    }
+
+    private static string Escape(string path) => path.Replace(",", ",,", StringComparison.Ordinal);
 
     // Paths are passed in JSON, where a comma has no meaning.
     private static string FileNode(string name, string path, bool readOnly) =>

@@ -42,6 +42,34 @@ public sealed record VmDefinition(
     /// <summary>Gets whether qemu exits when the guest powers off. Otherwise its screen and counters stay readable.</summary>
     public bool ExitsAtPowerOff { get; init; }
 
+    /// <summary>Gets whether the guest pauses at a disk error, a kernel panic or the expiry of its watchdog.</summary>
+    public bool PausesOnFaults { get; init; }
+
+    /// <summary>Gets the socket of the first serial port; null to write its output to a ring buffer.</summary>
+    public string? SerialSocket { get; init; }
+
+    /// <summary>Gets the socket of a VNC server without a password; null for none.</summary>
+    public string? ScreenSocket { get; init; }
+
+    /// <summary>Gets the ISO image in the CD-ROM drive; null for no drive.</summary>
+    public string? CdRom { get; init; }
+
+    /// <summary>Gets whether the CD-ROM precedes the disks in the boot order. Otherwise it follows them.</summary>
+    public bool BootsFromCdRom { get; init; }
+
+    /// <summary>Gets whether it has a USB tablet. A machine with <see cref="VmHardware.Vnc"/> always has one.</summary>
+    public bool HasTablet { get; init; }
+
+    /// <summary>Gets whether the memory is 8 KiB larger, so that a migration of an emulated guest loses no write.</summary>
+    /// <remarks>
+    /// For a multiple of 256 KiB, qemu 7.2 clears the dirty bits by words and does not reset the emulator's TLB, so
+    /// later writes go unnoticed. For any other size it clears them by pages, correctly.
+    /// </remarks>
+    public bool PadsMemory { get; init; }
+
+    /// <summary>Gets the option with which qemu gives up root; see <see cref="QemuAccount"/>.</summary>
+    public (string Name, string Value)? AccountOption { get; init; }
+
     public string MacAddress
     {
         get => field ?? $"52:54:{Id[..2]}:{Id[2..4]}:{Id[4..6]}:{Id[6..8]}";

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Looks at the cluster, the jobs, the report and the service itself every few seconds, and tells the alert service what it sees.</summary>
-internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, ClusterFollower follower, ComplianceWatch compliance, PolicyDesk policies, MachineWatch machines, CertificateWatch certificates, RepositoryDatabase repository, HistoryKeeper history, Vaults.VaultDesk vaults, Vaults.VaultWatch probes, TimeProvider time, ILogger<AlertWatch> logger)
+internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, ClusterFollower follower, ComplianceWatch compliance, PolicyDesk policies, MachineWatch machines, CertificateWatch certificates, RepositoryDatabase repository, HistoryKeeper history, Vaults.VaultDesk vaults, Vaults.VaultWatch probes, Recoveries.FormatGuard format, TimeProvider time, ILogger<AlertWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
@@ -66,6 +66,9 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 
         var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
         await TellAsync(ClusterSignals.Source, ClusterSignals.Of(cluster, failures, IsBound), cancellationToken);
+        var guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: true);
+        if (!guests.IsEmpty && !await format.IsReachedAsync(cancellationToken, VmSignals.SinceFormat)) guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: false);
+        await TellAsync(VmSignals.Source, guests, cancellationToken);
         var all = policies.All;
         if (compliance.HasReported)
             await TellAsync(ComplianceSignals.Source, ComplianceSignals.Of(compliance.Things, compliance.Unjudged, alerts.State.Alerts.Values, name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], now), cancellationToken);

@@ -23,6 +23,8 @@ public static class DefaultAlertRules
         Rule("redundancy-lost", AlertTrigger.RedundancyLost, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(2) },
         Rule("node-down", AlertTrigger.NodeDown, AlertSeverity.Warning) with { For = TimeSpan.FromSeconds(30) },
         Rule("role-failed", AlertTrigger.RoleFailed, AlertSeverity.Critical) with { For = TimeSpan.FromSeconds(10) },
+        Rule("vm-paused", AlertTrigger.VmPaused, AlertSeverity.Critical),
+        Rule("vm-unresponsive", AlertTrigger.VmUnresponsive, AlertSeverity.Warning) with { For = TimeSpan.FromSeconds(30) },
         Rule("role-flapping", AlertTrigger.RoleFlapping, AlertSeverity.Warning) with { Count = 3, Within = TimeSpan.FromHours(1) },
         Rule("node-unhealthy", AlertTrigger.NodeUnhealthy, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
         Rule("store-unreachable", AlertTrigger.StoreUnreachable, AlertSeverity.Critical) with { For = TimeSpan.FromSeconds(30) },

@@ -28,7 +28,11 @@ internal sealed class AgentForwarder(AgentLink agent)
             );
         }
 
+        if (contract.IsWebSocket && WebSocketProxy.IsRequested(http))
+            WebSocketProxy.ForwardHandshake(http, request);
         using var answer = await agent.ForwardAsync(request, http.RequestAborted);
+        if (await WebSocketProxy.TryRelayAsync(http, answer))
+            return;
         http.Response.StatusCode = (int)answer.StatusCode;
         http.Response.ContentType = answer.Content.Headers.ContentType?.ToString();
         var body = await answer.Content.ReadAsStreamAsync(http.RequestAborted);

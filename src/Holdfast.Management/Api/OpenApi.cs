@@ -82,6 +82,12 @@ internal static partial class OpenApi
         };
         if (operation.Level == AccessLevel.None) described["security"] = new JsonArray(); // It is how somebody becomes somebody.
         if (operation.Contract.RestAlias is { } alias) described["x-alias"] = ApiRoutes.Base + alias;
+        if (operation.Contract.IsWebSocket)
+        {
+            described["responses"]!.AsObject().Remove("200");
+            described["responses"]!["101"] = new JsonObject { ["description"] = $"A WebSocket with binary messages. A session must offer the subprotocols binary and {WebSocketGuard.CsrfPrefix}VALUE, with its csrf value." };
+        }
+
         if (operation.StreamAnswer == "text/event-stream") described["x-events"] = DescribeEvents(schemas);
         if (operation.Acts.Count > 0)
         {

@@ -79,7 +79,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
         _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
-        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, probes, time, loggers.CreateLogger<AlertWatch>());
+        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, probes, format, time, loggers.CreateLogger<AlertWatch>());
         var heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time, loggers.CreateLogger<Heartbeat>());
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
@@ -116,7 +116,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard)];
-        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository));
+        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new WebSocketGuard(time));
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, history, options);
         _loops =
         [

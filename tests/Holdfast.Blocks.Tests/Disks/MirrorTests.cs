@@ -67,6 +67,20 @@ public sealed class MirrorTests
     }
 
     [Fact]
+    public async Task A_new_file_is_padded_so_that_qemu_can_write_it_on_a_shared_volume()
+    {
+        await using var world = await CreateAsync((2 * MiB) + 512);
+        await using var disk = await world.OpenAsync();
+
+        await disk.StartMirrorAsync(world.Space["target"], overwrite: false, default);
+        await ReadyAsync(disk);
+        await disk.FinishMirrorAsync(default);
+
+        await world.AssertContentAsync(disk);
+        Assert.Equal((2 * MiB) + 4096, new FileInfo(world.Space["target"]).Length);
+    }
+
+    [Fact]
     public async Task An_interrupted_mirror_restarts_but_not_onto_another_file()
     {
         await using var world = await CreateAsync();

@@ -42,17 +42,31 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         while echo $((++n)) >&3 && read -r line <&3; do echo "$line" >>/opt/beats/echoed; sleep 0.02; done
         """;
 
+    // The guest ignores its power button, so only its guest agent can shut it down.
+    private const string StartGuestAgent =
+        "busybox rm /etc/acpi/PWRF/*; mount -t sysfs sys /sys; qemu-ga --path /dev/vport*p1 --statedir / --daemonize --pidfile /agent.pid";
+
+    private static string AddGuestAgent =>
+        $"""
+            agent='{Repository.Root}/artifacts/guest-agent/usr/sbin/qemu-ga'
+            mkdir -p root/sbin root/sys; cp "$agent" root/sbin
+            ldd "$agent" | grep -o '/[^ ]*' | xargs cp --parents --dereference --target-directory root
+            printf '#!/bin/sh\npoweroff\n' >root/sbin/shutdown; chmod +x root/sbin/shutdown
+            """;
+
     [LinuxGuestFact]
     public async Task An_open_TCP_connection_to_a_Linux_guest_survives_live_migrations_a_volume_move_and_a_drain()
     {
         var (a, c) = (lab["a"], lab["c"]);
         var image = LinuxGuest.CreateScript(
-            modules: "virtio_pci virtio_net",
-            service: $"busybox ip addr add {Address}/24 dev eth0; busybox ip link set eth0 up; exec busybox nc -ll -p 7 -e /bin/busybox cat"
+            modules: "virtio_pci virtio_net virtio_console",
+            service: $"{StartGuestAgent}; busybox ip addr add {Address}/24 dev eth0; busybox ip link set eth0 up; exec busybox nc -ll -p 7 -e /bin/busybox cat"
         );
-        var script = $"PATH=$PATH:/usr/sbin; cd \"$0\"\n{image}\nqemu-img convert -O qcow2 disk.img disk.qcow2";
+        var script =
+            $"PATH=$PATH:/usr/sbin; cd \"$0\"\n{AddGuestAgent}\n{image}\nqemu-img convert -O qcow2 disk.img disk.qcow2";
         // Hosts cannot see the kernel.
         (await TestProcess.RunAsync("sh", "-ec", script, lab.PathOfShared(""))).Succeeded();
+        var bridges = await BridgeAddressesAsync();
         var volume = new LabVolume(lab);
         await volume.CreateAsync();
         await a.ShellAsync($"cp /opt/beats/disk.qcow2 {LabVolume.Path}");
@@ -65,7 +79,7 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
                 shared-volumes: [{{LabVolume.Name}}]
                 resources:
                   guest: { type: virtual-machine, disks: {{LabVolume.Path}}/disk.qcow2, memory: 256M, cpus: 1, accel: tcg,
-                    network: "bridge:guests", nic: virtio, mac: "52:54:00:aa:bb:cc" }
+                    network: "bridge:guests", nic: virtio, mac: "52:54:00:aa:bb:cc", guest-agent: on, safe-tcg-migration: on, stop-timeout: 30s }
             """
         );
         await lab.OnlineAsync("linux", a);
@@ -81,6 +95,7 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         {
             await lab.Cluster.MoveAsync(a, "linux", target);
             await AnswersAsync();
+            Assert.Equal(bridges, await BridgeAddressesAsync());
         }
 
         await volume.MoveAsync("b");
@@ -100,7 +115,14 @@ public sealed class VirtualMachineNetworkTests(ThreeNodesWithBridge lab) : IClas
         Assert.False(client.HasExited);
         var echoed = lab.Numbers("echoed");
         Assert.Equal(Enumerable.Range(1, echoed.Count), echoed);
+        Assert.Contains(Address, await lab.Cluster.CommandAsync(a, "vm", "show", "linux"), StringComparison.Ordinal);
+        await lab.Cluster.CommandAsync(c, "role", "stop", "linux", "--wait");
+        var events = await lab.Cluster.CommandAsync(c, "events", "--role", "linux", "--json");
+        Assert.DoesNotContain("resource.powered-off", events, StringComparison.Ordinal);
     }
+
+    private Task<string[]> BridgeAddressesAsync() =>
+        Task.WhenAll(lab.Cluster.Hosts.Select(host => host.ShellAsync("cat /sys/class/net/guests/address")));
 
     private Task AnswersAsync()
     {

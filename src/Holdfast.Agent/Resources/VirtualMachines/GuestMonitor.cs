@@ -1,8 +1,7 @@
-using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
-using Holdfast.Cluster.Naming;
 using Holdfast.Linux.Network;
 using Holdfast.Linux.Qemu;
 using Holdfast.Store;
@@ -23,11 +22,13 @@ internal sealed class GuestMonitor : IDisposable
     /// <summary>The state of a source that has sent the guest and unlocked its disks.</summary>
     public const string Sent = "postmigrate";
 
-    private const int FirstPort = 7800;
-    private const int LastPort = 7899;
-    private const string Credentials = "migration-tls";
+    /// <summary>The state after a disk error. qemu repeats the failed requests when the guest continues.</summary>
+    public const string DiskError = "io-error";
+
+    public const string Panicked = "guest-panicked";
+    public const string WatchdogExpired = "watchdog";
+
     private const string Connection = "migration-connection";
-    private const string AllowedSource = "migration-source";
 
     private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(100);
 
@@ -37,6 +38,7 @@ internal sealed class GuestMonitor : IDisposable
     private readonly TimeProvider _time;
     private readonly RecurringSignal _event = new();
     private readonly TaskCompletionSource _paused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _hasCrashed;
 
     private GuestMonitor(Socket socket, Func<HoldfastException> exited, TimeProvider time)
     {
@@ -116,67 +118,28 @@ internal sealed class GuestMonitor : IDisposable
     public Task PressPowerButtonAsync(CancellationToken cancellationToken) =>
         ExecuteAsync("system_powerdown", null, cancellationToken);
 
-    /// <summary>Waits for the guest, which only the source's certificate may send. Returns the port.</summary>
-    public async Task<int> ListenAsync(
-        string address,
-        NodeName source,
-        string credentials,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Begins to read the guest from a socket.</summary>
+    public async Task ReceiveAsync(SafeHandle connection, CancellationToken cancellationToken)
     {
-        await LoadCredentialsAsync(credentials, "server", cancellationToken);
-        await ExecuteAsync(
-            "object-add",
-            new()
-            {
-                ["qom-type"] = "authz-simple",
-                ["id"] = AllowedSource,
-                ["identity"] = $"CN={source}",
-            },
-            cancellationToken
-        );
-        await ExecuteAsync(
-            "migrate-set-parameters",
-            new() { ["tls-creds"] = Credentials, ["tls-authz"] = AllowedSource },
-            cancellationToken
-        );
-
         // The disks are neither locked nor read before the guest runs, so the source can still take them back.
         await EnableAsync("late-block-activate", cancellationToken);
-        await ExecuteAsync(
-            "migrate-incoming",
-            new() { ["uri"] = $"{UriOf(address, FirstPort)},to={LastPort}" },
-            cancellationToken
-        );
-        var listener = (await ExecuteAsync("query-migrate", null, cancellationToken))!["socket-address"]![0]!;
-        return int.Parse((string)listener["port"]!, CultureInfo.InvariantCulture);
+        await PassAsync(connection, "getfd", new() { ["fdname"] = Connection }, cancellationToken);
+        await ExecuteAsync("migrate-incoming", new() { ["uri"] = $"fd:{Connection}" }, cancellationToken);
     }
 
     /// <summary>Sends the guest, and leaves it paused. If that fails, qemu resumes it and the cause is returned.</summary>
     public async Task<string?> SendAsync(
-        MigrationConnection connection,
-        NodeName target,
-        string credentials,
+        SafeHandle connection,
         long bytesPerSecond,
         CancellationToken cancellationToken
     )
     {
-        await LoadCredentialsAsync(credentials, "client", cancellationToken);
-        JsonObject parameters = new()
-        {
-            ["tls-creds"] = Credentials,
-            ["tls-hostname"] = target.Value,
-            ["max-bandwidth"] = bytesPerSecond,
-        };
+        // A qemu of an earlier release still has the credentials with which it encrypted a migration itself.
+        JsonObject parameters = new() { ["tls-creds"] = "", ["max-bandwidth"] = bytesPerSecond };
         await ExecuteAsync("migrate-set-parameters", parameters, cancellationToken);
         await EnableAsync("auto-converge", cancellationToken);
         await IncludeBitmapsAsync(cancellationToken);
-        if (!SocketTransfer.TrySend(_stream.Socket, connection.Socket))
-            return "it did not accept the connection to the target";
-        await ExecuteAsync("getfd", new() { ["fdname"] = Connection }, cancellationToken);
-
-        // qemu has made the socket blocking. Its handshake must not be, and it switches back for the transfer.
-        SocketTransfer.SetNonBlocking(connection.Socket);
+        await PassAsync(connection, "getfd", new() { ["fdname"] = Connection }, cancellationToken);
         await ExecuteAsync("migrate", new() { ["uri"] = $"fd:{Connection}" }, cancellationToken);
         while (true)
         {
@@ -203,8 +166,10 @@ internal sealed class GuestMonitor : IDisposable
         JsonObject connection = new() { ["instances"] = new JsonArray(new JsonObject { ["type"] = "migration" }) };
         await _qmp.SendAsync("yank", connection, outOfBand: true).WaitAsync(cancellationToken);
         await ExecuteAsync("migrate_cancel", null, cancellationToken);
+
+        // A switchover replaces the state of a guest that has just crashed, which would then pass for healthy.
         if (await WaitWhileAsync(SwitchingOver, cancellationToken) == Sent)
-            await ContinueAsync(cancellationToken);
+            await ExecuteAsync(_hasCrashed ? "quit" : "cont", null, cancellationToken);
         await AnnounceAsync(cancellationToken);
     }
 
@@ -226,6 +191,17 @@ internal sealed class GuestMonitor : IDisposable
             ? throw ResourceFailure.Of("start-failed", $"qemu failed in {command}: {(string?)error["desc"]}")
             : reply["return"];
     }
+
+    /// <summary>Runs a command that takes a descriptor. qemu has no right to open anything itself.</summary>
+    public Task<JsonNode?> PassAsync(
+        SafeHandle descriptor,
+        string command,
+        JsonObject? arguments,
+        CancellationToken cancellationToken
+    ) =>
+        SocketTransfer.TrySend(_stream.Socket, descriptor)
+            ? ExecuteAsync(command, arguments, cancellationToken)
+            : throw _exited();
 
     /// <summary>Runs a command whose error means that there was nothing to do.</summary>
     public Task TryExecuteAsync(string command, JsonObject? arguments, CancellationToken cancellationToken) =>
@@ -263,27 +239,6 @@ internal sealed class GuestMonitor : IDisposable
 
     public void Dispose() => _stream.Dispose();
 
-    private static string UriOf(string address, int port) =>
-        address.Contains(':', StringComparison.Ordinal) ? $"tcp:[{address}]:{port}" : $"tcp:{address}:{port}";
-
-    // They are loaded for each migration, because certificates are renewed while a guest runs.
-    private async Task LoadCredentialsAsync(string directory, string endpoint, CancellationToken cancellationToken)
-    {
-        await _qmp.SendAsync("object-del", new() { ["id"] = Credentials }).WaitAsync(cancellationToken);
-        JsonObject credentials = new()
-        {
-            ["qom-type"] = "tls-creds-x509",
-            ["id"] = Credentials,
-            ["dir"] = directory,
-            ["endpoint"] = endpoint,
-            ["verify-peer"] = true,
-
-            // This concerns only the node's own files. Older builds of qemu require a key usage that ECDSA lacks.
-            ["sanity-check"] = false,
-        };
-        await ExecuteAsync("object-add", credentials, cancellationToken);
-    }
-
     private Task<JsonNode?> EnableAsync(string capability, CancellationToken cancellationToken)
     {
         JsonNode[] enabled =
@@ -308,6 +263,8 @@ internal sealed class GuestMonitor : IDisposable
     {
         if (name == "STOP")
             _paused.TrySetResult();
+        if (name is "GUEST_PANICKED" or "WATCHDOG")
+            _hasCrashed = true;
         _event.Set();
     }
 }

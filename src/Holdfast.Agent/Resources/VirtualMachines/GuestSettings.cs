@@ -13,6 +13,11 @@ internal static class GuestSettings
     public const string DefaultMachine = "pc-q35-7.2";
     public const string DefaultCpuModel = "Westmere";
     public const string GuestAgentKey = "guest-agent";
+    public const string GuestAgentTimeoutKey = "guest-agent-timeout";
+    public const string CdRomKey = "cdrom";
+    public const string FirstBootKey = "boot-from";
+    public const string TabletKey = "tablet";
+    public const string SafeTcgMigrationKey = "safe-tcg-migration";
 
     private const string NatMacAddress = "52:54:00:12:34:56";
 
@@ -24,13 +29,30 @@ internal static class GuestSettings
             CpuModel = resource.Text("cpu-model") ?? DefaultCpuModel,
             MacAddress = resource.Text("mac") ?? NatMacAddress,
             ExitsAtPowerOff = true,
+            PausesOnFaults = true,
+            CdRom = resource.Text(CdRomKey),
+            BootsFromCdRom = resource.Text(FirstBootKey) == CdRomKey,
+            HasTablet = IsOn(resource, TabletKey),
+            PadsMemory = IsOn(resource, SafeTcgMigrationKey),
         };
 
     /// <summary>The files that every owner must share, as normalized paths.</summary>
     public static IEnumerable<string> FilesOf(ResourceSpec resource) =>
-        resource.Phrases("disks").Append(resource.Text("uefi-variables")).OfType<string>().Select(Path.GetFullPath);
+        resource
+            .Phrases("disks")
+            .Concat([resource.Text("uefi-variables"), resource.Text(CdRomKey)])
+            .OfType<string>()
+            .Select(Path.GetFullPath);
 
-    public static bool HasGuestAgent(ResourceSpec resource) => Booleans.Parse(resource.Text(GuestAgentKey)) == true;
+    public static bool HasGuestAgent(ResourceSpec resource) => IsOn(resource, GuestAgentKey);
+
+    /// <summary>How long the guest agent may be silent before the guest has failed.</summary>
+    public static TimeSpan GuestAgentTimeoutOf(ResourceSpec resource) =>
+        resource.Duration(GuestAgentTimeoutKey, TimeSpan.MaxValue);
+
+    /// <summary>Whether qemu can lose writes to memory in a migration; see <see cref="VmDefinition.PadsMemory"/>.</summary>
+    public static bool MigratesUnsafely(ResourceSpec resource) =>
+        resource.Text("accel") == "tcg" && !IsOn(resource, SafeTcgMigrationKey);
 
     public static long BytesPerSecondOf(ResourceSpec resource) =>
         resource.Text("migration-bandwidth") is { } text && ByteSize.TryParseRate(text, out var rate)
@@ -39,6 +61,8 @@ internal static class GuestSettings
 
     public static TimeSpan MigrationTimeoutOf(ResourceSpec resource) =>
         resource.Duration("migration-timeout", TimeSpan.FromMinutes(30));
+
+    private static bool IsOn(ResourceSpec resource, string key) => Booleans.Parse(resource.Text(key)) == true;
 
     private static VmHardware HardwareOf(ResourceSpec resource)
     {

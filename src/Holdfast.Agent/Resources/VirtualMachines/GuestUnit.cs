@@ -5,6 +5,7 @@ using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Cluster.Naming;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Processes;
 using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Agent.Resources.VirtualMachines;
@@ -39,10 +40,7 @@ internal sealed class GuestUnit
 
     public GuestFiles Files { get; }
 
-    public string RuntimeDirectory => Files.Directory;
-
-    // A monitor serves one client at a time, so the resource and the migration each have their own.
-    public string ControlSocket => Path.Join(RuntimeDirectory, "control");
+    public string ControlSocket => Files.Control;
 
     public string MigrationSocket => Files.Monitor;
 
@@ -66,11 +64,14 @@ internal sealed class GuestUnit
     public async Task<int> StartAsync(long? migration, CancellationToken cancellationToken)
     {
         await KillAsync(cancellationToken);
-        Directory.CreateDirectory(RuntimeDirectory, OwnerOnly);
+        Directory.CreateDirectory(Files.Directory, OwnerOnly);
         Files.DeleteMarkers();
         var vm = GuestSettings.DefinitionOf(_context.Resource, _id) with
         {
-            MonitorSockets = [ControlSocket, MigrationSocket],
+            MonitorSockets = [ControlSocket, MigrationSocket, Files.Query],
+            SerialSocket = Files.Serial,
+            ScreenSocket = Files.Screen,
+            AccountOption = await QemuAccount.FindOptionAsync(Program, cancellationToken),
             GuestAgentSocket = GuestSettings.HasGuestAgent(_context.Resource) ? Files.GuestAgent : null,
             IsIncoming = migration is not null,
         };
@@ -141,20 +142,24 @@ internal sealed class GuestUnit
 
     private async Task AttachAsync(string tap, string bridge, CancellationToken cancellationToken)
     {
-        // 'ip link set master' also accepts a bond, which would then send part of the host's traffic to the guest.
-        if (VmKeys.RequireBridge(_context.Resource, _context.Node).FirstOrDefault().Message is { } missing)
-            throw ResourceFailure.Of("start-failed", missing);
-
-        var request = new RunRequest
-        {
-            Unit = _context.Unit,
-            Warrant = _context.Warrant,
-            Command = ["ip", "link", "set", "dev", tap, "master", bridge, "up"],
-            Timeout = CommandLimit,
-        };
         var what = $"the guest could not be connected to {bridge}";
-        var result = await _context.Leash.RunAsync(request, cancellationToken).AsEffectOf("start-failed", what);
-        if (result.ExitCode != 0)
-            throw ResourceFailure.Of("start-failed", $"{what}: {ResourceFailure.LastLine(result.Output)}");
+        var links = await ProcessRunner.RunAsync(new("ip", [.. TapAttachment.Query]), cancellationToken);
+        if (links.ExitCode != 0)
+            throw ResourceFailure.Of("start-failed", $"{what}: {ResourceFailure.LastLine(links.Errors)}");
+        var commands = TapAttachment.Plan(links.Output, tap, bridge)
+            ?? throw ResourceFailure.Of("start-failed", $"there is no bridge {bridge} on node {_context.Node}.");
+        foreach (var arguments in commands)
+        {
+            var request = new RunRequest
+            {
+                Unit = _context.Unit,
+                Warrant = _context.Warrant,
+                Command = ["ip", .. arguments],
+                Timeout = CommandLimit,
+            };
+            var result = await _context.Leash.RunAsync(request, cancellationToken).AsEffectOf("start-failed", what);
+            if (result.ExitCode != 0)
+                throw ResourceFailure.Of("start-failed", $"{what}: {ResourceFailure.LastLine(result.Output)}");
+        }
     }
 }

@@ -1,42 +1,91 @@
+using System.Net.Security;
 using System.Net.Sockets;
+using Holdfast.Contracts.Http;
+using Holdfast.Linux.Network;
 
 namespace Holdfast.Agent.Resources.VirtualMachines;
 
-/// <summary>The TCP connection over which the source's qemu sends a guest.</summary>
-/// <remarks>
-/// The agent opens it and keeps a copy. On a connection of its own, qemu waits for the TLS handshake in its main loop,
-/// without a time limit. A target that falls silent then stops the guest for good, and no QMP command can end the wait.
-/// </remarks>
+/// <summary>The encrypted connection of a live migration, which the agent relays to its qemu.</summary>
+/// <remarks>qemu could encrypt it too, but would need the node's key, and with it control over the cluster.</remarks>
 internal sealed class MigrationConnection : IDisposable
 {
     private const int KeepAliveSeconds = 10;
     private const int KeepAliveProbes = 3;
 
-    public Socket Socket { get; } = new(SocketType.Stream, ProtocolType.Tcp);
+    private readonly SslStream _tls;
+    private NetworkStream? _qemu;
 
-    public async Task OpenAsync(string address, int port, CancellationToken cancellationToken)
+    private MigrationConnection(Socket socket)
     {
-        await Socket.ConnectAsync(address, port, cancellationToken);
-
-        // These end a handshake with a lost target when the agent has restarted and no longer has its copy.
-        Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
-        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
+        socket.NoDelay = true;
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
+        _tls = new(new NetworkStream(socket, ownsSocket: true));
     }
 
-    /// <summary>Ends the connection for qemu too. Otherwise it could not finish cancelling a pending handshake.</summary>
-    public void Cut()
+    public static async Task<MigrationConnection> OpenAsync(
+        string address,
+        int port,
+        MigrationTls tls,
+        CancellationToken cancellationToken
+    )
     {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            Socket.Shutdown(SocketShutdown.Both);
+            await socket.ConnectAsync(address, port, cancellationToken);
         }
-        catch (SocketException)
+        catch
         {
-            // It was never opened, or the target has reset it.
+            socket.Dispose();
+            throw;
+        }
+
+        return await SecureAsync(socket, stream =>
+            stream.AuthenticateAsClientAsync(tls.ForSource(), cancellationToken)
+        );
+    }
+
+    public static Task<MigrationConnection> AcceptAsync(
+        Socket socket,
+        MigrationTls tls,
+        CancellationToken cancellationToken
+    ) => SecureAsync(socket, stream => stream.AuthenticateAsServerAsync(tls.ForTarget(), cancellationToken));
+
+    /// <summary>Begins to relay, and returns the socket for qemu. It ends when the connection does.</summary>
+    public SafeSocketHandle Relay()
+    {
+        (_qemu, var other) = UnixSockets.CreatePair();
+        _ = RelayAsync(_qemu);
+        return other;
+    }
+
+    public void Dispose()
+    {
+        _qemu?.Dispose();
+        _tls.Dispose();
+    }
+
+    private static async Task<MigrationConnection> SecureAsync(Socket socket, Func<SslStream, Task> authenticate)
+    {
+        var connection = new MigrationConnection(socket);
+        try
+        {
+            await authenticate(connection._tls);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
         }
     }
 
-    public void Dispose() => Socket.Dispose();
+    private async Task RelayAsync(NetworkStream qemu)
+    {
+        await using (qemu)
+            await StreamRelay.RunAsync(qemu, _tls, CancellationToken.None);
+    }
 }

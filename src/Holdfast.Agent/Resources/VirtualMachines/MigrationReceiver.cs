@@ -30,16 +30,34 @@ internal sealed class MigrationReceiver(MigrationServices services, MigrationAtt
 
     private async Task AcceptAsync(GuestMonitor qemu, CancellationToken cancellationToken)
     {
-        var port = await qemu.ListenAsync(
-            attempt.TargetAddress,
-            attempt.Source,
-            MigrationCredentials.Prepare(services.Keys, _unit),
-            cancellationToken
-        );
-        await attempt.CommitAsync(placement => MigrationRules.Listen(placement, attempt.Id, port), cancellationToken);
+        using var connection = await WaitForSourceAsync(cancellationToken);
+        using (var socket = connection.Relay())
+            await qemu.ReceiveAsync(socket, cancellationToken);
         if (await qemu.WaitWhileAsync("inmigrate", cancellationToken) is var state and not GuestMonitor.Received)
             throw ResourceFailure.Of("start-failed", $"the guest arrived in the state {state}");
 
         await attempt.CommitAsync(placement => MigrationRules.Receive(placement, attempt.Id), cancellationToken);
+    }
+
+    private async Task<MigrationConnection> WaitForSourceAsync(CancellationToken cancellationToken)
+    {
+        var tls = new MigrationTls(services.Keys, attempt.Source);
+        using var listener = new MigrationListener(attempt.TargetAddress, services.Time);
+        var port = listener.Port;
+        await attempt.CommitAsync(placement => MigrationRules.Listen(placement, attempt.Id, port), cancellationToken);
+        var isReported = false;
+        return await listener.AcceptAsync(tls, Report, cancellationToken);
+
+        // Only once, so that a port scanner cannot fill the journal.
+        void Report(string cause)
+        {
+            if (!isReported)
+                services.Journal.Add(
+                    "role.migration-error",
+                    $"{services.Node} refused a connection for the guest of {attempt.Role}: {cause}",
+                    attempt.Role.Value
+                );
+            isReported = true;
+        }
     }
 }

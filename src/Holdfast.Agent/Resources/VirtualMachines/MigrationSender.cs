@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Holdfast.Cluster.Migration;
 using Holdfast.Linux.Processes;
 
@@ -14,6 +15,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private GuestMonitor? _qemu;
+    private MigrationConnection? _connection;
     private IDisposable? _backupsSuspended;
 
     /// <summary>A handover whose commit was sent can still arrive, until another change of the placement is seen.</summary>
@@ -21,11 +23,10 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var connection = new MigrationConnection();
         try
         {
             var error = await attempt.RunAsync(
-                [token => SendAsync(connection, token), LimitTransferAsync, LimitSwitchoverAsync],
+                [SendAsync, LimitTransferAsync, LimitSwitchoverAsync],
                 cancellationToken
             );
             var recording = attempt.FailAsync(error, cancellationToken);
@@ -38,7 +39,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
             );
             if (!_mayHaveHandedOver || MigrationRules.MayResume(attempt.Placement, attempt.SourceEpoch, attempt.Id))
             {
-                connection.Cut();
+                _connection?.Dispose();
                 await TakeBackAsync(cancellationToken);
             }
 
@@ -46,6 +47,7 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         }
         finally
         {
+            _connection?.Dispose();
             _qemu?.Dispose();
             _backupsSuspended?.Dispose();
         }
@@ -53,14 +55,20 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
 
     private static HoldfastException Failure(string cause) => ResourceFailure.Of("start-failed", cause);
 
-    private async Task SendAsync(MigrationConnection connection, CancellationToken cancellationToken)
+    private async Task SendAsync(CancellationToken cancellationToken)
     {
         _backupsSuspended = await services.Backups.SuspendAsync(_unit.Files, cancellationToken);
         var qemu = _qemu = await _unit.ConnectAsync(_unit.MigrationSocket, cancellationToken);
         _connected.SetResult(qemu);
         await attempt.WaitUntilAsync(() => attempt.Current?.Stage == MigrationStage.Listening, cancellationToken);
         await RequireDeclaredGuestAsync(qemu, cancellationToken);
-        var cause = await TransferAsync(qemu, connection, cancellationToken);
+        if (GuestSettings.MigratesUnsafely(context.Resource))
+            services.Journal.Add(
+                "role.migration-unsafe",
+                $"The guest of {attempt.Role} is emulated, and qemu can corrupt its memory in a live migration. Set '{GuestSettings.SafeTcgMigrationKey}: on'.",
+                attempt.Role.Value
+            );
+        var cause = await TransferAsync(qemu, cancellationToken);
         if (cause is not null)
         {
             // The guest runs again. If the target broke the connection, it knows the better reason for the record.
@@ -82,29 +90,25 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
     }
 
     /// <summary>Returns why the transfer failed; null if the guest was sent.</summary>
-    private async Task<string?> TransferAsync(
-        GuestMonitor qemu,
-        MigrationConnection connection,
-        CancellationToken cancellationToken
-    )
+    private async Task<string?> TransferAsync(GuestMonitor qemu, CancellationToken cancellationToken)
     {
         var port = attempt.Current?.Port ?? throw Failure("the migration has ended");
         try
         {
-            await connection.OpenAsync(attempt.TargetAddress, port, cancellationToken);
+            var tls = new MigrationTls(services.Keys, attempt.Target);
+            _connection = await MigrationConnection.OpenAsync(attempt.TargetAddress, port, tls, cancellationToken);
         }
         catch (SocketException error)
         {
             return $"port {port} of {attempt.TargetAddress} cannot be reached: {error.Message}";
         }
+        catch (Exception error) when (error is AuthenticationException or IOException)
+        {
+            return $"the TLS handshake with {attempt.Target} failed: {error.Message}";
+        }
 
-        return await qemu.SendAsync(
-            connection,
-            attempt.Target,
-            MigrationCredentials.Prepare(services.Keys, _unit),
-            GuestSettings.BytesPerSecondOf(context.Resource),
-            cancellationToken
-        );
+        using var socket = _connection.Relay();
+        return await qemu.SendAsync(socket, GuestSettings.BytesPerSecondOf(context.Resource), cancellationToken);
     }
 
     // The target has built its hardware from the declaration, which may have changed since this guest booted.

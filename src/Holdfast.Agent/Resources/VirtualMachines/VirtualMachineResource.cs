@@ -12,13 +12,13 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
     // A lost owner that is only suspended keeps its locks until its leash ends it, or the storage revokes them.
     private static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LockRetryPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PowerButtonInterval = TimeSpan.FromSeconds(5);
 
     private readonly GuestUnit _unit = new(context);
     private readonly Epoch _epoch = context.Warrant.Epoch.ToEpoch();
+    private GuestHealth? _health;
 
-    public TimeSpan? CheckInterval => TimeSpan.FromSeconds(10);
+    public TimeSpan? CheckInterval => GuestHealth.Interval;
 
     public TimeSpan? StartTimeout =>
         context.Resource.StartTimeout == ResourceSpec.DefaultStartTimeout ? DefaultStartTimeout : null;
@@ -33,7 +33,9 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
         switch (await TryReadStateAsync(cancellationToken))
         {
             case GuestMonitor.Running or GuestMonitor.SwitchingOver or GuestMonitor.Sent:
-                ProcessId = held.ProcessId; // An interrupted migration is ended by its sender.
+            case GuestMonitor.DiskError or GuestMonitor.Panicked or GuestMonitor.WatchdogExpired:
+                ProcessId = held.ProcessId; // An interrupted migration is ended by its sender, a fault by the check.
+                await PauseOnPanicAsync(cancellationToken);
                 return true;
             case GuestMonitor.Received:
                 await OnlineAsync(cancellationToken);
@@ -91,22 +93,8 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
         await _unit.TerminateAsync(cancellationToken);
     }
 
-    // A qemu that does not answer is usually waiting for its storage, which a restart would not bring back.
-    public async Task<string?> CheckAsync(CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(CheckLimit, context.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
-        {
-            return await TryReadStateAsync(either.Token) == "internal-error"
-                ? "qemu has stopped the guest after an internal error"
-                : null;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
+    public Task<string?> CheckAsync(CancellationToken cancellationToken) =>
+        (_health ??= new(context, _unit)).CheckAsync(cancellationToken);
 
     // Only a boot waits. A received copy would be stale after the other process has written.
     [GeneratedRegex("^qemu exited: .*Failed to (get .* lock|lock byte)")]
@@ -144,12 +132,27 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
         if (mayTakeBack)
             await qemu.TakeBackAsync(cancellationToken);
 
-        // A guest that is still booting misses the button.
-        while (await qemu.StateAsync(cancellationToken) == GuestMonitor.Running)
+        // A guest that is still booting misses the button, and one that shows a dialog may ignore it.
+        var (agent, isAsked) = (new GuestAgent(_unit.Files, context.Time), false);
+        while (
+            await qemu.StateAsync(cancellationToken) is (GuestMonitor.Running or GuestMonitor.DiskError) and var state
+        )
         {
+            if (state == GuestMonitor.DiskError)
+                await qemu.ContinueAsync(cancellationToken);
             await qemu.PressPowerButtonAsync(cancellationToken);
+            if (!isAsked && await GuestAgent.IsStartedAsync(qemu, cancellationToken))
+                isAsked = await agent.TryShutDownAsync(cancellationToken);
             await await Task.WhenAny(qemu.Ended, Task.Delay(PowerButtonInterval, context.Time, cancellationToken));
         }
+    }
+
+    // A qemu that an earlier release has started ignores a panic.
+    private async Task PauseOnPanicAsync(CancellationToken cancellationToken)
+    {
+        using var qemu = await _unit.TryConnectAsync(_unit.ControlSocket, cancellationToken);
+        if (qemu is not null)
+            await qemu.TryExecuteAsync("set-action", new() { ["panic"] = "pause" }, cancellationToken);
     }
 
     private async Task<string?> TryReadStateAsync(CancellationToken cancellationToken)

@@ -54,8 +54,38 @@ internal sealed partial class VirtualMachineType : IResourceType
         },
         RecoveryKey.Flag(
             GuestSettings.GuestAgentKey,
-            "Whether the guest has a channel for qemu-guest-agent, which freezes its file systems for backups. The default is no."
-        ),
+            "Whether the guest has a channel for qemu-guest-agent, which shuts it down, reports its addresses and health, and freezes its file systems for backups. The default is no."
+        ) with
+        {
+            SinceFormat = 3,
+        },
+        RecoveryKey.File(GuestSettings.CdRomKey, "An ISO image for a CD-ROM drive. The default is no drive.") with
+        {
+            SinceFormat = 3,
+        },
+        RecoveryKey.Choice(
+            GuestSettings.FirstBootKey,
+            "What is first in the boot order: disk (the default) or cdrom. The other follows.",
+            "disk",
+            GuestSettings.CdRomKey
+        ) with
+        {
+            SinceFormat = 3,
+        },
+        RecoveryKey.Flag(
+            GuestSettings.TabletKey,
+            "Whether the guest has a USB tablet, which keeps its pointer under the browser's. The default is no, except with vnc."
+        ) with
+        {
+            SinceFormat = 3,
+        },
+        RecoveryKey.Flag(
+            GuestSettings.SafeTcgMigrationKey,
+            "Whether to work around a qemu defect that can corrupt the memory of an emulated guest in a live migration. The default is no."
+        ) with
+        {
+            SinceFormat = 3,
+        },
         new("vnc", "The loopback ADDRESS:PORT of a VNC server for the screen. The default is none.")
         {
             Requirement = text =>
@@ -67,8 +97,19 @@ internal sealed partial class VirtualMachineType : IResourceType
         },
     ];
 
-    private static readonly RecoveryKey[] MigrationKeys =
+    private static readonly RecoveryKey[] InPlaceKeys =
     [
+        new(
+            GuestSettings.GuestAgentTimeoutKey,
+            "How long a running guest agent may be silent before the guest is restarted, from 30s to 24h. The default is no limit."
+        )
+        {
+            SinceFormat = 3,
+            Requirement = text =>
+                Durations.TryParse(text, out var limit) && limit.TotalSeconds is >= 30 and <= 24 * 3600
+                    ? null
+                    : "a duration from 30s to 24h",
+        },
         RecoveryKey.Choice(
             VirtualMachineRoles.MigrationKey,
             "How the role moves: live (the default), or restart, which shuts the guest down.",
@@ -96,17 +137,19 @@ internal sealed partial class VirtualMachineType : IResourceType
     public int SinceFormat => 2;
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
-    [.. HardwareKeys.Select(key => key.Rule), .. MigrationKeys.Select(key => key.Rule with { InPlace = true })];
+    [.. HardwareKeys.Select(key => key.Rule), .. InPlaceKeys.Select(key => key.Rule with { InPlace = true })];
 
     public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
-        resource.Text(GuestSettings.GuestAgentKey) is null ? [] : [(GuestSettings.GuestAgentKey, 3)];
+        from key in HardwareKeys.Concat(InPlaceKeys)
+        where key.SinceFormat is not null && resource.Text(key.Name) is not null
+        select (key.Name, key.SinceFormat!.Value);
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
         List<(string, string)> invalid =
         [
             .. HardwareKeys
-                .Concat(MigrationKeys)
+                .Concat(InPlaceKeys)
                 .SelectMany(key => key.Validate(resource), (key, message) => (key.Name, message)),
         ];
         return RecoveryResourceType.AsProblems(
@@ -123,20 +166,23 @@ internal sealed partial class VirtualMachineType : IResourceType
         CancellationToken cancellationToken
     )
     {
-        // A disk that the role already uses is not read: its first bytes are the guest's, and its storage may be down.
-        var known = context.Present?.Resources.Where(old => old.Type == Name).SelectMany(old => old.Phrases("disks"))
-            ?? [];
-        var disks =
-            from path in resource.Phrases("disks").Except(known)
-            where RoleDisks.Find(role, resource, path) is null
-            where !context.UnavailablePaths.Any(volume => RoleDisks.IsWithin(path, volume))
-            let problem = CheckDisk(path, context.Node)
-            where problem is not null
-            select ("disks", problem);
         var problems = CheckHost(resource, context.Node)
             .Concat(VmKeys.RequireBridge(resource, context.Node))
-            .Concat(disks);
+            .Concat(CheckFiles("disks", ImageChecks.CheckDisk))
+            .Concat(CheckFiles(GuestSettings.CdRomKey, ImageChecks.CheckCdRom));
         return Task.FromResult<IReadOnlyList<SpecProblem>>(RecoveryResourceType.AsProblems(role, resource, problems));
+
+        // A file that the role already uses is not read: its first bytes are the guest's, and its storage may be down.
+        IEnumerable<(string, string)> CheckFiles(string key, Func<string, NodeName, string?> check) =>
+            from path in resource.Phrases(key).Except(Known(key))
+            where RoleDisks.Find(role, resource, path) is null
+            where !context.UnavailablePaths.Any(volume => RoleDisks.IsWithin(path, volume))
+            let problem = check(path, context.Node)
+            where problem is not null
+            select (key, problem);
+
+        IEnumerable<string> Known(string key) =>
+            context.Present?.Resources.Where(old => old.Type == Name).SelectMany(old => old.Phrases(key)) ?? [];
     }
 
     public IResource Create(ResourceContext context) =>
@@ -157,6 +203,8 @@ internal sealed partial class VirtualMachineType : IResourceType
                 "mac",
                 "is missing. A guest on a bridge needs an address that is unique in its network, such as 52:54:00:12:34:56."
             );
+        foreach (var problem in ValidateDependentKeys(resource))
+            yield return problem;
         if (role.Mode == RoleMode.Everywhere)
             yield return ("type", "is virtual-machine, which can be on one node only; this role runs everywhere.");
         if (role.Resources.Any(other => other.Type == Postgres.PostgresKeys.Type))
@@ -189,6 +237,22 @@ internal sealed partial class VirtualMachineType : IResourceType
         }
     }
 
+    private static IEnumerable<(string Key, string Message)> ValidateDependentKeys(ResourceSpec resource)
+    {
+        var (disks, cdRom) = (resource.Phrases("disks"), resource.Text(GuestSettings.CdRomKey));
+        if (cdRom is null && resource.Text(GuestSettings.FirstBootKey) == GuestSettings.CdRomKey)
+            yield return (GuestSettings.FirstBootKey, "is cdrom, but there is no drive; name an ISO image in 'cdrom'.");
+        if (cdRom is not null && disks.Contains(cdRom))
+            yield return (GuestSettings.CdRomKey, $"is {cdRom}, which is also in 'disks'.");
+        if (cdRom is not null && disks.Length == VmHardware.MaxDisks && resource.Text("disk-bus") is null or "sata")
+            yield return (
+                GuestSettings.CdRomKey,
+                "needs a SATA port, but the disks use all six; choose another 'disk-bus', or remove a disk."
+            );
+        if (resource.Text(GuestSettings.GuestAgentTimeoutKey) is not null && !GuestSettings.HasGuestAgent(resource))
+            yield return (GuestSettings.GuestAgentTimeoutKey, "needs 'guest-agent: on'.");
+    }
+
     private static IEnumerable<(string Key, string Message)> CheckHost(ResourceSpec resource, NodeName node)
     {
         if (CommandCheck.FindProgram(GuestUnit.Program) is null)
@@ -206,28 +270,6 @@ internal sealed partial class VirtualMachineType : IResourceType
                 "uefi-variables",
                 $"there is no UEFI firmware on node {node}; install the Debian package ovmf."
             );
-    }
-
-    private static string? CheckDisk(string path, NodeName node)
-    {
-        try
-        {
-            using var image = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-            var magic = new byte[4];
-            var isQcow2 =
-                RandomAccess.Read(image, magic, 0) == magic.Length && magic is [(byte)'Q', (byte)'F', (byte)'I', 0xFB];
-            return isQcow2 == (DiskImage.FromName(path).Format == DiskImage.Qcow2) ? null
-                : isQcow2 ? $"{path} is a qcow2 image; rename it to end in .qcow2."
-                : $"{path} is not a qcow2 image; give a raw image another extension.";
-        }
-        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return $"there is no file {path} on node {node}; every possible owner must see the same file at this path.";
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)
-        {
-            return $"{path} cannot be read on node {node}: {error.Message}";
-        }
     }
 
     [GeneratedRegex(@"^[0-9a-f][02468ace](:[0-9a-f]{2}){5}\z", RegexOptions.IgnoreCase)]

@@ -18,6 +18,7 @@ import { ResourceTable } from '../parts/ResourceTable';
 import { RoleActions } from '../parts/RoleActions';
 import { Link, setQuery, usePlace } from '../parts/router';
 import { useCluster } from '../parts/useCluster';
+import { GuestPanel } from '../parts/vm/GuestPanel';
 import { When } from '../parts/When';
 
 /** One role: where it is and why, who stands by, its resources, who owned it. */
@@ -47,6 +48,7 @@ export function Role({ role: name }: { role: string }) {
         </Panel>
         <StandbyPanel role={role} />
       </SimpleGrid>
+      {can('GET /roles/{role}/vm') && role.resources.some(item => item.type === 'virtual-machine') && <GuestPanel key={name} role={role} />}
       <ResourceTable role={role} />
       <div className="panel">
         <Tabs value={tab} onChange={value => setQuery({ tab: value })} keepMounted={false}>

@@ -54,6 +54,9 @@ internal sealed class GuestCluster : IClusterStore
 
     public GuestNode B { get; }
 
+    /// <summary>Gets or sets what follows the first disk in the list.</summary>
+    public string MoreDisks { get; set; } = "";
+
     public CancellationToken Token => _end.Token;
 
     public TimeSpan SwitchoverLimit { get; set; } = SwitchoverClock.Limit;
@@ -69,9 +72,13 @@ internal sealed class GuestCluster : IClusterStore
     public CountingGuest Guest => CountingGuest.Read(Path.Join(Root, "disk.img"));
 
     /// <summary>Boots the guest on node a.</summary>
-    public async Task StartAsync(string keys = "memory: 16M", bool isCounting = true)
+    public async Task StartAsync(
+        string keys = "memory: 16M",
+        bool isCounting = true,
+        string script = CountingGuest.Script
+    )
     {
-        Assert.Equal(0, (await FakeLeash.ExecuteAsync("sh", "-ec", $"cd {Root}\n{CountingGuest.Script}")).ExitCode);
+        Assert.Equal(0, (await FakeLeash.ExecuteAsync("sh", "-ec", $"cd {Root}\n{script}")).ExitCode);
         await DeclareAsync(keys);
         var view = Scene.Of("a", "b").Role("orders").OwnedBy("orders", "a").View;
         await WriteAsync([
@@ -112,10 +119,21 @@ internal sealed class GuestCluster : IClusterStore
         );
     }
 
+    public async Task MigrateAsync(GuestNode source, GuestNode target)
+    {
+        await RequestAsync(target);
+        await ReachesAsync(MigrationStage.HandedOver);
+        await ReleaseAsync(source, target);
+        await target.Resource().OnlineAsync(Token);
+        await CountsAsync();
+    }
+
     /// <summary>Changes the declaration without restarting the guest.</summary>
     public Task DeclareAsync(string keys)
     {
-        _role = TestRole.Of($"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: {Root}/disk.img, {keys} }}");
+        _role = TestRole.Of(
+            $"{{ type: virtual-machine, accel: tcg, cpus: 1, disks: [{Root}/disk.img{MoreDisks}], {keys} }}"
+        );
         return WriteAsync([
             new(RegistryKeys.Role(_role.Name), RegistryJson.Encode(_role, RegistryJson.Default.RoleSpec)),
         ]);

@@ -27,6 +27,13 @@ public sealed class VirtualMachineDeclarationTests
     [InlineData("disks: /a, migration-timeout: 0s", "migration-timeout", "from 1s")]
     [InlineData("disks: /srv/own/a, depends-on: [disk]", "migration", "one node mounts at a time")]
     [InlineData("disks: /a, uefi-variables: /srv/own/v", "migration", "one node mounts at a time")]
+    [InlineData("disks: /a, cdrom: /srv/own/c.iso", "migration", "one node mounts at a time")]
+    [InlineData("disks: /a, cdrom: c.iso", "cdrom", "an absolute path")]
+    [InlineData("disks: /a, cdrom: /a", "cdrom", "also in 'disks'")]
+    [InlineData("disks: [/1, /2, /3, /4, /5, /6], cdrom: /c", "cdrom", "needs a SATA port")]
+    [InlineData("disks: /a, boot-from: cdrom", "boot-from", "there is no drive")]
+    [InlineData("disks: /a, guest-agent-timeout: 1m", "guest-agent-timeout", "needs 'guest-agent: on'")]
+    [InlineData("disks: /a, guest-agent: on, guest-agent-timeout: 5s", "guest-agent-timeout", "from 30s")]
     public void A_mistake_names_its_key(string keys, string key, string message)
     {
         var problem = Assert.Single(TestRole.Read($"{Disk}\nvm: {{ {Vm}, {keys} }}").Problems);
@@ -63,6 +70,46 @@ public sealed class VirtualMachineDeclarationTests
             Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 1)).Code
         );
     }
+
+    [Theory]
+    [InlineData("guest-agent: on")]
+    [InlineData("cdrom: /c.iso")]
+    [InlineData("boot-from: disk")]
+    [InlineData("tablet: on")]
+    [InlineData("safe-tcg-migration: on")]
+    public void Newer_keys_need_record_format_3(string key)
+    {
+        var role = TestRole.Of($"{{ {Vm}, disks: /a, {key} }}");
+
+        Assert.Equal(
+            "format.not-yet",
+            Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 2)).Code
+        );
+        ResourceTypes.RequireFormat(role, 3);
+    }
+
+    [Fact]
+    public void A_declaration_of_the_last_release_gets_no_new_device()
+    {
+        var role = TestRole.Of($"{{ {Vm}, disks: /a, disk-bus: virtio, memory: 16M }}");
+
+        var arguments = QemuCommandLine.Build(GuestSettings.DefinitionOf(role.Resources[0], "0123abcd"));
+
+        Assert.Contains("16M", arguments);
+        Assert.Equal(
+            ["pvpanic", "VGA", "isa-debugcon", "virtio-blk-pci"],
+            arguments
+                .Zip(arguments.Skip(1))
+                .Where(pair => pair.First == "-device")
+                .Select(pair => pair.Second.Split(',')[0])
+        );
+    }
+
+    [Theory]
+    [InlineData("-name x\n-runas user     change to user id", "-runas")]
+    [InlineData("-name x\n-run-with [user=username|uid:gid]", "-run-with")]
+    public void Root_is_given_up_with_the_option_that_qemu_has(string help, string option) =>
+        Assert.Equal(option, QemuAccount.OptionFor(help).Name);
 
     [Fact]
     public void Migration_keys_change_without_a_restart()

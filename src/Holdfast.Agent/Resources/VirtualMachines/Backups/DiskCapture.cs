@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Contracts.Helpers.VirtualMachines;
+using Holdfast.Linux.Network;
 
 namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
 
@@ -17,6 +18,7 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
 {
     private const string ChangesBitmap = "holdfast-changes";
     private const string CreateJob = "backup-create";
+    private const string Listener = "backup-listener";
     private const int BitmapGranularity = 64 << 10;
 
     private static readonly TimeSpan JobPoll = TimeSpan.FromMilliseconds(5);
@@ -43,14 +45,16 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
     public Task BeginAsync(IEnumerable<GuestDisk> disks, CancellationToken token) =>
         ReopenAsync([.. disks.Select(disk => Switch(disk, NameOf("filter", disk)))], token);
 
-    public Task StartServerAsync(CancellationToken token)
+    public async Task StartServerAsync(CancellationToken token)
     {
+        using var listener = UnixSockets.ListenForOther(files.Nbd);
+        await qemu.PassAsync(listener.SafeHandle, "getfd", new() { ["fdname"] = Listener }, token);
         JsonObject address = new()
         {
-            ["type"] = "unix",
-            ["data"] = new JsonObject { ["path"] = files.Nbd },
+            ["type"] = "fd",
+            ["data"] = new JsonObject { ["str"] = Listener },
         };
-        return qemu.ExecuteAsync("nbd-server-start", new() { ["addr"] = address }, token);
+        await qemu.ExecuteAsync("nbd-server-start", new() { ["addr"] = address }, token);
     }
 
     public async Task<CapturedDisk> ExportAsync(GuestDisk disk, BitmapPlan plan, CancellationToken token)
@@ -86,6 +90,7 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
         // The readers go first: without its filter, a view would show later writes.
         await qemu.TryExecuteAsync("nbd-server-stop", null, token);
         await DismissCreateJobAsync(token);
+        await RemoveDescriptorsAsync(token);
         var nodes = await qemu.BlockNodesAsync(token);
         var names = nodes.Select(node => (string?)node!["node-name"]).ToHashSet();
         foreach (var disk in GuestDisk.Parse(nodes))
@@ -123,7 +128,13 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
 
     private static JsonObject Bitmap(GuestDisk disk, string name) => new() { ["node"] = disk.Node, ["name"] = name };
 
-    private static JsonObject FileNode(string path) => new() { ["driver"] = "file", ["filename"] = path };
+    private static JsonObject FileNode(string path) =>
+        new()
+        {
+            ["driver"] = "file",
+            ["filename"] = path,
+            ["locking"] = "off",
+        };
 
     private Task<JsonNode?> ReopenAsync(JsonNode[] switches, CancellationToken token) =>
         qemu.ExecuteAsync("blockdev-reopen", new() { ["options"] = new JsonArray(switches) }, token);
@@ -175,19 +186,19 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
     {
         try
         {
-            await File.WriteAllBytesAsync(path, [], token);
+            using var file = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
+            var passed = $"/dev/fdset/{(await qemu.PassAsync(file, "add-fd", null, token))!["fdset-id"]}";
             JsonObject format = new()
             {
                 ["driver"] = "qcow2",
-                ["file"] = FileNode(path),
+                ["file"] = FileNode(passed),
                 ["size"] = disk.Length,
             };
             format["file"]!["cache"] = new JsonObject { ["no-flush"] = true };
             await qemu.ExecuteAsync("blockdev-create", new() { ["job-id"] = CreateJob, ["options"] = format }, token);
             if (await DismissCreateJobAsync(token) is { } error)
                 throw new IOException($"{path} cannot be created: {error}");
-            using (var file = File.OpenHandle(path, access: FileAccess.Write, share: FileShare.ReadWrite))
-                RandomAccess.SetLength(file, limit);
+            RandomAccess.SetLength(file, limit);
             JsonObject scratch = new()
             {
                 ["driver"] = "qcow2",
@@ -197,7 +208,7 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
                 {
                     ["driver"] = "raw",
                     ["size"] = limit,
-                    ["file"] = FileNode(path),
+                    ["file"] = FileNode(passed),
                 },
             };
             await qemu.ExecuteAsync("blockdev-add", scratch, token);
@@ -206,6 +217,12 @@ internal sealed class DiskCapture(GuestMonitor qemu, GuestFiles files, TimeProvi
         {
             File.Delete(path);
         }
+    }
+
+    private async Task RemoveDescriptorsAsync(CancellationToken token)
+    {
+        foreach (var set in (await qemu.ExecuteAsync("query-fdsets", null, token))!.AsArray())
+            await qemu.TryExecuteAsync("remove-fd", new() { ["fdset-id"] = (long)set!["fdset-id"]! }, token);
     }
 
     /// <summary>Waits for the job, if there is one, and returns its error.</summary>

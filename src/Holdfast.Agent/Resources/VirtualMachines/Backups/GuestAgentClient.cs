@@ -1,17 +1,8 @@
-using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
-using Holdfast.Linux.Network;
-
 namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
 
 /// <summary>Freezes and thaws a guest's file systems through its qemu-guest-agent, whose replies are not trusted.</summary>
 internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
 {
-    private const byte Delimiter = 0xFF;
-    private const int MaxReplyBytes = 4096;
-
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan CommandLimit = TimeSpan.FromSeconds(10);
 
@@ -42,60 +33,15 @@ internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
         try
         {
             // The command is sent without waiting, so that an agent that is still freezing finds it next.
-            await using var channel = await ConnectAsync(limit.Token);
-            var id = await SendSyncAsync(channel, limit.Token);
-            await SendAsync(channel, "guest-fsfreeze-thaw", limit.Token);
-            await ReadSyncAsync(channel, id, limit.Token);
-            var thawed = await ReadNumberAsync(channel, limit.Token);
+            using var channel = await ConnectAsync(limit.Token);
+            var id = await channel.SendSyncAsync(limit.Token);
+            await channel.SendAsync("guest-fsfreeze-thaw", limit.Token);
+            await channel.ReadSyncAsync(id, limit.Token);
+            var thawed = await channel.ReadNumberAsync(limit.Token);
             File.Delete(files.FrozenMarker);
             return thawed;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
-        {
-            return null;
-        }
-    }
-
-    private static async Task<int> SendSyncAsync(NetworkStream channel, CancellationToken token)
-    {
-        var id = RandomNumberGenerator.GetInt32(1 << 20, int.MaxValue);
-        var command = $$$"""{"execute":"guest-sync-delimited","arguments":{"id":{{{id}}}}}""";
-        await channel.WriteAsync((byte[])[Delimiter, .. Encoding.ASCII.GetBytes(command + "\n")], token);
-        return id;
-    }
-
-    private static ValueTask SendAsync(NetworkStream channel, string command, CancellationToken token) =>
-        channel.WriteAsync(Encoding.ASCII.GetBytes($$"""{"execute":"{{command}}"}""" + "\n"), token);
-
-    // The channel may still hold replies to earlier clients.
-    private static async Task ReadSyncAsync(NetworkStream channel, int id, CancellationToken token)
-    {
-        while (await ReadNumberAsync(channel, token) != id)
-            token.ThrowIfCancellationRequested();
-    }
-
-    /// <summary>Reads one reply; null if it is an error or anything else but a number.</summary>
-    private static async Task<long?> ReadNumberAsync(NetworkStream channel, CancellationToken token)
-    {
-        var (line, length) = (new byte[MaxReplyBytes], 0);
-        while (true)
-        {
-            await channel.ReadExactlyAsync(line.AsMemory(length, 1), token);
-            if (line[length] == '\n')
-                break;
-            length = line[length] == Delimiter ? 0 : length + 1;
-            if (length == line.Length)
-                throw new IOException("its reply is too long");
-        }
-
-        try
-        {
-            using var reply = JsonDocument.Parse(line.AsMemory(0, length));
-            return reply.RootElement.TryGetProperty("return", out var value) && value.TryGetInt64(out var number)
-                ? number
-                : null;
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return null;
         }
@@ -108,12 +54,12 @@ internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
         try
         {
             // A freeze is sent only to an agent that answers. Otherwise it would run whenever that agent starts.
-            await using var channel = await ConnectAsync(limit.Token);
-            await ReadSyncAsync(channel, await SendSyncAsync(channel, limit.Token), limit.Token);
+            using var channel = await ConnectAsync(limit.Token);
+            await channel.SyncAsync(limit.Token);
             timeout.CancelAfter(CommandLimit);
             await File.WriteAllBytesAsync(files.FrozenMarker, [], limit.Token);
-            await SendAsync(channel, "guest-fsfreeze-freeze", limit.Token);
-            return await ReadNumberAsync(channel, limit.Token) > 0 ? null : "the guest agent froze no file system";
+            await channel.SendAsync("guest-fsfreeze-freeze", limit.Token);
+            return await channel.ReadNumberAsync(limit.Token) > 0 ? null : "the guest agent froze no file system";
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
@@ -122,6 +68,6 @@ internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
         }
     }
 
-    private Task<NetworkStream> ConnectAsync(CancellationToken token) =>
-        UnixSockets.ConnectAsync(files.GuestAgent, token);
+    private Task<GuestAgentChannel> ConnectAsync(CancellationToken token) =>
+        GuestAgentChannel.ConnectAsync(files.GuestAgent, token);
 }

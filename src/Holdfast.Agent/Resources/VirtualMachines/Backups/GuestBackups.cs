@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Holdfast.Contracts.Helpers.VirtualMachines;
+using Holdfast.Contracts.Http;
 using Holdfast.Linux.Network;
 
 namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
@@ -53,6 +54,10 @@ internal sealed class GuestBackups(ScratchSpace scratch, TimeProvider time)
             throw;
         }
     }
+
+    /// <summary>Keeps backups and migrations off until the result is disposed; null if one is at work.</summary>
+    public IDisposable? TryExclude(GuestFiles files) =>
+        File.Exists(files.CapturedMarker) ? null : GateOf(files).TryEnter();
 
     /// <summary>Finishes a clean-up that failed, or that an earlier agent did not get to.</summary>
     /// <returns>What is still wrong; null if nothing is, or if a backup is at work.</returns>

@@ -6,6 +6,16 @@ internal sealed record GuestFiles(string Directory)
     /// <summary>Gets the monitor that backups and migrations share, because they exclude each other.</summary>
     public string Monitor => Path.Join(Directory, "migration");
 
+    /// <summary>Gets the monitor of the role's resource. A monitor serves one client at a time.</summary>
+    public string Control => Path.Join(Directory, "control");
+
+    /// <summary>Gets the monitor for users' questions. A qemu of an earlier release lacks it, and the consoles.</summary>
+    public string Query => Path.Join(Directory, "query");
+
+    public string Serial => Path.Join(Directory, "serial");
+
+    public string Screen => Path.Join(Directory, "screen");
+
     public string GuestAgent => Path.Join(Directory, "guest-agent");
 
     public string Nbd => Path.Join(Directory, "nbd");

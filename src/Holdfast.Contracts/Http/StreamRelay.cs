@@ -1,7 +1,7 @@
-namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
+namespace Holdfast.Contracts.Http;
 
 /// <summary>Passes bytes between two connections.</summary>
-internal static class StreamRelay
+public static class StreamRelay
 {
     private const int BufferBytes = 256 << 10;
 
