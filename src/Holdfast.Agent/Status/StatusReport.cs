@@ -34,7 +34,16 @@ internal sealed class StatusReport(
     ClusterClock clock
 )
 {
-    private static readonly string[] Worst = ["failed", "waiting", "stopping", "starting", "offline"];
+    private static readonly string[] Worst =
+    [
+        "failed",
+        "frozen",
+        "paused",
+        "waiting",
+        "stopping",
+        "starting",
+        "offline",
+    ];
 
     /// <summary>The whole cluster.</summary>
     public ClusterStatus Cluster(string? storeLeader)
@@ -285,6 +294,8 @@ internal sealed class StatusReport(
             placement.Phase == PlacementPhase.Released && ClusterStop.Covers(view, spec.Name)
                 ? ("offline", "the cluster is stopped")
                 : State(spec, placement, status);
+        if (state == "online" && WhyFrozen(view, seen, spec, placement.Owner!.Value) is { } frozen)
+            (state, reason) = (FrozenRoles.State, frozen);
         return new RoleSummary(
             spec.Name.Value,
             placement.IsFree ? null : placement.Owner?.Value,
@@ -322,6 +333,10 @@ internal sealed class StatusReport(
             WriteBack = spec.WriteBack,
         };
     }
+
+    // In failsafe mode no lease is renewed, but every node answers.
+    private string? WhyFrozen(ClusterView view, Observations seen, RoleSpec spec, NodeName owner) =>
+        new FrozenRoles(view, node => leaseMode.IsFailsafe || Planner.IsUp(view, seen, node)).WhyFrozen(spec, owner);
 
     private (string State, string Reason) State(RoleSpec spec, Placement placement, RoleStatus? status)
     {

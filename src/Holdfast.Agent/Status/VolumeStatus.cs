@@ -70,6 +70,10 @@ internal sealed class VolumeStatus(
         var intent = view.Nodes[node].Value.Intent;
         var (state, reason) =
             !Planner.IsUp(view, seen, node) ? (VolumeMountState.Offline, "the node is down")
+            : view.IsServing(mount.Name)
+            && _attached is not null
+            && FrozenRoles.ProblemOfMount(view, mount.Name) is { } problem
+                ? (VolumeMountState.Pending, problem)
             : view.IsServing(mount.Name) ? (node == _attached ? VolumeMountState.Attached : VolumeMountState.Online, "")
             : summary.Phase == PlacementPhase.Releasing ? (VolumeMountState.Pending, Unmounting)
             : role.Desired == DesiredState.Offline || ClusterStop.Covers(view, role.Name)

@@ -109,7 +109,7 @@ public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool Sto
 
 /// <summary>One role in a list.</summary>
 /// <param name="Owner">The node that owns it; null when nobody does.</param>
-/// <param name="State">offline, starting, online, paused, stopping, failed or waiting.</param>
+/// <param name="State">offline, starting, online, paused, frozen, stopping, failed or waiting.</param>
 /// <param name="Reason">Why, one sentence.</param>
 /// <param name="Blocked">Whether it waits for what the cluster cannot do by itself: a node that may own it, an operator's word, or the end of a maintenance.</param>
 /// <param name="Instances">Of a role that runs everywhere: what it is on each node that may own it, by name; null for others.</param>

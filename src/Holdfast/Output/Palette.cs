@@ -18,7 +18,7 @@ internal sealed class Palette(bool enabled)
         ["healthy"] = Meaning.Good, ["blocked"] = Meaning.Bad, ["unavailable"] = Meaning.Bad,
         ["starting"] = Meaning.Changing, ["stopping"] = Meaning.Changing, ["waiting"] = Meaning.Changing, ["degraded"] = Meaning.Changing,
         ["joining"] = Meaning.Changing, ["closing"] = Meaning.Changing, ["paused"] = Meaning.Changing, ["draining"] = Meaning.Changing,
-        ["scheduled"] = Meaning.Good, ["retrying"] = Meaning.Changing, ["incomplete"] = Meaning.Changing, ["critical"] = Meaning.Bad, ["failing"] = Meaning.Bad,
+        ["frozen"] = Meaning.Bad, ["scheduled"] = Meaning.Good, ["retrying"] = Meaning.Changing, ["incomplete"] = Meaning.Changing, ["critical"] = Meaning.Bad, ["failing"] = Meaning.Bad,
         ["unresponsive"] = Meaning.Bad, ["crashed"] = Meaning.Bad, ["warning"] = Meaning.Changing, ["problem"] = Meaning.Bad, ["held"] = Meaning.Bad, ["failed"] = Meaning.Bad, ["down"] = Meaning.Bad, ["no-quorum"] = Meaning.Bad, ["fenced"] = Meaning.Bad, ["evicted"] = Meaning.Bad,
     };
 

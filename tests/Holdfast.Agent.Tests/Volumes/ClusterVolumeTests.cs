@@ -2,8 +2,10 @@ using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs.Volumes;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Agent.Status;
 using Holdfast.Agent.Tests.Resources;
 using Holdfast.Agent.Volumes;
 using Holdfast.Cluster.Roles;
@@ -201,6 +203,49 @@ public sealed class ClusterVolumeTests
         var rebooted = Running.Lease("c", lease => lease with { Incarnation = 2 });
         Assert.Equal(["a", "b"], ConfigOf(rebooted).Mounts.Select(mount => mount.Node));
         Assert.Null(ConfigOf(Running.Lease("a", lease => lease with { Incarnation = 2 })).Server);
+    }
+
+    [Fact]
+    public void A_role_is_frozen_while_its_volume_does_not_serve_its_node()
+    {
+        static string? WhyFrozen(Scene scene, string down = "") =>
+            new FrozenRoles(scene.View, node => node.Value != down).WhyFrozen(scene.View.Roles[R("app")].Value, N("b"));
+        var mount = Running.View.Statuses[R("data@b")];
+        mount = mount with
+        {
+            Value = mount.Value with { Resources = [new(new("volume"), OnlineState.Online, "paused: No answer.")] },
+        };
+        var cutOff = Running with
+        {
+            View = Running.View with { Statuses = Running.View.Statuses.SetItem(R("data@b"), mount) },
+        };
+
+        Assert.Null(WhyFrozen(Running, down: "c"));
+        Assert.EndsWith(
+            "no node serves the volume",
+            WhyFrozen(Running.Says("data", OnlineState.Starting)),
+            StringComparison.Ordinal
+        );
+        Assert.EndsWith(
+            "attached node a is suspended or down",
+            WhyFrozen(Running, down: "a"),
+            StringComparison.Ordinal
+        );
+        Assert.Equal("I/O on shared volume data is not served: No answer", WhyFrozen(cutOff));
+    }
+
+    [Fact]
+    public void An_SMB_share_on_a_volume_lets_no_client_cache()
+    {
+        var role = Read(
+            $"files: {{ shared-volumes: [data], resources: {{ {Share}, protocol: smb, path: /srv/data/a, state: /srv/data/s }} }} }}"
+        )[0];
+
+        Assert.EndsWith(
+            "oplocks = no\nlevel2 oplocks = no\n[global]\nsmb2 leases = no\n",
+            ShareConfiguration.Samba(role, role.Resources[^1], "files", "/run/x"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -69,9 +69,9 @@ internal sealed class VolumeWriter(ScenarioSite site)
 
     public async Task StartAsync(LabCluster cluster)
     {
-        // The lab's disks cannot be reserved.
+        // The lab's disks cannot be reserved, and a node with 'fence: lease' could not be suspended.
         var host = cluster.Hosts[0];
-        var create = $"volume create {Volume} --device /dev/shared/{Volume} --path /srv/data --fence lease --wait";
+        var create = $"volume create {Volume} --device /dev/shared/{Volume} --path /srv/data --fence operator --wait";
         await cluster.CommandAsync(host, create.Split(' '));
         await File.WriteAllTextAsync(Path.Join(site.SharedPath, "writer.pl"), Script);
         Directory.CreateDirectory(Path.Join(site.SharedPath, "branch"));

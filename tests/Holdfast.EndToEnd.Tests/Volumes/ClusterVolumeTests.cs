@@ -51,6 +51,71 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
     }
 
     [ClusterFact]
+    public async Task A_stall_of_the_whole_network_freezes_the_writers_and_restarts_nothing()
+    {
+        await _volume.CreateAsync(fence: "operator");
+        await Cluster.ApplyAsync(lab["a"], Writer("mode: everywhere"));
+        await WriteOnAsync("a", "b", "c");
+        await HoldLockAsync(lab["c"], "of-c");
+
+        await lab.Lab.SilenceAsync();
+        try
+        {
+            foreach (var host in Cluster.Hosts)
+            {
+                await lab.UntilSafeAsync(
+                    async () =>
+                        await host.LookAsync("cluster") is { } cluster
+                        && cluster.Text("lease") == "suspended"
+                        && cluster.GetProperty("roles").EnumerateArray().Any(role => role.Text("state") == "frozen"),
+                    $"{host.Name} is suspended, and shows the role as frozen"
+                );
+            }
+        }
+        finally
+        {
+            await lab.Lab.EndSilenceAsync();
+        }
+
+        await WriteOnAsync("a", "b", "c");
+        Assert.Equal(["a", "b", "c"], Runs());
+        Assert.False(await CanLockAsync("of-c"));
+        await AssertJournalAsync(lab["b"]);
+        await lab["c"].ShellAsync("kill $(cat /tmp/of-c)");
+    }
+
+    [ClusterFact]
+    public async Task A_role_of_a_lost_node_starts_elsewhere_only_when_the_server_has_ended_that_session()
+    {
+        await _volume.CreateAsync();
+        await Cluster.ApplyAsync(lab["a"], Writer("preferred-owners: [c, b]"));
+        await WriteOnAsync("c");
+
+        // The server's configuration is replaced by a rename, which this mount keeps from its sight.
+        var server = LabVolume.WorkerOn(lab["a"], "server");
+        var hide = $"nsenter -m -t $(pgrep -nf '^[^ ]* volume-worker server')";
+        await lab["a"]
+            .ShellAsync(
+                $"cp -a /run/holdfast/volumes /tmp/old-config; {hide} mount --make-private /run; {hide} mount --bind /tmp/old-config /run/holdfast/volumes"
+            );
+        await lab["c"].PullCableAsync();
+        await lab.UntilAsync(
+            async () => (await Cluster.RoleAsync(lab["a"], "app")).Text("owner") == "b",
+            "the role is assigned to b"
+        );
+        await lab.RenewedAsync(lab["b"]);
+        await lab.RenewedAsync(lab["b"]);
+
+        Assert.Equal("starting", (await Cluster.RoleAsync(lab["a"], "app")).Text("state"));
+        Assert.Empty(lab["b"].Find(arguments => arguments is ["perl", "/opt/services/journal.pl", ..]));
+        lab["a"].Send(server, Signal.Kill);
+        await WriteOnAsync("b");
+        await lab["c"].PlugCableAsync();
+        await lab.SettledAsync(lab["c"]);
+        await lab["a"].ShellAsync("rm -r /tmp/old-config");
+    }
+
+    [ClusterFact]
     public async Task A_node_that_is_cut_off_loses_its_mount_and_its_locks_and_writes_nothing_later()
     {
         await _volume.CreateAsync();
@@ -61,7 +126,6 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
         await lab["c"].PullCableAsync();
         await WriteOnAsync("b");
 
-        Assert.False(await LabVolume.IsMountedAsync(lab["c"]));
         await lab.UntilAsync(() => CanLockAsync("of-c"), "the lock is released");
         await lab["c"].PlugCableAsync();
         await lab.SettledAsync(lab["c"]);

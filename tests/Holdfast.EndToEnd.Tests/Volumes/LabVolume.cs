@@ -11,13 +11,17 @@ internal sealed class LabVolume(ClusterFixture lab)
     public const string Path = "/srv/data";
     public const string Device = "/dev/shared/orders";
 
-    public static string Declaration(string properties = "", string owners = "preferred-owners: [a]") =>
+    public static string Declaration(
+        string properties = "",
+        string owners = "preferred-owners: [a]",
+        string fence = "lease"
+    ) =>
         $$"""
             roles:
               {{Name}}:
                 {{owners}}
                 resources:
-                  disk: { type: disk, device: {{Device}}, fence: lease }
+                  disk: { type: disk, device: {{Device}}, fence: {{fence}} }
                   volume: { type: shared-volume, path: {{Path}}, {{properties}} }
             """;
 
@@ -25,9 +29,13 @@ internal sealed class LabVolume(ClusterFixture lab)
     public static Task FormatAsXfsAsync(LabHost host) => host.ShellAsync($"mkfs.xfs -q -f -K {Device}");
 
     /// <summary>Creates it, attached to a, and removes the files of earlier tests.</summary>
-    public async Task CreateAsync(string properties = "", string owners = "preferred-owners: [a]")
+    public async Task CreateAsync(
+        string properties = "",
+        string owners = "preferred-owners: [a]",
+        string fence = "lease"
+    )
     {
-        await lab.Cluster.ApplyAsync(lab["a"], Declaration(properties, owners));
+        await lab.Cluster.ApplyAsync(lab["a"], Declaration(properties, owners, fence));
         foreach (var host in lab.Cluster.Hosts)
             await UntilAsync("a=attached b=online c=online", host);
         await lab["b"].ShellAsync($"find {Path} -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {{}} +");

@@ -30,6 +30,21 @@ public sealed class VolumeFaultTests(ThreeNodesWithDiskAndStandbys lab) : IAsync
     }
 
     [ClusterFact]
+    public async Task A_mount_that_hangs_is_replaced_and_holds_up_no_other_node_for_longer()
+    {
+        await _volume.CreateAsync();
+        await lab["c"].ShellAsync($"echo old >{Data}/f; cat {Data}/f");
+
+        lab["c"].Send(LabVolume.WorkerOn(lab["c"], "mount"), Signal.Stop);
+
+        await lab["b"].ShellAsync($"echo new >{Data}/f");
+        await lab.UntilAsync(
+            async () => (await lab["c"].RunAsync(["cat", $"{Data}/f"], ClusterFixture.Limit)).Output == "new\n",
+            "c has a new mount"
+        );
+    }
+
+    [ClusterFact]
     public async Task A_mount_that_a_firewall_cuts_off_fails_and_its_role_moves_with_its_lock()
     {
         await _volume.CreateAsync();
@@ -57,6 +72,7 @@ public sealed class VolumeFaultTests(ThreeNodesWithDiskAndStandbys lab) : IAsync
         try
         {
             await _volume.UntilAsync("a=attached b=online c=pending");
+            Assert.Equal("frozen", (await lab.Cluster.RoleAsync(lab["a"], "app")).Text("state"));
             await HeldByAsync("b");
         }
         finally

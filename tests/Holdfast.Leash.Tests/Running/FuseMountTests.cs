@@ -117,6 +117,38 @@ public sealed class FuseMountTests
         Assert.False(IsMounted(leash.ProcessId, target));
     }
 
+    [RootTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_volume_whose_process_waits_for_its_own_connection_still_ends(bool expires)
+    {
+        // Like a thread that drops a cache, the child keeps the connection open while it waits for a reply.
+        const string Script = """
+            mkdir -p "$0" && exec 4<>/dev/fuse &&
+            mount -ic -t fuse.holdfast-volume -o fd=4,rootmode=40000,user_id=0,group_id=0 test "$0" && exec perl -e '
+              use POSIX; POSIX::read(4, $init, 1 << 20);
+              $reply = pack("L l a8 L L x56", 80, 0, substr($init, 8, 8), 7, 31); POSIX::write(4, $reply, 80);
+              fork or stat $ARGV[0], exit;
+              POSIX::read(4, $request, 1 << 20); open $taken, ">", "$ARGV[0].taken"; sleep' "$0"
+            """;
+        await using var leash = await (await RunningLeash.StartIsolatedAsync("--kill-time", "2000")).ArmedAsync();
+        var target = leash.MakeFile("volume");
+        await StartAsync(leash, Script, target);
+        await RunningLeash.EventuallyAsync(() => File.Exists($"{target}.taken"));
+
+        if (expires)
+        {
+            await leash.Client.ExpireAsync(leash.Incarnation, "another node took over", default);
+            await leash.NextAsync<LeashEvent.Clean>();
+        }
+        else
+        {
+            await leash.Client.StopAsync(Server, 9, TimeSpan.Zero, default).WaitAsync(Wait.Limit);
+        }
+
+        Assert.DoesNotContain(MountsOf(leash.ProcessId), mount => mount.Target == target);
+    }
+
     [RootFact]
     public async Task A_successor_detaches_the_mount_that_a_killed_leash_left()
     {

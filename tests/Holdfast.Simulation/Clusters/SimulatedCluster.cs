@@ -6,6 +6,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Simulation.Engine;
 using Holdfast.Simulation.Machines;
 using Holdfast.Simulation.Mistakes;
@@ -78,6 +79,9 @@ internal sealed class SimulatedCluster
     /// <summary>Gets whether the cluster is founded with the record format that has failsafe mode and suspension.</summary>
     public bool HasFailsafe { get => _world.HasFailsafe; init => _world.HasFailsafe = value; }
 
+    /// <summary>Gives the machines a shared volume, and with it the record format that fences one.</summary>
+    public void ReportMounts(Func<SimulatedNode, MountReport?> reportOn) => _world.MountReportOn = reportOn;
+
     /// <summary>Gets how often a suspended unit resumed.</summary>
     public int Resumptions => _world.Resumptions;
 
@@ -131,7 +135,7 @@ internal sealed class SimulatedCluster
 
     public async Task FoundAsync()
     {
-        await WriteAsync(RegistryKeys.Settings, new ClusterSettings { Id = "id", Name = "simulated", Profile = Nodes.Values.First().Profile.Name, Generation = 1, Format = HasFailsafe ? 2 : 1 }, RegistryJson.Default.ClusterSettings);
+        await WriteAsync(RegistryKeys.Settings, new ClusterSettings { Id = "id", Name = "simulated", Profile = Nodes.Values.First().Profile.Name, Generation = 1, Format = _world.MountReportOn is not null ? 3 : HasFailsafe ? 2 : 1 }, RegistryJson.Default.ClusterSettings);
         foreach (var node in Nodes.Values)
         {
             await WriteAsync(RegistryKeys.Node(node.Name), new NodeRecord

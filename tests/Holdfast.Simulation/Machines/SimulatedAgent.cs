@@ -11,6 +11,7 @@ using Holdfast.Agent.Roles;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Simulation.Engine;
 using Holdfast.Simulation.Mistakes;
@@ -53,7 +54,7 @@ internal sealed class SimulatedAgent
             Jobs = new JobDesk(new JobDeskContext(ledgers, Feed, leash, Spool, files, Path.Combine(folder, "log"), "holdfast", journal, time));
         }
 
-        var context = new RoleRunContext(node, leash, LonelyPeers.Instance, _probes, "/var/log/holdfast", clock, simulation.Time, journal, NullLogger.Instance, Jobs) { WasSuspendedSince = Keeper.WasSuspendedSince };
+        var context = new RoleRunContext(node, leash, LonelyPeers.Instance, _probes, "/var/log/holdfast", clock, simulation.Time, journal, NullLogger.Instance, Jobs) { WasSuspendedSince = Keeper.WasSuspendedSince, MountReportOf = _ => surroundings.ReadMountReport() };
         Runner = new RoleRunner(Registry, Feed, Keeper, Planner, context, Progress, NullLogger<RoleRunner>.Instance);
         Operations = new ClusterOperations(node, Registry, Feed, Planner, journal, simulation.Time) { Dice = simulation.Random };
         _secondKiller = new SecondKiller(Keeper, leash, clock, simulation.Time, journal, () =>
@@ -192,6 +193,9 @@ internal sealed record AgentSurroundings
 
     /// <summary>Gets the machine's wall clock, by which jobs are due.</summary>
     public TimeProvider? JobTime { get; init; }
+
+    /// <summary>Gets what reads the report of the machine's mount of a shared volume.</summary>
+    public Func<MountReport?> ReadMountReport { get; init; } = () => null;
 
     /// <summary>Gets what ends every role on the machine without the leash.</summary>
     public Action SweepWithoutLeash { get; init; } = () => { };

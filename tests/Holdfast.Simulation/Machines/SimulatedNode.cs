@@ -182,6 +182,7 @@ internal sealed class SimulatedNode
         {
             JobsOutliveLeases = _world.JobsOutliveLeases, JobFolder = _world.JobFolder is { } folder ? Path.Combine(folder, Label) : null, JobTime = new SkewedTime(_simulation.Time, _world.WallClockError()),
             Network = _world.HasFailsafe ? Network : null,
+            ReadMountReport = () => _world.MountReportOn?.Invoke(this),
             Standby = _standby, Mistake = mistake, SweepWithoutLeash = SweepWithoutLeash, FeedClock = mistake == Mistake.CountFromDisconnect ? new ClockOfDisconnects(_simulation, Clock, Store) : null,
         };
         return new SimulatedAgent(_simulation, Name, WithMistake(Store), leash, Clock, Profile, Journal, surroundings);

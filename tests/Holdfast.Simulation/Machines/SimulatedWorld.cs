@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Simulation.Mistakes;
 using Holdfast.Simulation.Stores;
 
@@ -31,6 +32,9 @@ internal sealed record SimulatedWorld(SimulatedStore Store, StoreHealth Health, 
 
     /// <summary>Gets or sets whether the cluster's record format turns failsafe mode and suspension on.</summary>
     public bool HasFailsafe { get; set; }
+
+    /// <summary>Gets or sets what a machine's mount of a shared volume reports; null when there is no volume.</summary>
+    public Func<SimulatedNode, MountReport?>? MountReportOn { get; set; }
 
     /// <summary>Gets or sets which machine has a node's address.</summary>
     public Func<NodeName, SimulatedNode?> Find { get; set; } = _ => null;

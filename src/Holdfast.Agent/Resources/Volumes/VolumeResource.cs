@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
@@ -34,6 +35,7 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
     private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
 
     private bool _isHung;
+    private bool _hasProblem;
     private (long? Value, int Checks) _heartbeat;
 
     public TimeSpan? CheckInterval => TimeSpan.FromSeconds(_isMount ? 1 : 2);
@@ -119,6 +121,13 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
             report is not null && report.Heartbeat == _heartbeat.Value ? _heartbeat.Checks + 1 : 0
         );
         _isHung = _heartbeat.Checks >= MostChecksWithoutHeartbeat;
+
+        // The pause of a move is too short to be seen twice.
+        var (problem, hadProblem) = (report?.Problem, _hasProblem);
+        _hasProblem = problem is not null;
+        context.ReportImpairment(
+            problem is not null && hadProblem ? Impairments.Describe(Impairments.Paused, problem) : null
+        );
         return _isHung ? $"the process that mounts {_path} has hung for {MostChecksWithoutHeartbeat} s" : null;
     }
 

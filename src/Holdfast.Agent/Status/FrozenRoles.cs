@@ -1,0 +1,34 @@
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Volumes;
+
+namespace Holdfast.Agent.Status;
+
+/// <summary>Finds roles that run but serve nobody, because I/O on one of their shared volumes is not served.</summary>
+/// <param name="isUp">Whether a node is known to run its roles.</param>
+internal sealed class FrozenRoles(ClusterView view, Func<NodeName, bool> isUp)
+{
+    public const string State = "frozen";
+
+    /// <summary>Returns null if the role's volumes serve its owner.</summary>
+    public string? WhyFrozen(RoleSpec role, NodeName owner) =>
+        role
+            .SharedVolumes.Select(volume =>
+                WhyNotServed(volume, owner) is { } why ? $"I/O on shared volume {volume} is not served: {why}" : null
+            )
+            .FirstOrDefault(reason => reason is not null);
+
+    /// <summary>Why a mount that runs gets no answers, as its node reports; null if it does.</summary>
+    public static string? ProblemOfMount(ClusterView view, RoleName mount) =>
+        view.Statuses.GetValueOrDefault(mount).Value is { Resources: [var resource] }
+        && Impairments.Of(resource) is not null
+            ? resource.Reason.Split(": ", 2)[^1].TrimEnd('.')
+            : null;
+
+    private string? WhyNotServed(RoleName volume, NodeName owner) =>
+        view.AttachmentOf(volume)?.Owner is not { } attached || !view.IsServing(volume) ? "no node serves the volume"
+        : !isUp(attached) ? $"its attached node {attached} is suspended or down"
+        : !isUp(owner) ? $"{owner} is suspended or down"
+        : ProblemOfMount(view, volume.On(owner));
+}
