@@ -70,7 +70,6 @@ public sealed class VolumeClient : IAsyncDisposable
             MapsDirectFiles = true,
             CopiesWrites = true,
             RevalidatesPages = true,
-            ReadAheadBytes = 1 << 20,
             Threads = Math.Clamp(Environment.ProcessorCount, 2, 4),
             KeepsOrder = true, // The release of a flock must not be overtaken by the next request.
         };

@@ -115,6 +115,48 @@ public sealed class CachingTests
     }
 
     [RootFact]
+    public async Task A_file_that_another_node_keeps_extending_can_be_mapped_to_the_size_that_fstat_gave()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        await lab.RunAsync("printf x > a/f");
+        using var reader = lab.B.Open("f", LibC.ReadOnly);
+
+        var appending = Shell.InBackground(() =>
+        {
+            using var writer = lab.A.Open("f", LibC.WriteOnly | Append);
+            for (var count = 0; count < 1500; count++)
+                writer.Write(new('x', 100));
+        });
+        for (var round = 0; !appending.IsCompleted; round++)
+        {
+            var size = (int)reader.Handle.Stat().Size;
+            Assert.Equal(new('x', size), round % 2 == 0 ? reader.Map(size) : reader.Send(size));
+        }
+
+        await appending;
+    }
+
+    [RootFact]
+    public async Task An_extension_hides_no_change_of_permissions_and_a_rewrite_shows_no_zeros()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        await lab.DelegateEagerlyAsync();
+
+        await lab.RunAsync(
+            """
+            nobody() { setpriv --reuid 4711 --regid 4711 --clear-groups "$@"; }
+            printf public > a/f; nobody cat b/f; printf secret >> a/f; chmod 600 a/f
+            if nobody cat b/f; then exit 1; fi
+            """
+        );
+        var rewriting = lab.RunAsync("for i in $(seq 150); do printf content > a/f; done");
+        while (!rewriting.IsCompleted)
+            Assert.DoesNotContain('\0', TextOf(lab.B["f"]));
+
+        await rewriting;
+    }
+
+    [RootFact]
     public async Task A_change_of_a_file_that_a_silent_node_has_cached_waits_for_the_end_of_its_lease()
     {
         await using var lab = await VolumeLab.StartAsync();
@@ -149,7 +191,7 @@ public sealed class CachingTests
     public async Task A_file_that_was_opened_without_the_server_survives_its_deletion(string deleter)
     {
         await using var lab = await VolumeLab.StartAsync();
-        await lab.RunAsync("head -c 100K /dev/zero > a/f; printf kept 1<> a/f");
+        await lab.RunAsync("head -c 10K /dev/zero > a/f; printf kept 1<> a/f");
         using var file = lab.B.Open("f", LibC.ReadOnly);
 
         await lab.RunAsync($"rm {deleter}/f");

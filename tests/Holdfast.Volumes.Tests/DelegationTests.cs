@@ -89,6 +89,7 @@ public sealed class DelegationTests
 
         Assert.False(_client.Store(ticket, Granted(File)));
         Assert.True(_client.Store(_client.Ticket, Granted(File)));
+        Assert.False(_client.StoreContent(ticket, File, []));
     }
 
     [Fact]
@@ -117,11 +118,11 @@ public sealed class DelegationTests
     public void No_file_is_opened_without_the_server_while_this_node_deletes_one()
     {
         _client.Store(_client.Ticket, Granted(File));
-        Assert.True(_client.IsProtected(File, 1));
+        Assert.True(_client.IsProtected(File));
 
         _client.BeginChange(new(Operation.Unlink, Directory), Name, null);
 
-        Assert.False(_client.IsProtected(File, 1));
+        Assert.False(_client.IsProtected(File));
     }
 
     private static Description Granted(FileId file) => new(file, default, Grants.Metadata);

@@ -60,8 +60,31 @@ public sealed class RefereeTests
             """
         );
 
+    [RootFact]
+    [Slow]
+    public Task PostgreSQL_keeps_every_transaction_when_it_crashes_and_recovers_on_the_next_node() =>
+        RefereeAsync(
+            """
+            bin=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1); top=$PWD
+            as() { setpriv --reuid postgres --regid postgres --clear-groups "$bin/$1" "${@:2}"; }
+            start() { as pg_ctl -D $top/$1/pg -o "-h '' -k $top/sockets" -l $top/sockets/log -w -t 170 start; }
+            sql() { as psql -h $top/sockets -XAt -c "$1" postgres; }
+            if [ $round = 1 ]; then install -d -m 700 -o postgres a/pg sockets; as initdb -k -N -D $top/a/pg; fi
+            for node in a b c; do
+              trap "as pg_ctl -D $top/$node/pg -m immediate stop" EXIT
+              start $node
+              if [ $round$node = 1a ]; then as pgbench -h $top/sockets -iq postgres; echo 0 > done; fi
+              [ $(sql 'select count(*) from pgbench_history') = $(cat done) ]
+              [ $(sql 'select (select sum(abalance) from pgbench_accounts) = sum(bbalance) from pgbench_branches') = t ]
+              as pgbench -h $top/sockets -n -c 2 -t 100 postgres; echo $(($(cat done) + 200)) > done
+              as pg_ctl -D $top/$node/pg -m immediate stop; trap - EXIT
+            done
+            """,
+            faults: 12
+        );
+
     /// <summary>Repeats a script until it has met enough faults.</summary>
-    private static async Task RefereeAsync(string script)
+    private static async Task RefereeAsync(string script, int faults = 3)
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 3, megabytes: 1000);
 
@@ -71,6 +94,6 @@ public sealed class RefereeTests
                 await lab.RunAsync($"round={round}\n{script}");
         }
 
-        await lab.InjectDuringAsync(faults: 3, seed: 3, meanPauseMilliseconds: 700, RepeatAsync);
+        await lab.InjectDuringAsync(faults, seed: 3, meanPauseMilliseconds: 700, RepeatAsync);
     }
 }

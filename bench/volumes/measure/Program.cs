@@ -12,7 +12,7 @@ if (args is ["load", var workload, var target])
 if (args is not [var checkout, var count, .. var parts] || !int.TryParse(count, out var runs) || runs < 1)
 {
     await Console.Error.WriteLineAsync(
-        "usage: bench-volumes CHECKOUT RUNS [jobs] [remote] [local] [memory] [move] [power-off]"
+        "usage: bench-volumes CHECKOUT RUNS [jobs] [nbd] [remote] [local] [memory] [move] [power-off]"
     );
     return 2;
 }
@@ -20,8 +20,8 @@ if (args is not [var checkout, var count, .. var parts] || !int.TryParse(count, 
 try
 {
     var (remote, local, memory) = (parts.Contains("remote"), parts.Contains("local"), parts.Contains("memory"));
-    var jobs = parts.Contains("jobs");
-    if (jobs || remote || local || memory)
+    var (jobs, nbd) = (parts.Contains("jobs"), parts.Contains("nbd"));
+    if (jobs || nbd || remote || local || memory)
     {
         await using var site = await VolumeSite.CreateAsync(checkout);
         using var disk = await MemoryDisk.CreateAsync();
@@ -34,6 +34,8 @@ try
             await MemoryUse.PrintAsync(site);
         if (jobs)
             await new EverydayJobs(site, runs).PrintAsync();
+        if (nbd)
+            await new VmDiskPaths(site, runs).PrintAsync();
         if (remote || local)
             await new Throughput(site, runs).PrintAsync(remote, local);
     }

@@ -82,11 +82,11 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
     }
 
     /// <summary>Sends a notification. Returns the errno, or 0.</summary>
-    public int Notify(int code, ReadOnlySpan<byte> message)
+    public int Notify(int code, ReadOnlySpan<byte> message, int unreadableBytes)
     {
         if (!TryEnterHandler())
             return Errno.NotConnected;
-        var error = new FuseReply(device, 0).Notify(code, message);
+        var error = new FuseReply(device, 0).Notify(code, message, unreadableBytes);
         LeaveHandler();
         return error;
     }

@@ -3,7 +3,7 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Fuse;
 
-/// <summary>Removes things from the kernel's caches. Each method returns false if the kernel lacks the node.</summary>
+/// <summary>Corrects the kernel's caches. Each method returns false if the kernel lacks the node.</summary>
 /// <remarks>
 /// Those that wait need the replies to other requests, so they must not run on a thread that serves any. See
 /// "Deadlock" in the README.
@@ -12,6 +12,7 @@ public sealed class FuseNotifier
 {
     private const int InvalidateInode = 2;
     private const int InvalidateEntry = 3;
+    private const int Store = 4;
 
     private readonly FuseConnection _connection;
 
@@ -28,5 +29,10 @@ public sealed class FuseNotifier
     public bool DropName(ulong directory, ReadOnlySpan<byte> name) =>
         Send(InvalidateEntry, [.. MemoryMarshal.AsBytes([(long)directory, name.Length]), .. name, 0]);
 
-    private bool Send(int code, ReadOnlySpan<byte> message) => _connection.Notify(code, message) != Errno.NoSuchFile;
+    /// <summary>Raises a file's size in the kernel, if it is lower there. It waits for a read of the last page.</summary>
+    /// <remarks>The kernel sets the size before it copies the data to store, so this offers a byte that it cannot read.</remarks>
+    public bool Extend(ulong node, long size) => Send(Store, MemoryMarshal.AsBytes([(long)node, size - 1, 1]), 1);
+
+    private bool Send(int code, ReadOnlySpan<byte> message, int unreadableBytes = 0) =>
+        _connection.Notify(code, message, unreadableBytes) != Errno.NoSuchFile;
 }

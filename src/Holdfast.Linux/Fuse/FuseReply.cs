@@ -31,21 +31,23 @@ internal readonly struct FuseReply(int device, ulong unique)
     }
 
     /// <summary>Sends a notification, whose ID must be 0. Returns the errno, or 0.</summary>
-    public int Notify(int code, ReadOnlySpan<byte> message) => Write(code, message);
+    public int Notify(int code, ReadOnlySpan<byte> message, int unreadableBytes) =>
+        Write(code, message, unreadableBytes);
 
-    private unsafe int Write(int error, ReadOnlySpan<byte> payload)
+    private unsafe int Write(int error, ReadOnlySpan<byte> payload, int unreadableBytes = 0)
     {
-        var header = new FuseOutHeader(sizeof(FuseOutHeader) + payload.Length, error, unique);
+        var header = new FuseOutHeader(sizeof(FuseOutHeader) + payload.Length + unreadableBytes, error, unique);
         fixed (byte* start = payload)
         {
             var vectors = stackalloc LibC.IoVector[]
             {
                 new(&header, sizeof(FuseOutHeader)),
                 new(start, payload.Length),
+                new(null, unreadableBytes),
             };
 
             // It fails if the connection was aborted. The kernel itself fails a request whose reply is malformed.
-            return LibC.writev(device, vectors, 2) < 0 ? Marshal.GetLastPInvokeError() : 0;
+            return LibC.writev(device, vectors, unreadableBytes == 0 ? 2 : 3) < 0 ? Marshal.GetLastPInvokeError() : 0;
         }
     }
 }

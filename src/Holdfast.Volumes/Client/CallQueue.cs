@@ -183,7 +183,6 @@ internal sealed class CallQueue(VolumeClientOptions options)
             SendWaiting();
         }
 
-        _link?.Flush();
         call?.TrySetResult(reply);
     }
 

@@ -6,9 +6,6 @@ namespace Holdfast.Volumes.Client;
 /// <summary>Keeps the kernel's caches within the mount's delegations: answers recalls, and returns everything.</summary>
 internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeClientOptions options) : IDisposable
 {
-    // The data of a larger file is read in many calls, for which the server should keep a descriptor.
-    private const long MaxLocallyOpenedBytes = 1 << 20;
-
     private static readonly TimeSpan PageDropLimit = TimeSpan.FromSeconds(30);
 
     private readonly WorkerPool _notifying = new();
@@ -65,7 +62,7 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
     public bool TryOpenLocally(ulong handle, FileId file)
     {
         lock (Metadata.Lock)
-            return Metadata.IsProtected(file, MaxLocallyOpenedBytes) && calls.WithState(s => s.TryOpen(handle, file));
+            return Metadata.IsProtected(file) && calls.WithState(s => s.TryOpen(handle, file));
     }
 
     /// <summary>Called before a read for the page cache is sent.</summary>
@@ -90,6 +87,22 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
     {
         lock (Metadata.Lock)
             return _paged.ContainsKey(file) ? DropPagesAsync(file, offset, length) : Task.CompletedTask;
+    }
+
+    /// <summary>Makes sure that the kernel takes the size in a reply, if another node has extended the file.</summary>
+    /// <remarks>
+    /// The kernel ignores a reply that crosses a notification, but passes it on to <c>stat</c>. A mapping of that size
+    /// would end in SIGBUS. Extending is such a notification itself, so it must not hide new permissions.
+    /// </remarks>
+    public async ValueTask ExtendAsync(ulong node, FileId file, FuseAttributes attributes)
+    {
+        const uint TypeBits = 0xF000;
+        const uint RegularFile = 0x8000;
+        if (!IsEnabled || (attributes.Mode & TypeBits) != RegularFile || !nodes.HasOnlyGrown(node, attributes))
+            return;
+        await DropOwnPagesAsync(file); // The old last page may be waiting for its recall.
+        await _notifying.RunAsync(() => Kernel.Extend(node, attributes.Size));
+        nodes.NoteSize(node, attributes.Size, atLeast: true);
     }
 
     /// <summary>Starts to answer a recall. It runs on the receiving loop, and leaves it before anything waits.</summary>

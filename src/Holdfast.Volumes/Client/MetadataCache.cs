@@ -4,7 +4,7 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Client;
 
-/// <summary>The attributes and names of the files that are delegated to this mount. It does no I/O.</summary>
+/// <summary>The attributes, names and small contents of the files that are delegated to this mount. It does no I/O.</summary>
 /// <remarks>
 /// A reply can cross a recall or one of the mount's own changes. Each request therefore takes a ticket first, and its
 /// reply is stored only if nothing has touched the file since. Whatever a method lets the kernel cache, it notes under
@@ -12,6 +12,9 @@ namespace Holdfast.Volumes.Client;
 /// </remarks>
 internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
 {
+    public const int MaxContentBytes = 64 << 10;
+
+    private const int ContentBytesPerWeight = 512;
     private const int Stripes = 1 << 12;
 
     private readonly Dictionary<FileId, Entry> _files = [];
@@ -42,8 +45,31 @@ internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
     }
 
     /// <summary>Tells whether no node can delete a file unnoticed. The answer holds while the caller has the lock.</summary>
-    public bool IsProtected(FileId file, long maxBytes) =>
-        _ownRemovals == 0 && Settled(file)?.Attributes?.Size <= maxBytes;
+    public bool IsProtected(FileId file) => _ownRemovals == 0 && FindContent(file).Size is not null;
+
+    /// <summary>Returns the size of a small delegated file, and its content if that is cached.</summary>
+    public (int? Size, byte[]? Content) FindContent(FileId file)
+    {
+        lock (Lock)
+        {
+            return Settled(file) is { Attributes.Size: <= MaxContentBytes and var size } entry
+                ? ((int)size, entry.Content)
+                : (null, null);
+        }
+    }
+
+    /// <summary>Stores the whole content of a file, unless the file has changed since the ticket.</summary>
+    public bool StoreContent(long ticket, FileId file, byte[] content)
+    {
+        lock (Lock)
+        {
+            if (!IsUntouched(ticket, file) || FindContent(file).Size != content.Length)
+                return false;
+            _files[file].Content = content;
+            Weight += content.Length / ContentBytesPerWeight;
+            return true;
+        }
+    }
 
     /// <summary>Answers a lookup and counts it, or returns null if the server must be asked.</summary>
     public FuseEntry? FindName(FileId directory, byte[] name)
@@ -57,7 +83,12 @@ internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
             if (Settled(file)?.Attributes is not { } attributes)
                 return null;
             _kernel.GiveName(directory, name);
-            return KernelTimeouts.EntryOf(nodes.Add(file), file, Give(file, attributes), mayCacheName: true);
+            return KernelTimeouts.EntryOf(
+                nodes.Add(file, attributes),
+                file,
+                Give(file, attributes),
+                mayCacheName: true
+            );
         }
     }
 
@@ -255,7 +286,7 @@ internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
         _touchedAt[StripeOf(file)] = ++_clock;
         if (!_files.TryGetValue(file, out var entry))
             return;
-        entry.Attributes = null;
+        (entry.Attributes, entry.Content) = (null, null);
         entry.Directory?.ForgetListing();
     }
 
@@ -266,6 +297,8 @@ internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
         public FuseAttributes? Attributes { get; set; }
 
         public bool LacksXattrs { get; set; }
+
+        public byte[]? Content { get; set; }
 
         public CachedDirectory? Directory { get; set; }
     }

@@ -3,7 +3,7 @@ using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Client;
 
-/// <summary>The files that the kernel knows, at about 45 bytes each. A node ID is the index of its entry.</summary>
+/// <summary>The files that the kernel knows, at about 53 bytes each. A node ID is the index of its entry.</summary>
 /// <remarks>It is a chained hash table that grows by pages. A dictionary would briefly need thrice the memory.</remarks>
 internal sealed class NodeTable
 {
@@ -38,16 +38,40 @@ internal sealed class NodeTable
     }
 
     /// <summary>Counts one lookup, and returns the node ID.</summary>
-    public ulong Add(FileId file)
+    public ulong Add(FileId file, in FuseAttributes attributes = default)
     {
         lock (_lock)
         {
             var node = LinkTo(file);
             if (node == None)
+            {
                 Insert(node = Allocate(), file);
+                (At(node).Size, At(node).Permissions) = (attributes.Size, PermissionsOf(attributes));
+            }
+
+            At(node).Size = Math.Min(At(node).Size, attributes.Size);
             At(node).Lookups++;
             return (ulong)node;
         }
+    }
+
+    /// <summary>Tells whether the kernel may have a smaller size than this, but has these permissions.</summary>
+    public bool HasOnlyGrown(ulong node, in FuseAttributes attributes)
+    {
+        lock (_lock)
+        {
+            ref var entry = ref At((int)node);
+            var hasOnlyGrown = attributes.Size > entry.Size && entry.Permissions == PermissionsOf(attributes);
+            (entry.Size, entry.Permissions) = (Math.Min(entry.Size, attributes.Size), PermissionsOf(attributes));
+            return hasOnlyGrown;
+        }
+    }
+
+    /// <summary>Notes a size that the kernel is sure to have, or at least.</summary>
+    public void NoteSize(ulong node, long size, bool atLeast)
+    {
+        lock (_lock)
+            At((int)node).Size = atLeast ? Math.Max(size, At((int)node).Size) : size;
     }
 
     /// <summary>Takes lookups back, and returns the file if none is left.</summary>
@@ -63,6 +87,8 @@ internal sealed class NodeTable
             return entry.File;
         }
     }
+
+    private static int PermissionsOf(in FuseAttributes file) => HashCode.Combine(file.Mode, file.User, file.Group);
 
     private ref Entry At(int node) => ref _pages[node / PageSize][node % PageSize];
 
@@ -106,6 +132,10 @@ internal sealed class NodeTable
     {
         public FileId File;
         public ulong Lookups;
+
+        /// <summary>The kernel's size of the file is at least this.</summary>
+        public long Size;
+        public int Permissions;
 
         /// <summary>The next node in its chain, or in the list of free nodes.</summary>
         public int Next;

@@ -7,6 +7,7 @@ namespace Holdfast.Volumes.Client;
 
 internal sealed partial class VolumeFileSystem
 {
+    private const ulong CachedHandle = 1ul << 63;
     private const int AccessModeBits = 3;
     private const int DirectFlag = 0x4000; // O_DIRECT
     private const int AppendFlag = 0x400; // O_APPEND
@@ -18,14 +19,13 @@ internal sealed partial class VolumeFileSystem
 
     public override async ValueTask<FuseOpened> OpenAsync(FuseRequest request, int flags)
     {
-        // A cached write would be split at page boundaries, and an append would trust the cached size.
-        var open = Through(NewHandle(), request, Operation.Open);
         var isCached = delegations.IsEnabled && (flags & (AccessModeBits | DirectFlag)) == LibC.ReadOnly;
+        var open = Through(NewHandle() | (isCached ? CachedHandle : 0), request, Operation.Open);
         if (!isCached)
             await delegations.DropOwnPagesAsync(open.File); // The kernel does so too. This way, writes know it.
         if (!isCached || !delegations.TryOpenLocally(open.Handle, open.File))
             await RunAsync(request, open);
-        return isCached ? new(open.Handle, FuseCaching.KeepCache) : Opened(open.Handle);
+        return isCached ? new(open.Handle, FuseCaching.DirectIO | FuseCaching.KeepCache) : Opened(open.Handle);
     }
 
     public override async ValueTask<int> ReadPagesAsync(
@@ -43,7 +43,12 @@ internal sealed partial class VolumeFileSystem
     public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
     {
         var read = Through(handle, request, Operation.Read) with { Offset = offset, Length = buffer.Length };
-        return (await FetchAsync(request, read, buffer: buffer)).Length;
+        if ((handle & CachedHandle) == 0 || await FindContentAsync(request, read) is not { } content)
+            return (await FetchAsync(request, read, buffer: buffer)).Length;
+        var start = (int)Math.Min(offset, content.Length);
+        var count = Math.Min(buffer.Length, content.Length - start);
+        content.AsMemory(start, count).CopyTo(buffer);
+        return count;
     }
 
     public override async ValueTask<int> WriteAsync(FuseRequest request, FuseWrite write)
@@ -61,7 +66,10 @@ internal sealed partial class VolumeFileSystem
         _lastWriterOfHandle[write.Handle] = write.LockOwner;
         var reply = await RunAsync(request, change, data);
         if (!write.IsWriteback && reply.Count > 0)
+        {
+            nodes.NoteSize(request.Node, write.Offset + reply.Count, atLeast: true);
             await delegations.DropOwnPagesAsync(change.File, reply.Offset, reply.Count);
+        }
 
         // For direct I/O, the kernel leaves O_SYNC and O_DSYNC to the file system.
         if ((write.Flags & DataSyncFlag) != 0)
@@ -170,6 +178,7 @@ internal sealed partial class VolumeFileSystem
         }
     }
 
+    // A read through the page cache would trust the kernel's size, and give zeros if it crossed a truncation.
     private static FuseOpened Opened(ulong handle) => new(handle, FuseCaching.DirectIO | FuseCaching.ParallelWrites);
 
     private static FileLock ToFileLock(FuseLock wanted) =>
@@ -182,6 +191,18 @@ internal sealed partial class VolumeFileSystem
             wanted.IsFlock,
             wanted.Type == FuseLockType.Exclusive
         );
+
+    /// <summary>Returns the whole content of a small delegated file, and null for any other.</summary>
+    private async ValueTask<byte[]?> FindContentAsync(FuseRequest caller, Request read)
+    {
+        var ticket = Cache.Ticket;
+        var (size, content) = Cache.FindContent(read.File);
+        if (size is null || content is not null)
+            return content;
+        content = new byte[size.Value];
+        var fetched = await FetchAsync(caller, read with { Offset = 0, Length = content.Length }, buffer: content);
+        return fetched.Length == content.Length && Cache.StoreContent(ticket, read.File, content) ? content : null;
+    }
 
     private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);
 

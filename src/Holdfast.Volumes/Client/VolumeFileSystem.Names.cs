@@ -26,7 +26,7 @@ internal sealed partial class VolumeFileSystem
         // For a file that it knows, the kernel would keep old ACLs beside these attributes.
         var file = Checked(reply).File;
         var isNew = nodes.Find(file) is null;
-        var node = nodes.Add(file);
+        var node = nodes.Add(file, reply.Attributes);
         var status = KernelTimeouts.StatusOf(
             reply.Attributes,
             Cache.Store(ticket, Description.Of(file, reply)) && isNew
@@ -132,7 +132,7 @@ internal sealed partial class VolumeFileSystem
     }
 
     private FuseEntry EntryOf(in Reply reply, bool mayCacheName = false) =>
-        KernelTimeouts.EntryOf(nodes.Add(reply.File), reply.File, StatusOf(reply), mayCacheName);
+        KernelTimeouts.EntryOf(nodes.Add(reply.File, reply.Attributes), reply.File, StatusOf(reply), mayCacheName);
 
     private Request Creation(in FuseRequest request, Operation operation, FuseCreation creation) =>
         About(request, operation) with

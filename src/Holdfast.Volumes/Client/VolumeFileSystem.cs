@@ -23,11 +23,15 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
     public override async ValueTask<FuseStatus> GetAttributesAsync(FuseRequest request, ulong? handle)
     {
         var query = About(request, Operation.GetAttributes) with { Options = RequestOptions.Delegate };
-        if (Cache.FindAttributes(query.File) is { } cached)
-            return cached;
-        var ticket = Cache.Ticket;
-        var reply = await RunAsync(request, query);
-        return KernelTimeouts.StatusOf(reply.Attributes, Cache.Store(ticket, Description.Of(query.File, reply)));
+        if (Cache.FindAttributes(query.File) is not { } status)
+        {
+            var ticket = Cache.Ticket;
+            var reply = await RunAsync(request, query);
+            status = KernelTimeouts.StatusOf(reply.Attributes, Cache.Store(ticket, Description.Of(query.File, reply)));
+        }
+
+        await delegations.ExtendAsync(request.Node, query.File, status.Attributes);
+        return status;
     }
 
     public override async ValueTask<FuseStatus> SetAttributesAsync(FuseRequest request, FuseChanges changes)
@@ -42,6 +46,7 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
                 Options = changes.ClearSetId ? RequestOptions.ClearSetId : 0,
             };
             var truncated = await RunAsync(request, truncation);
+            nodes.NoteSize(request.Node, size, atLeast: false);
             if (changes.Modified is { Nanoseconds: FuseChanges.Now })
                 others = AttributeChanges.From(changes with { Modified = null });
             if (others.IsEmpty)

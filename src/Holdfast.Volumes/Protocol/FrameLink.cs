@@ -5,7 +5,8 @@ namespace Holdfast.Volumes.Protocol;
 
 /// <summary>Frames on a stream: the payload's length, a header and the payload. Sending never blocks.</summary>
 /// <remarks>
-/// One loop receives. The sender that finds the link idle writes for all, so no thread is woken for it.
+/// One loop receives. The sender that finds the link idle writes for all, so no thread is woken for it. Frames
+/// that the receiving loop queues are sent together, before it next reads from the stream.
 /// </remarks>
 internal sealed class FrameLink<TIn, TOut>(Stream stream) : IAsyncDisposable
     where TIn : unmanaged
@@ -56,6 +57,7 @@ internal sealed class FrameLink<TIn, TOut>(Stream stream) : IAsyncDisposable
         {
             _input.AsSpan(_inputStart.._inputEnd).CopyTo(_input);
             (_inputStart, _inputEnd) = (0, _inputEnd - _inputStart);
+            Flush();
             var count = await stream.ReadAsync(_input.AsMemory(_inputEnd), _closed.Token);
             _inputEnd += count > 0 ? count : throw new EndOfStreamException("The connection was closed.");
         }
@@ -73,7 +75,10 @@ internal sealed class FrameLink<TIn, TOut>(Stream stream) : IAsyncDisposable
         var buffered = Math.Min(payload.Length, _inputEnd - _inputStart);
         _input.AsMemory(_inputStart, buffered).CopyTo(payload);
         _inputStart += buffered;
-        return buffered == payload.Length ? default : stream.ReadExactlyAsync(payload[buffered..], _closed.Token);
+        if (buffered == payload.Length)
+            return default;
+        Flush();
+        return stream.ReadExactlyAsync(payload[buffered..], _closed.Token);
     }
 
     /// <summary>Drops the queued frames and makes the receiving loop fail.</summary>

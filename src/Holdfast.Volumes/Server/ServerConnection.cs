@@ -18,6 +18,7 @@ internal sealed class ServerConnection(
 {
     private const int MaxBacklogBytes = 64 << 20;
     private const int RequestOverheadBytes = 256;
+    private const int MaxBatchedWrite = 64 << 10;
     private const int MaxInlineRead = 128 << 10;
 
     private readonly FrameLink<Request, Reply> _link = new(stream);
@@ -27,6 +28,7 @@ internal sealed class ServerConnection(
     private readonly Dictionary<ulong, FileId> _reclaimedFiles = [];
     private readonly List<(FileId, FileLock)> _reclaimedLocks = [];
     private List<(Request Request, Payload Payload)>? _deferred = [];
+    private WriteBatches? _writes;
     private int _users = 1; // Running requests, plus one until the receiving loop ends.
     private long _backlogBytes;
     private bool _hasResumed;
@@ -131,8 +133,6 @@ internal sealed class ServerConnection(
             else
                 Start(request, payload);
         }
-
-        _link.Flush();
     }
 
     // Before the resume, the session's open files are not registered. Its recalls are sent again then.
@@ -200,16 +200,29 @@ internal sealed class ServerConnection(
         }
 
         Interlocked.Increment(ref _users);
+        var isBatched = request.Operation == Operation.Write && payload.Length <= MaxBatchedWrite;
         Action work = () => _ = RunAndLeaveAsync();
-        if (!SocketPoller.TryKeep(work))
-            workers.Post(work);
+        if (isBatched)
+            (_writes ??= new(StartBlocking, _link.Flush)).Add(request.File, work);
+        else
+            StartBlocking(work);
 
         async Task RunAndLeaveAsync()
         {
-            await AnswerAsync(request, payload);
+            var answering = AnswerAsync(request, payload);
+            var isInBatch = isBatched && answering.IsCompleted;
+            await answering;
+            if (!isInBatch)
+                _link.Flush();
             Interlocked.Add(ref _backlogBytes, -size);
             Leave();
         }
+    }
+
+    private void StartBlocking(Action work)
+    {
+        if (!SocketPoller.TryKeep(work))
+            workers.Post(work);
     }
 
     private bool TryAnswerAtOnce(in Request request, Payload payload)
@@ -244,14 +257,16 @@ internal sealed class ServerConnection(
     {
         await workers.SwitchTo();
         await AnswerAsync(request, payload);
+        _link.Flush();
     }
 
+    /// <summary>Runs a request and queues its reply.</summary>
     private async ValueTask AnswerAsync(Request request, Payload payload)
     {
         try
         {
             if (!_isClosed && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer)
-                SendNow(request.Id, answer.Reply, answer.Result);
+                Send(request.Id, answer.Reply, answer.Result);
         }
         catch (OperationCanceledException) when (_isClosed)
         {
@@ -260,7 +275,7 @@ internal sealed class ServerConnection(
         catch (InvalidDataException error)
         {
             sessions.Report(session, error);
-            SendNow(request.Id, new() { Error = Errno.InvalidArgument }, default);
+            Send(request.Id, new() { Error = Errno.InvalidArgument }, default);
         }
         catch (Exception error)
         {

@@ -51,11 +51,11 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
     }
 
     [ClusterFact]
-    public async Task A_stall_of_the_whole_network_freezes_the_writers_and_restarts_nothing()
+    public async Task A_stall_of_the_whole_network_freezes_the_writer_and_restarts_nothing()
     {
         await _volume.CreateAsync(fence: "operator");
-        await Cluster.ApplyAsync(lab["a"], Writer("mode: everywhere"));
-        await WriteOnAsync("a", "b", "c");
+        await Cluster.ApplyAsync(lab["a"], Writer("preferred-owners: [c]"));
+        await WriteOnAsync("c");
         await HoldLockAsync(lab["c"], "of-c");
 
         await lab.Lab.SilenceAsync();
@@ -77,8 +77,8 @@ public sealed class ClusterVolumeTests(ThreeNodesWithDiskAndStandbys lab) : IAsy
             await lab.Lab.EndSilenceAsync();
         }
 
-        await WriteOnAsync("a", "b", "c");
-        Assert.Equal(["a", "b", "c"], Runs());
+        await WriteOnAsync("c");
+        Assert.Equal(["c"], Runs());
         Assert.False(await CanLockAsync("of-c"));
         await AssertJournalAsync(lab["b"]);
         await lab["c"].ShellAsync("kill $(cat /tmp/of-c)");

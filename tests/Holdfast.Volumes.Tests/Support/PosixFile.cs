@@ -57,9 +57,18 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
     {
         const int Readable = 1;
         var start = (byte*)BackingHandle.Check(mmap(0, length, Readable, Shared, Handle.Number, 0));
-        var text = Encoding.ASCII.GetString(start, length);
-        BackingHandle.Check(munmap(start, length));
-        return text;
+        using var copy = new BackingHandle(memfd_create("copy", 1));
+        var buffer = new byte[length];
+        try
+        {
+            copy.Write(new(start, length), 0); // A system call fails where this process would get SIGBUS.
+        }
+        finally
+        {
+            BackingHandle.Check(munmap(start, length));
+        }
+
+        return Encoding.ASCII.GetString(buffer, 0, copy.Read(buffer, 0));
     }
 
     public void Write(string text, long offset = 0) =>

@@ -137,8 +137,8 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
             return;
         context.Tell(
             "volume.mappings-limited",
-            $"Programs on {context.Node} can create shared mappings on volume {_files.Volume} only of files that are "
-                + "open read-only. Others, such as SQLite's WAL index, fail with 'No such device'. Linux 6.6 lifts this."
+            $"Programs on {context.Node} cannot create shared mappings of files on volume {_files.Volume}, as SQLite's "
+                + "WAL mode and LMDB do. They fail with 'No such device'. Install Linux 6.6 or later."
         );
     }
 
