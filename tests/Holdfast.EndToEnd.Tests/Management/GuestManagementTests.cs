@@ -9,13 +9,50 @@ namespace Holdfast.EndToEnd.Tests.Management;
 [Collection(ManagedCluster.Name)]
 [Slow]
 [Tier(Tier.Lab), Area(Area.Management)]
-public sealed class GuestScreenTests(ThreeManagedNodes lab) : IAsyncLifetime
+public sealed class GuestManagementTests(ThreeManagedNodes lab) : IAsyncLifetime
 {
     private readonly LabGuest _guest = new(lab, "/opt/beats");
 
     public Task InitializeAsync() => lab.ReadyAsync();
 
     public Task DisposeAsync() => Task.CompletedTask;
+
+    [ClusterFact]
+    public async Task A_paused_guest_has_an_alert_until_it_has_resumed()
+    {
+        var serving = await lab.ServingAsync();
+        await _guest.StartAsync("disk-bus: scsi");
+        var serial = await _guest.OpenConsoleAsync(lab["a"]);
+        var qemu = Assert.Single(lab["a"].Find(arguments => arguments is ["qemu-system-x86_64", ..]));
+        await LimitFileSizeAsync("1048576");
+
+        await _guest.TypeAsync(CountingGuest.WriteFar);
+
+        await lab.UntilAsync(HasAlertAsync, "the alert opens");
+        await LimitFileSizeAsync("unlimited");
+        await lab.UntilAsync(async () => !await HasAlertAsync(), "the alert closes");
+        await _guest.CountsAsync(boots: 1);
+        await _guest.CloseAsync(serial);
+
+        async Task LimitFileSizeAsync(string bytes) =>
+            (
+                await TestProcess.RunAsync(
+                    "setpriv",
+                    "--reuid=65530",
+                    "--regid=65530",
+                    "--clear-groups",
+                    "prlimit",
+                    $"--pid={qemu}",
+                    $"--fsize={bytes}:"
+                )
+            ).Succeeded();
+
+        async Task<bool> HasAlertAsync() =>
+            (await lab.Cluster.CommandAsync(serving, "alert", "list", "--json")).Contains(
+                "vm-paused",
+                StringComparison.Ordinal
+            );
+    }
 
     [BrowserFact]
     public async Task The_screen_takes_keys_follows_a_migration_and_ends_with_the_session()
