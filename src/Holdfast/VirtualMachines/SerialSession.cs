@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Threading.Channels;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Vms;
@@ -121,6 +122,10 @@ internal sealed class SerialSession(NodeApiClient agent, string role, Surroundin
         }
     }
 
-    private void Tell(string message) =>
-        surroundings.Error.Write(_isTerminal ? $"\r\n[{message}]\r\n" : $"[{message}]\n");
+    // A raw terminal needs the carriage returns that its usual writer would escape.
+    private void Tell(string message)
+    {
+        var writer = surroundings.Error is TerminalWriter terminal ? terminal.Raw : surroundings.Error;
+        writer.Write(_isTerminal ? $"\r\n[{message}]\r\n" : $"[{message}]\n");
+    }
 }

@@ -91,6 +91,9 @@ public sealed class VirtualMachineGuestTests(ThreeNodesWithDiskAndStandbys lab) 
         await _guest.TypeAsync('=');
         await _guest.ShowsAsync("=");
         await _guest.CloseAsync(console);
+        var onTerminal = await lab["a"]
+            .ShellAsync(@"(sleep 5; printf '\035') | script -qec 'holdfast vm console vm' /dev/null");
+        Assert.Contains("\r\n[Disconnected.]\r\n", onTerminal, StringComparison.Ordinal);
         await _guest.ToldAsync("opened the serial console of vm on b");
         Assert.Contains(
             "/v1/roles/vm/vm/serial",

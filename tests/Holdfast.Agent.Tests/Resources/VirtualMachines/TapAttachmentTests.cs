@@ -6,7 +6,7 @@ namespace Holdfast.Agent.Tests.Resources.VirtualMachines;
 public sealed class TapAttachmentTests
 {
     private const string Port =
-        "ip link add port address fe:ff:00:00:00:01 mtu 9000 type veth; ip link set port master br";
+        "ip link add name port address fe:ff:00:00:00:01 mtu 9000 type veth; ip link set dev port master br";
 
     [RootFact]
     public async Task A_bridge_keeps_its_address_and_MTU_with_and_without_other_ports()
@@ -15,7 +15,7 @@ public sealed class TapAttachmentTests
         {
             using var network = TestProcess.Start("unshare", "--net", "sh", "-c", "echo ready; exec sleep infinity");
             await network.WaitForOutputAsync("ready");
-            await RunAsync("sh", "-ec", $"ip link add br type bridge; ip tuntap add tap mode tap; {ports}");
+            await RunAsync("sh", "-ec", $"ip link add name br type bridge; ip tuntap add dev tap mode tap; {ports}");
             var before = await AddressAndMtuAsync();
 
             foreach (var command in TapAttachment.Plan(await RunAsync(["ip", .. TapAttachment.Query]), "tap", "br")!)
@@ -26,7 +26,7 @@ public sealed class TapAttachmentTests
             Assert.Null(TapAttachment.Plan(await RunAsync(["ip", .. TapAttachment.Query]), "tap", "lo"));
 
             Task<string> AddressAndMtuAsync() =>
-                RunAsync("sh", "-c", "ip link show br | grep -o 'mtu [0-9]*\\|ether [^ ]*'");
+                RunAsync("sh", "-c", "ip link show dev br | grep -o 'mtu [0-9]*\\|ether [^ ]*'");
 
             async Task<string> RunAsync(params string[] command) =>
                 (await TestProcess.RunAsync("nsenter", [$"--net=/proc/{network.Id}/ns/net", .. command])).Succeeded();
