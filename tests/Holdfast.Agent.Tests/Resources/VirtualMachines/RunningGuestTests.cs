@@ -140,6 +140,8 @@ public sealed class RunningGuestTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task An_emulated_guest_loses_no_write_to_its_memory_in_a_safe_migration()
     {
+        // Writes get lost only from the second pass over the memory on. This forces more passes, as a stall does.
+        A.Leash.ExtraArguments = B.Leash.ExtraArguments = ["-global", "migration.x-downtime-limit=2"];
         await _cluster.StartAsync(
             "memory: 16M, migration-bandwidth: 32M, safe-tcg-migration: on",
             script: VerifyingGuest.Script

@@ -17,7 +17,7 @@ internal static class VerifyingGuest
         round: cli; mov ebx, 0x200000
         1: cmp [ebx], ebp; je 2f; inc word ptr [0x8004]
         2: mov [ebx], ebp; add ebx, 4096; cmp ebx, 0x600000; jb 1b
-          mov ecx, 0x80000; add ebp, ecx
+          mov ecx, 0x100000; add ebp, ecx
         3: mov ebx, 0x200000
         4: inc dword ptr [ebx]; add ebx, 4096; cmp ebx, 0x220000; jb 4b
           dec ecx; jnz 3b
