@@ -11,6 +11,9 @@ namespace Holdfast.Agent.Vms;
 /// <summary>Describes the guests that run on this node, and grows their disks.</summary>
 internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
 {
+    /// <summary>The largest disk that a backup can read. Growing beyond it could not be undone.</summary>
+    private const long MaxDiskBytes = 8L << 40;
+
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<GuestFiles, SemaphoreSlim> _queries = [];
@@ -76,6 +79,11 @@ internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
             throw Invalid(
                 $"{disk.Path} has {disk.Length} bytes ({ByteSize.Describe(disk.Length)}), and a disk cannot shrink.",
                 "Give the new total size, not the increase."
+            );
+        if (request.SizeBytes > MaxDiskBytes)
+            throw Invalid(
+                $"{ByteSize.Describe(request.SizeBytes)} is more than the 8 TiB that a backup of a running guest can read.",
+                "Give a smaller size, or add another disk."
             );
         if (request.SizeBytes % RawImageAlignment.Largest != 0)
             throw Invalid($"{request.SizeBytes} bytes is not a multiple of 4 KiB.", "Give a size such as 40G.");

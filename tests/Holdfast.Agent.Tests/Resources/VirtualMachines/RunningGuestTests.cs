@@ -113,6 +113,7 @@ public sealed class RunningGuestTests : IAsyncLifetime, IAsyncDisposable
         var guest = GuestOn(A);
 
         await RefusedAsync(guest, new(4096), "cannot shrink");
+        await RefusedAsync(guest, new(9L << 40), "more than the 8 TiB");
         await RefusedAsync(guest, new((1 << 20) + 512), "multiple of 4 KiB");
         await RefusedAsync(guest, new(2 << 20, "/other.img"), "has no disk");
         await RefusedAsync(guest with { IsMigrating = true }, new(2 << 20), "being migrated");

@@ -48,7 +48,12 @@ function GuestFacts({ vm }: { vm: VmStatus }) {
         ['Guest', <State key="state" of={vm.state} />],
         ['Guest agent', <State key="agent" of={vm.guestAgent} />],
         ['Addresses', vm.addresses.map((one) => `${one.address} (${one.interface})`).join(', ') || null],
-        ['Screen', vm.hasConsole ? 'Available to administrators' : 'An earlier release started this guest. Move it once to get a screen.'],
+        [
+          'Screen',
+          vm.hasConsole
+            ? 'Available to administrators'
+            : 'An earlier release started this guest. Move it once to get a screen.',
+        ],
       ]}
     />
   );

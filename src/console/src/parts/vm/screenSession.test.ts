@@ -17,7 +17,10 @@ async function run(ready: boolean[], connections: string[][]) {
     return Object.assign(target, { disconnect: () => fire('disconnect') });
   };
   const isReady = () => Promise.resolve(ready.shift() ?? true);
-  await followScreen({ open, isReady, wait: () => Promise.resolve(), show: (state) => states.push(state) }, stop.signal);
+  await followScreen(
+    { open, isReady, wait: () => Promise.resolve(), show: (state) => states.push(state) },
+    stop.signal,
+  );
   return { states, opened };
 }
 
