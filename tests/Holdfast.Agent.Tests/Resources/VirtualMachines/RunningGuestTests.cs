@@ -113,6 +113,7 @@ public sealed class RunningGuestTests : IAsyncLifetime, IAsyncDisposable
         var guest = GuestOn(A);
 
         await RefusedAsync(guest, new(4096), "cannot shrink");
+        await RefusedAsync(guest, new(9L << 40), "more than the 8 TiB");
         await RefusedAsync(guest, new((1 << 20) + 512), "multiple of 4 KiB");
         await RefusedAsync(guest, new(2 << 20, "/other.img"), "has no disk");
         await RefusedAsync(guest with { IsMigrating = true }, new(2 << 20), "being migrated");
@@ -140,6 +141,8 @@ public sealed class RunningGuestTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task An_emulated_guest_loses_no_write_to_its_memory_in_a_safe_migration()
     {
+        // Writes get lost only from the second pass over the memory on. This forces more passes, as a stall does.
+        A.Leash.ExtraArguments = B.Leash.ExtraArguments = ["-global", "migration.x-downtime-limit=2"];
         await _cluster.StartAsync(
             "memory: 16M, migration-bandwidth: 32M, safe-tcg-migration: on",
             script: VerifyingGuest.Script
