@@ -83,7 +83,7 @@ public sealed class RecoveryTests
     }
 
     [RootFact]
-    public async Task A_replay_that_fails_makes_the_next_fsync_fail()
+    public async Task A_replay_that_fails_makes_fsync_fail_until_the_file_is_reopened()
     {
         await using var lab = await VolumeLab.StartAsync();
         using var file = lab.A.Open("f");
@@ -94,7 +94,9 @@ public sealed class RecoveryTests
         lab.StartServer();
 
         Assert.Equal(Errno.InputOutput, ErrorOf(file.Sync));
-        Assert.Equal(0, ErrorOf(file.Sync));
+        Assert.Equal(Errno.InputOutput, ErrorOf(file.Sync));
+        using var reopened = lab.A.Open("f");
+        Assert.Equal(0, ErrorOf(reopened.Sync));
         await lab.WaitForLogAsync("a: Unsynced writes to a file were lost");
     }
 

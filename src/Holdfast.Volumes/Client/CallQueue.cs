@@ -276,7 +276,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
         {
             _state.LoseWrites(file);
             options.Log(
-                $"Unsynced writes to a file were lost: {Marshal.GetPInvokeErrorMessage(error)}. Its next fsync fails."
+                $"Unsynced writes to a file were lost: {Marshal.GetPInvokeErrorMessage(error)}. fsync fails until it is reopened."
             );
         }
 

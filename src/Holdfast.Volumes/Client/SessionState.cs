@@ -83,7 +83,7 @@ internal sealed class SessionState
                 break;
             case Operation.Sync:
                 Unsynced.Remove(request.File, reply.Sequence);
-                reply.Error = TakeLoss(request.Handle) ? Errno.InputOutput : 0;
+                reply.Error = HasLostWrites(request.Handle) ? Errno.InputOutput : 0;
                 break;
         }
 
@@ -91,7 +91,8 @@ internal sealed class SessionState
         return reply;
     }
 
-    /// <summary>Makes the next sync fail on each open file, or on the next one if there is none.</summary>
+    /// <summary>Makes every sync fail on each open file, or on the next one if there is none.</summary>
+    /// <remarks>qemu repeats a flush that has failed, and its guest would never learn of the loss.</remarks>
     public void LoseWrites(FileId file)
     {
         _unreportedLosses.Add(file);
@@ -106,13 +107,12 @@ internal sealed class SessionState
             (open.LockOwners ??= []).Add(FileLock.WholeFile(granted.Owner, granted.IsFlock));
     }
 
-    private bool TakeLoss(ulong handle)
+    private bool HasLostWrites(ulong handle)
     {
         if (!_open.TryGetValue(handle, out var open))
             return false;
-        var isLost = _unreportedLosses.Remove(open.File) | open.HasLostWrites;
-        open.HasLostWrites = false;
-        return isLost;
+        open.HasLostWrites |= _unreportedLosses.Remove(open.File);
+        return open.HasLostWrites;
     }
 
     private sealed class OpenFile(FileId file)

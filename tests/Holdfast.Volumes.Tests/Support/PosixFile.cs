@@ -52,11 +52,13 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
         return Encoding.ASCII.GetString(buffer, 0, copy.Read(buffer, 0));
     }
 
-    /// <summary>Reads through a new shared mapping.</summary>
+    /// <summary>Reads through a new mapping, which is shared if the kernel allows that.</summary>
     public string Map(int length)
     {
         const int Readable = 1;
-        var start = (byte*)BackingHandle.Check(mmap(0, length, Readable, Shared, Handle.Number, 0));
+        const int Private = 2;
+        var kind = Environment.OSVersion.Version >= new Version(6, 6) ? Shared : Private;
+        var start = (byte*)BackingHandle.Check(mmap(0, length, Readable, kind, Handle.Number, 0));
         using var copy = new BackingHandle(memfd_create("copy", 1));
         var buffer = new byte[length];
         try
