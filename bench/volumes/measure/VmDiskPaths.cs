@@ -41,6 +41,12 @@ internal sealed class VmDiskPaths(VolumeSite site, int runs)
             "kill $(cat /tmp/nbd.pid); while [ -e /tmp/nbd.sock ]; do sleep 0.1; done; sleep 0.5"
         );
         await ShellAsync(attached, $"{Server} >/dev/null 2>&1");
+
+        // qemu-nbd leaves Nagle's algorithm on, so each batch of its short replies would wait for a delayed ACK.
+        await ShellAsync(
+            other,
+            $"ip route add {attached.Address} dev $(ip -o route get {attached.Address} | cut -d' ' -f3) quickack 1"
+        );
         await CompareAsync("another node", other, $"-f raw nbd://{attached.Address}");
     }
 

@@ -82,8 +82,7 @@ internal sealed class VmBackupFeature(NodeContext node, RoleFeature roles, PeerF
             return;
         }
 
-        http.Response.Headers.Upgrade = http.Request.Headers.Upgrade;
-        await ServeAsync(await upgrade.UpgradeAsync(), worker: null);
+        await ServeAsync(await PeerUpgrade.AcceptAsync(http, upgrade), worker: null);
     }
 
     /// <param name="worker">The local account that asks; null for another node, which has checked its worker.</param>

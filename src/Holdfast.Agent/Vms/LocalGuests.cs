@@ -35,6 +35,7 @@ internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
                     turn.Release();
                 }
             },
+            $"See the role's state: holdfast role show {guest.Role}",
             cancellationToken
         );
 
@@ -61,6 +62,7 @@ internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
                 return $"{disk.Path} has grown from {ByteSize.Describe(disk.Length)} to "
                     + $"{ByteSize.Describe(request.SizeBytes)}. Extend its partition and file system in the guest.";
             },
+            $"The disk may still grow. Check it later: holdfast vm show {guest.Role}",
             cancellationToken
         );
 
@@ -150,6 +152,7 @@ internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
     private async Task<T> WithinLimitAsync<T>(
         LocalGuest guest,
         Func<CancellationToken, Task<T>> work,
+        string hint,
         CancellationToken cancellationToken
     )
     {
@@ -166,7 +169,7 @@ internal sealed class LocalGuests(GuestBackups backups, TimeProvider time)
                 ErrorKind.Unavailable,
                 "vm.no-answer",
                 $"The qemu of {guest.Role} on {guest.Node} does not answer. It may be waiting for its storage.",
-                $"A change may still take effect. Check it later: holdfast vm show {guest.Role}"
+                hint
             );
         }
     }

@@ -121,11 +121,8 @@ internal sealed class VmFeature(NodeContext node, RoleFeature roles, PeerFeature
 
         return _consoles.UseAsync(FindLocal(http.Role()), console, RelayAsync, http.RequestAborted);
 
-        async Task RelayAsync(Stream guest)
-        {
-            http.Response.Headers.Upgrade = http.Request.Headers.Upgrade;
-            await StreamRelay.RunAsync(await upgrade.UpgradeAsync(), guest, http.RequestAborted);
-        }
+        async Task RelayAsync(Stream guest) =>
+            await StreamRelay.RunAsync(await PeerUpgrade.AcceptAsync(http, upgrade), guest, http.RequestAborted);
     }
 
     private LocalGuest FindLocal(RoleName role)

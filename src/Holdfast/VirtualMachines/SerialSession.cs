@@ -14,8 +14,10 @@ internal sealed class SerialSession(NodeApiClient agent, string role, Surroundin
 {
     private const byte Escape = 0x1D; // Ctrl+]
     private const int ChunkBytes = 4096;
+    private const int MostRefusals = 20;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(2);
 
     private readonly Channel<byte[]> _input = Channel.CreateBounded<byte[]>(ChunkBytes);
     private readonly TaskCompletionSource _escaped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -81,6 +83,7 @@ internal sealed class SerialSession(NodeApiClient agent, string role, Surroundin
     // The status is asked first, because each attempt to connect is an audit record.
     private async Task<WebSocket> ReconnectAsync(CancellationToken token)
     {
+        var refusals = 0;
         while (true)
         {
             try
@@ -98,6 +101,11 @@ internal sealed class SerialSession(NodeApiClient agent, string role, Surroundin
             catch (HoldfastException error) when (error.Kind == ErrorKind.Unavailable || error.Code == "vm.not-running")
             {
                 // The guest is between two nodes, or stopped.
+            }
+            catch (HoldfastException error) when (error.Code == "vm.console-busy" && refusals++ < MostRefusals)
+            {
+                // The guest's node has yet to notice that this client's last connection is gone.
+                await Task.Delay(RefusalPause, surroundings.Time, token);
             }
 
             await Task.Delay(RetryPause, surroundings.Time, token);

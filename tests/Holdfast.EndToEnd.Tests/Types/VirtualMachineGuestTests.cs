@@ -151,6 +151,60 @@ public sealed class VirtualMachineGuestTests(ThreeNodesWithDiskAndStandbys lab) 
             Task.Delay(TimeSpan.FromMilliseconds(random.Next(mostMilliseconds)), TimeProvider.System);
     }
 
+    [ClusterFact]
+    public async Task A_guest_and_its_console_continue_after_a_stall_that_suspends_the_nodes()
+    {
+        await _volume.CreateAsync(fence: "operator");
+        await _guest.StartAsync();
+        var console = await _guest.OpenConsoleAsync(lab["b"]);
+
+        await StallUntilAsync(() => _guest.ShowsAsync("The connection has ended"));
+
+        await _guest.CountsAsync(boots: 1);
+        await lab.UntilAsync(
+            () =>
+                File.ReadAllText(lab.PathOfShared("serial")).Contains("to vm on a", StringComparison.Ordinal)
+                || console.HasExited,
+            "the console reconnects"
+        );
+        await _guest.TypeAsync('=');
+        await _guest.ShowsAsync("=");
+        await _guest.CloseAsync(console);
+    }
+
+    [ClusterFact]
+    public async Task A_guest_is_intact_after_a_migration_that_meets_a_suspension()
+    {
+        await _volume.CreateAsync(fence: "operator");
+        await _guest.StartAsync(
+            "disk-bus: virtio, migration-bandwidth: 8M, safe-tcg-migration: on",
+            VerifyingGuest.Script
+        );
+        await Cluster.CommandAsync(lab["a"], "role", "move", LabGuest.Name, "--to", "b");
+
+        await StallUntilAsync(() => Task.CompletedTask);
+
+        await _guest.CountsAsync(boots: 1);
+        await _guest.IsAsync("online");
+    }
+
+    private async Task StallUntilAsync(Func<Task> also)
+    {
+        await lab.Lab.SilenceAsync();
+        try
+        {
+            await lab.UntilSafeAsync(
+                async () => (await lab["a"].LookAsync("cluster"))?.Text("lease") == "suspended",
+                "a is suspended"
+            );
+            await also();
+        }
+        finally
+        {
+            await lab.Lab.EndSilenceAsync();
+        }
+    }
+
     private async Task StartAsync(string keys = "disk-bus: virtio")
     {
         await _volume.CreateAsync();

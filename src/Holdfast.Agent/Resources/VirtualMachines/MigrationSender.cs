@@ -119,7 +119,11 @@ internal sealed class MigrationSender(MigrationServices services, MigrationAttem
         if (declared is null || held is null || !new GuestUnit(context with { Resource = declared }).Matches(held))
             throw Failure("the guest has a restart pending");
         if (await qemu.StateAsync(cancellationToken) is var state and not GuestMonitor.Running)
-            throw Failure($"the guest is not running, but in the state {state}");
+            throw Failure(
+                state == GuestMonitor.DiskError
+                    ? "the guest is paused, because its storage is full or fails"
+                    : $"the guest is not running, but in the state {state}"
+            );
     }
 
     private async Task LimitTransferAsync(CancellationToken cancellationToken)
