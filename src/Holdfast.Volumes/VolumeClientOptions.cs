@@ -10,7 +10,7 @@ public sealed record VolumeClientOptions(string Name, Action<string> Log)
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Gets how many files and names the mount caches before it returns all delegations.</summary>
-    internal int MaxCacheWeight { get; init; } = 100_000;
+    internal int MaxCacheWeight { get; init; } = 60_000;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -29,6 +29,10 @@ public record struct FuseAttributes
     public uint Device { get; set; }
     public uint BlockSize { get; set; }
 
+    public readonly bool IsRegularFile => (Mode & 0xF000) == 0x8000;
+
+    public readonly bool IsDirectory => (Mode & 0xF000) == 0x4000;
+
     public static FuseAttributes From(in LibC.Statx status) =>
         new()
         {

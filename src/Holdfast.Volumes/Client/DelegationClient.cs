@@ -96,9 +96,7 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
     /// </remarks>
     public async ValueTask ExtendAsync(ulong node, FileId file, FuseAttributes attributes)
     {
-        const uint TypeBits = 0xF000;
-        const uint RegularFile = 0x8000;
-        if (!IsEnabled || (attributes.Mode & TypeBits) != RegularFile || !nodes.HasOnlyGrown(node, attributes))
+        if (!IsEnabled || !attributes.IsRegularFile || !nodes.HasOnlyGrown(node, attributes))
             return;
         await DropOwnPagesAsync(file); // The old last page may be waiting for its recall.
         await _notifying.RunAsync(() => Kernel.Extend(node, attributes.Size));

@@ -7,8 +7,6 @@ namespace Holdfast.Volumes.Client;
 internal sealed partial class VolumeFileSystem
 {
     private const uint OwnerReadAndWrite = 0x180;
-    private const uint FileTypeBits = 0xF000;
-    private const uint RegularFile = 0x8000;
 
     public override async ValueTask<FuseEntry> LookupAsync(FuseRequest request, byte[] name)
     {
@@ -154,7 +152,7 @@ internal sealed partial class VolumeFileSystem
         // The kernel checks no permission on a file that it believes to be new. ESTALE makes it start again, once.
         var file = Checked(found).Attributes;
         var isOwner = file.User == request.User && (file.Mode & OwnerReadAndWrite) == OwnerReadAndWrite;
-        if ((file.Mode & FileTypeBits) != RegularFile || !(request.User == 0 || isOwner))
+        if (!file.IsRegularFile || !(request.User == 0 || isOwner))
             throw new FuseException(Errno.Stale);
 
         if ((flags & LibC.Truncate) != 0)

@@ -16,7 +16,9 @@ internal sealed unsafe class Queries(
 )
 {
     private const int MaxLinkBytes = 4096;
-    private const int ListingBytes = 32 << 10;
+
+    // With their descriptions, these records stay below the size of the large object heap.
+    private const int ListingBytes = 12 << 10;
 
     public Reply Answer(Seat seat, in Request request, ReadOnlySpan<byte> name, out Payload result)
     {
@@ -115,13 +117,11 @@ internal sealed unsafe class Queries(
 
     private Description Describe(FileId id, BackingHandle file, Seat? grantee)
     {
-        const uint TypeBits = 0xF000;
-        const uint Directory = 0x4000;
         var isGranted = grantee is not null && delegations.TryGrant(grantee.Number, id);
         var attributes = orphans.Describe(id, file);
 
         // A client compares names byte by byte.
-        return !isGranted || attributes.Links == 0 || ((attributes.Mode & TypeBits) == Directory && file.IgnoresCase())
+        return !isGranted || attributes.Links == 0 || (attributes.IsDirectory && file.IgnoresCase())
             ? new(id, attributes)
             : new(id, attributes, Grants.Metadata | (file.HasXattrs() ? Grants.None : Grants.NoXattrs));
     }
