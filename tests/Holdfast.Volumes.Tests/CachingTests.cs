@@ -191,6 +191,8 @@ public sealed class CachingTests
     public async Task A_file_that_was_opened_without_the_server_survives_its_deletion(string deleter)
     {
         await using var lab = await VolumeLab.StartAsync();
+        lab.ServerTime = new RacingTime(); // Otherwise the server keeps the file for a second anyway.
+        await lab.InjectAsync(Fault.Crash);
         await lab.RunAsync("head -c 10K /dev/zero > a/f; printf kept 1<> a/f");
         using var file = lab.B.Open("f", LibC.ReadOnly);
 
@@ -261,5 +263,12 @@ public sealed class CachingTests
         await lab.InjectAsync(Fault.Crash);
 
         await Task.WhenAll(creatingFirst, creatingSecond);
+    }
+
+    private sealed class RacingTime : TimeProvider
+    {
+        private long _seconds;
+
+        public override long GetTimestamp() => Interlocked.Add(ref _seconds, 10) * TimestampFrequency;
     }
 }
