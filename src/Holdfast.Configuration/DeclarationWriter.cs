@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Secrets;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -75,7 +76,7 @@ public static partial class DeclarationWriter
         if (!resource.DependsOn.IsEmpty) node.Add("depends-on", List(resource.DependsOn));
         foreach (var (name, value) in resource.Properties)
         {
-            node.Add(Scalar(name == "type" ? ResourceProperties.OwnType : name), Property(value));
+            node.Add(Scalar(name == "type" ? ResourceProperties.OwnType : name), name == EnvironmentValues.Key && value.Entries is { } variables ? EnvironmentValues.Write(variables) : Property(value));
         }
 
         var usual = new ResourceSpec { Name = resource.Name, Type = resource.Type };

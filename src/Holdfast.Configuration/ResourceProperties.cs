@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Secrets;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Configuration;
@@ -19,6 +20,7 @@ public static class ResourceProperties
             case YamlSequenceNode:
                 return PropertyValue.Of(reading.List(node, path).Select(item => item.Text));
             case YamlMappingNode when YamlFields.Of(node, path, reading) is { } map:
+                if (path.Split('.')[^1] == EnvironmentValues.Key) return EnvironmentValues.Read(map, reading);
                 return PropertyValue.Of(map.TakeRest()
                     .Select(entry => KeyValuePair.Create(entry.Key, reading.Text(entry.Value, map.PathOf(entry.Key)) ?? "")));
             default:

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Effects;
 
 namespace Holdfast.Contracts;
 
@@ -10,19 +11,30 @@ namespace Holdfast.Contracts;
 /// </summary>
 public abstract record Contract
 {
-    private protected Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
+    private protected Contract(ApiGroup group, string route, Effect effects, DestructiveAct[] acts, string summary)
     {
         var space = route.IndexOf(' ', StringComparison.Ordinal);
-        (Method, Path, Level, Acts, Summary) = (route[..space], route[(space + 1)..], level, [.. acts], summary);
+        (Method, Path, Effects, Acts, Summary) = (route[..space], route[(space + 1)..], effects, [.. acts], summary);
         (Areas, Servers, Target, RestPath, IsAudited) = (
             [group.Area],
             group.Servers,
             Path,
             Path,
-            level > AccessLevel.Viewer
+            Level > AccessLevel.Viewer
         );
     }
 
+    //TMP{
+    private protected static Effect Tmp(AccessLevel l) =>
+        l switch
+        {
+            AccessLevel.None => Effect.SignsIn,
+            AccessLevel.Viewer => Effect.Reads,
+            AccessLevel.Operator => Effect.Controls,
+            _ => Effect.Configures,
+        };
+
+    //TMP}
     public string Method { get; }
 
     /// <summary>Gets the path below <c>/v1</c> or <c>/api/v1</c>, with parameters in braces.</summary>
@@ -34,8 +46,11 @@ public abstract record Contract
     /// <summary>Gets a second path under which the REST API serves it, with the same parameters.</summary>
     public string? RestAlias { get; init; }
 
+    /// <summary>Gets what it can do.</summary>
+    public Effect Effects { get; }
+
     /// <summary>Gets the lowest access level that may call it.</summary>
-    public AccessLevel Level { get; }
+    public AccessLevel Level => Impact.LevelOf(Effects);
 
     /// <summary>Gets the destructive actions that it can perform. Each may require a second administrator.</summary>
     public ImmutableArray<DestructiveAct> Acts { get; }
@@ -89,12 +104,23 @@ public abstract record Contract
 public sealed record Contract<TResponse> : Contract
 {
     /// <summary>A GET request.</summary>
-    public Contract(ApiGroup group, string path, string summary, AccessLevel level = AccessLevel.Viewer)
-        : base(group, $"GET {path}", level, [], summary) { }
+    public Contract(ApiGroup group, string path, string summary, Effect effects = Effect.Reads)
+        : base(group, $"GET {path}", effects, [], summary) { }
 
+    //TMP{
+    public Contract(ApiGroup group, string path, string summary, AccessLevel level)
+        : base(group, $"GET {path}", Tmp(level), [], summary) { }
+
+    //TMP}
     /// <summary>A state-changing request, such as <c>POST /roles/{role}/stop</c>.</summary>
+    public Contract(ApiGroup group, string route, Effect effects, DestructiveAct[] acts, string summary)
+        : base(group, route, effects, acts, summary) { }
+
+    //TMP{
     public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
-        : base(group, route, level, acts, summary) { }
+        : base(group, route, Tmp(level), acts, summary) { }
+
+    //TMP}
 
     public override Type? RequestType => null;
 
@@ -104,8 +130,14 @@ public sealed record Contract<TResponse> : Contract
 /// <summary>An operation with a request body.</summary>
 public sealed record Contract<TRequest, TResponse> : Contract
 {
+    public Contract(ApiGroup group, string route, Effect effects, DestructiveAct[] acts, string summary)
+        : base(group, route, effects, acts, summary) { }
+
+    //TMP{
     public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
-        : base(group, route, level, acts, summary) { }
+        : base(group, route, Tmp(level), acts, summary) { }
+
+    //TMP}
 
     public override Type RequestType => typeof(TRequest);
 

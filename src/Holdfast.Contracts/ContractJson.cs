@@ -30,6 +30,7 @@ public static class ContractJson
             yield return RecoveryJson.Default;
             yield return DeploymentJson.Default;
             yield return SyncJson.Default;
+            yield return Secrets.SecretJson.Default;
             yield return DatabaseJson.Default;
             yield return DisasterRecoveryJson.Default;
             yield return CoverageJson.Default;

@@ -8,6 +8,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Http;
@@ -103,7 +104,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
             value.GetValueKind() == JsonValueKind.String ? FenceSecrets.Mask(value.GetValue<string>()) : "…",
         JsonObject fields => new JsonObject(fields.Select(field => KeyValuePair.Create(field.Key, Shown(field.Value, field.Key)))),
         JsonArray items => new JsonArray([.. items.Select(item => Shown(item))]),
-        JsonValue text when text.TryGetValue<string>(out var written) => VaultPlace.Split(written).Place,
+        JsonValue text when text.TryGetValue<string>(out var written) => SecretText.IsSecret(name, written) ? "…" : SecretText.Mask(VaultPlace.Split(written).Place),
         _ => value?.DeepClone(),
     };
 

@@ -22,7 +22,8 @@ namespace Holdfast.Agent.Access;
 /// Stands before every request: who it is by what the transport proves, whether they may, and what they did. Nodes and root on a node may do
 /// everything; anybody else what was granted.
 /// </summary>
-internal sealed class Gate(Func<LocalNode?> self, EventJournal journal, TimeProvider time)
+/// <param name="managementProxy">Forwards a request to the management service, by its route value <c>path</c>.</param>
+internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managementProxy, EventJournal journal, TimeProvider time)
 {
     private const string Joining = "/v1/peer/join";
     private const string Authority = "/v1/peer/authority";
@@ -114,8 +115,27 @@ internal sealed class Gate(Func<LocalNode?> self, EventJournal journal, TimeProv
         }
 
         http.Features.Set(caller);
-        if (!AccessRules.IsAudited(http.Request, contract)) await next(http);
-        else await new AuditTrail(self, journal, time).FollowAsync(http, next, caller, contract);
+        if (contract is not null && await TryForwardForApprovalAsync(http, contract, caller)) return;
+        RequestDelegate serve = contract is null ? next : context => MaskingStream.ServeAsync(context, caller.Level, next);
+        if (!AccessRules.IsAudited(http.Request, contract)) await serve(http);
+        else await new AuditTrail(self, journal, time).FollowAsync(http, serve, caller, contract);
+    }
+
+    /// <summary>Returns whether the request was answered. If the service executes it, it comes back and is audited then.</summary>
+    private async Task<bool> TryForwardForApprovalAsync(HttpContext http, Contract contract, Caller caller)
+    {
+        try
+        {
+            if (self() is not { } node || !await GrantApprovals.AppliesAsync(http, contract, caller, node.RetryingRegistry.Store)) return false;
+            http.Request.RouteValues["path"] = "api" + http.Request.Path.Value;
+            await managementProxy()!(http);
+        }
+        catch (HoldfastException refusal) when (!http.Response.HasStarted)
+        {
+            await NodeApi.ProblemAsync(http, refusal);
+        }
+
+        return true;
     }
 
     private static string Word(AccessLevel level) => level.ToString().ToLowerInvariant();

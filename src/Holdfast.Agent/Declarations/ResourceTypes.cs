@@ -20,6 +20,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 
 namespace Holdfast.Agent.Declarations;
 
@@ -51,6 +52,7 @@ public static class ResourceTypes
     {
         foreach (var resource in role.Resources)
         {
+            if (EnvironmentValues.ReferencesOf(resource).Any()) RecordFormat.RequireKey("secret", EnvironmentValues.SinceFormat, format, $"Role {role.Name}");
             if (!TryFind(resource.Type, out var type)) continue;
             foreach (var (key, needed) in type.NewerKeysOf(resource).Prepend(($"type: {type.Name}", type.SinceFormat))) RecordFormat.RequireKey(key, needed, format, $"Role {role.Name}");
         }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Nodes;
 using Microsoft.Extensions.Logging;
 
@@ -49,6 +50,8 @@ internal sealed partial class EventJournal : IAsyncDisposable
     /// <param name="data">What history keeps of it beside the sentence.</param>
     public void Add(string kind, string message, string? role = null, string? resource = null, string? epoch = null, string? because = null, JournalData? data = null)
     {
+        message = SecretText.Mask(message);
+        if (data is { Change: { } change }) data = data with { Change = change with { What = SecretText.Mask(change.What) } };
         var item = new ClusterEvent(_time.GetUtcNow(), Math.Round(_clock.Now.Boot.TotalMilliseconds, 3), Node, kind, role, resource, epoch, message, because) { Data = data };
         lock (_gate)
         {

@@ -272,7 +272,7 @@ public sealed class AgentHost : IAsyncDisposable
         return app;
     }
 
-    private Gate Gate() => new(() => Runtime?.Node.Local, Journal, _time);
+    private Gate Gate() => new(() => Runtime?.Node.Local, () => Runtime?.Routes.FindManagementProxy(), Journal, _time);
 
     private NodeDispatcher Dispatcher() => new(MachineRoutes(), () => Runtime?.Routes);
 

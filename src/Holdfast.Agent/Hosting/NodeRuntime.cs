@@ -22,6 +22,7 @@ using Holdfast.Agent.Recovery;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Roles;
 using Holdfast.Agent.Scheduling;
+using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Status;
 using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Upgrades;
@@ -57,9 +58,10 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var operations = new OperationsFeature(node, planning, peers);
         var membership = new MembershipFeature(node, etcd, leases, operations, peers);
         var vaults = new VaultFeature(node, operations, membership, peers);
-        var rehearsals = new RehearsalFeature(node, operations, peers);
+        var secrets = new SecretFeature(node, membership.Secrets);
+        var rehearsals = new RehearsalFeature(node, operations, secrets, peers);
         var jobs = new JobFeature(node, operations, vaults, peers, rehearsals.Freezes.BeginBackupAsync);
-        _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, peers);
+        _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, secrets, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
         var management = new ManagementFeature(node, membership.Secrets);
@@ -69,7 +71,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         // Features start in this order. The lease is first, because a new agent has only what is left of it.
         _features =
         [
-            leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, fencing, status, doctor, _recovery,
+            leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, secrets, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
@@ -51,6 +52,20 @@ internal sealed partial class JobLoop
 
     private Task<ImmutableSortedDictionary<string, VaultLogin>> LoginsOfAsync(ResourceSpec resource) =>
         _desk.Logins is { } find && SecretsOf(resource) is { Count: > 0 } secrets ? find(secrets, _abandoned.Token) : Task.FromResult(ImmutableSortedDictionary<string, VaultLogin>.Empty);
+
+    /// <summary>The variables that an adopted worker has. It is not left alone because a secret cannot be read.</summary>
+    private async Task<RunAs> RunAsAgainAsync()
+    {
+        var resource = Declared?.Resource ?? _resource.Resource;
+        try
+        {
+            return await RunAs.OpenAsync(resource, _resource.Node, _resource.Secrets, _abandoned.Token);
+        }
+        catch (HoldfastException)
+        {
+            return RunAs.Of(resource, _resource.Node);
+        }
+    }
 
     private async Task<WorkerAssignment> AssignmentAgainAsync(JobLedger ledger, JobRun row, RunAttempt attempt)
     {

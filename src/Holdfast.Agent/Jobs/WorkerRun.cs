@@ -42,6 +42,9 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     /// <summary>Gets the attempt.</summary>
     public RunAttempt Attempt => attempt;
 
+    /// <summary>Gets or sets what removes secrets from the worker's output.</summary>
+    public Func<string, string> Redact { get; set; } = output => output;
+
     /// <summary>Gets whether there is a worker to stop: it was started, or found.</summary>
     public bool HasBegun { get; private set; }
 
@@ -174,7 +177,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 Answer(await Freezes.AnswerAsync(freeze, abandoned));
                 break;
             case WorkerMessage.Result result:
-                _result = new JobResult { Completed = result.Completed, Reason = result.Reason, Error = result.Error, Snapshot = result.Snapshot, Figures = result.Figures ?? ImmutableSortedDictionary<string, long>.Empty, Proved = result.Proved, Screenshot = result.Screenshot };
+                _result = new JobResult { Completed = result.Completed, Reason = Redact(result.Reason), Error = result.Error, Snapshot = result.Snapshot, Figures = result.Figures ?? ImmutableSortedDictionary<string, long>.Empty, Proved = result.Proved, Screenshot = result.Screenshot };
                 break;
             case WorkerMessage.Phase phase:
                 Traces.Past(phase.Name, phase.Begun, TimeSpan.FromMilliseconds(phase.Milliseconds), phase.Failed);
@@ -235,6 +238,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
 
     private void Note(string text)
     {
+        text = Redact(text);
         _lastLog = text.Length <= LogTail ? text.Trim() : text[..LogTail].Trim();
         try
         {

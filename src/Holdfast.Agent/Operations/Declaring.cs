@@ -73,6 +73,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);
         foreach (var role in changed) JobKinds.RequireFormat(role.After, operations.Format);
+        if (changed.SelectMany(role => SecretChecks.Validate(role.After, view)).ToList() is { Count: > 0 } unusable) throw DeclarationErrors.Of(unusable);
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
         if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);

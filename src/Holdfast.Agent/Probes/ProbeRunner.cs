@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 
@@ -104,7 +105,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
                 Timeout = probe.Timeout,
             }, cancellationToken);
             return result.TimedOut ? $"no response within {Durations.Format(probe.Timeout)}"
-                : result.ExitCode != 0 ? $"exit {result.ExitCode.ToString(CultureInfo.InvariantCulture)}: {ResourceFailure.LastLine(result.Output)}"
+                : result.ExitCode != 0 ? $"exit {result.ExitCode.ToString(CultureInfo.InvariantCulture)}: {ResourceFailure.LastLine(context.RunAs.Redact(result.Output))}"
                 : null;
         }
         catch (LeashRefusedException refusal) when (refusal.Code == "leash.failed")
@@ -116,7 +117,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
     private static ProbeOutcome Failed(ProbeSpec probe, string complaint) => new(probe.Kind switch
     {
         ProbeKind.Tcp => $"tcp {probe.Target}: {complaint}",
-        ProbeKind.Http => $"http {probe.Target}: {complaint}",
+        ProbeKind.Http => $"http {SecretText.Mask(probe.Target!)}: {complaint}",
         _ => $"command {probe.Command[0]}: {complaint}",
     });
 

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Secrets;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Configuration;
@@ -12,15 +13,20 @@ using static Holdfast.Contracts.Http.NodeApi;
 namespace Holdfast.Agent.Rehearsals;
 
 /// <summary>Starts a role in isolation on a standby node, and freezes the owner's disks for it.</summary>
-internal sealed class RehearsalFeature(NodeContext node, OperationsFeature operations, PeerFeature peers)
-    : IAgentFeature
+internal sealed class RehearsalFeature(
+    NodeContext node,
+    OperationsFeature operations,
+    SecretFeature secrets,
+    PeerFeature peers
+) : IAgentFeature
 {
     private readonly RehearsalStage _stage = new(
         node.Local,
         operations.Cluster,
         peers.Client,
         node.Leash,
-        node.Options
+        node.Options,
+        secrets.OpenAsync
     );
 
     public DiskFreezes Freezes { get; } = new(node.Name, node.Feed, node.Leash, node.Journal, node.Time);

@@ -6,6 +6,7 @@ using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Helpers.Rehearsals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Accounts;
@@ -182,7 +183,11 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         return Told(resource, "failed", $"Its process exited with {exitCode}: {last}");
     }
 
-    private static RehearsedResource Told(ResourceSpec resource, string outcome, string reason) => new(resource.Name.Value, resource.Type, outcome, null, reason.Length <= 200 ? reason : reason[..200] + "…");
+    private static RehearsedResource Told(ResourceSpec resource, string outcome, string reason)
+    {
+        reason = SecretText.Redact(reason, EnvironmentValues.LiteralsOf(resource));
+        return new(resource.Name.Value, resource.Type, outcome, null, reason.Length <= 200 ? reason : reason[..200] + "…");
+    }
 
     /// <summary>A program and the last line that it printed.</summary>
     private sealed class OutputOf : IDisposable

@@ -20,7 +20,7 @@ namespace Holdfast.Agent.Rehearsals;
 /// Rehearses a role on this node: one unit of the leash with a network, a process table and a file system of its own, all of which end with it,
 /// also when the agent does not live to end it. What the role's programs write goes to memory; what they listen on nobody else can reach.
 /// </summary>
-internal sealed class RehearsalStage(LocalNode local, ClusterOperations operations, PeerClient? peerClient, ILeash leash, AgentOptions options)
+internal sealed class RehearsalStage(LocalNode local, ClusterOperations operations, PeerClient? peerClient, ILeash leash, AgentOptions options, OpenSecret secrets)
 {
     /// <summary>What the units are called.</summary>
     public const string UnitPrefix = "@rehearsal-";
@@ -123,7 +123,8 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         HoldfastException? problem;
         try
         {
-            var script = new RehearsalScript(role, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
+            var resources = await Task.WhenAll(role.Resources.Select(resource => SecretReferences.ResolveAsync(resource, secrets, cancellationToken)));
+            var script = new RehearsalScript(role with { Resources = [.. resources] }, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
             outcome = await new HelperClient(door) { DirectoryInHelper = RehearsalDoor.Inside }.CallAsync(RehearsalHelpers.Rehearse, script, arguments => leash.RunAsync(
                 new RunRequest
                 {

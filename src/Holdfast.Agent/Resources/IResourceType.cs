@@ -82,6 +82,9 @@ public sealed record ResourceContext
     /// <summary>Gets what finds the saved logins of vault servers; null where there are none, as in a simulation.</summary>
     public FindVaultLogins? Logins { get; init; }
 
+    /// <summary>Gets what decrypts the secrets of environment variables; null where there are none, as in a simulation.</summary>
+    public OpenSecret? Secrets { get; init; }
+
     /// <summary>Gets what runs the members of replicated databases; null where there are none, as in a simulation.</summary>
     public IDatabaseMembers? Databases { get; init; }
 

@@ -173,10 +173,11 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         inputs.TryWrite(new RoleInput.Noticed(resource, problem));
     }
 
-    private Task<ProbeOutcome?> AskAsync(ResourceSpec spec, ProbeSpec probe, CancellationToken cancellationToken) => LookAsync(spec.Name, () =>
+    private Task<ProbeOutcome?> AskAsync(ResourceSpec spec, ProbeSpec probe, CancellationToken cancellationToken) => LookAsync(spec.Name, async () =>
     {
-        var asked = new ProbeContext { Leash = context.Leash, Warrant = warrant, Unit = $"{warrant.Role}/{spec.Name}", RunAs = RunAs.Of(spec, context.Node) };
-        return context.Probes.AskAsync(probe, asked, cancellationToken);
+        var runAs = probe.Kind == ProbeKind.Command ? await RunAs.OpenAsync(spec, context.Node, context.Secrets, cancellationToken) : RunAs.Of(spec, context.Node);
+        var asked = new ProbeContext { Leash = context.Leash, Warrant = warrant, Unit = $"{warrant.Role}/{spec.Name}", RunAs = runAs };
+        return await context.Probes.AskAsync(probe, asked, cancellationToken);
     });
 
     /// <summary>
@@ -193,7 +194,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             var outcome = await look();
             return context.WasSuspendedSince(asked) ? null : outcome;
         }
-        catch (Exception exception) when (exception is not (OperationCanceledException or LeashRefusedException or HoldfastException))
+        catch (Exception exception) when (exception is not (OperationCanceledException or LeashRefusedException or HoldfastException { Code: not SecretReferences.UnavailableCode }))
         {
             if (_toldUnseen is not { } told || context.Time.GetElapsedTime(told) > TellPause)
             {

@@ -18,6 +18,7 @@ using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Agent.Scheduling;
+using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Vaults;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
@@ -46,6 +47,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         JobFeature jobs,
         RehearsalFeature rehearsals,
         VaultFeature vaults,
+        SecretFeature secrets,
         PeerFeature peers
     )
     {
@@ -94,6 +96,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         {
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
             Logins = vaults.Logins.FindAsync,
+            Secrets = secrets.OpenAsync,
             Databases = _databases,
             IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),
             MountReportOf = volume => MountReport.Read(new(node.Options.RunDirectory, volume.Value)),

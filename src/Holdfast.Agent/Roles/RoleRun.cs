@@ -31,6 +31,9 @@ internal sealed record RoleRunContext(
     /// <summary>Gets what finds the saved logins of vault servers.</summary>
     public FindVaultLogins? Logins { get; init; }
 
+    /// <summary>Gets what decrypts the secrets of environment variables.</summary>
+    public OpenSecret? Secrets { get; init; }
+
     /// <summary>Gets what runs the members of replicated databases.</summary>
     public IDatabaseMembers? Databases { get; init; }
 
@@ -252,7 +255,7 @@ internal sealed class RoleRun
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
                 ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
-                Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
+                Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }
         catch (Exception exception)

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Operations;
@@ -73,9 +74,9 @@ internal sealed class JobFeature : IAgentFeature
         var (local, journal, time) = (_node.Local, _node.Journal, _node.Time);
         var jobs = Operations;
         routes.Map(JobApi.List, _ => jobs.List());
-        routes.Map(JobApi.Get, http => jobs.ShowAsync(Job(http), http.RequestAborted));
+        routes.Map(JobApi.Get, http => jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted));
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
-        routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), http.RequestAborted));
+        routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), Caller.Of(http), http.RequestAborted));
         routes.Map(JobApi.Pause, (http, pause) =>
             jobs.WantAsync(
                 Job(http),

@@ -1,9 +1,11 @@
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -11,6 +13,8 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Configuration.Secrets;
+using Holdfast.Contracts.Effects;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -44,14 +48,15 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
 
     /// <summary>One job, with its runs and how the present one goes.</summary>
     /// <exception cref="HoldfastException">Code <c>job.not-found</c>.</exception>
-    public async Task<JobDetail> ShowAsync(RoleName name, CancellationToken cancellationToken)
+    public async Task<JobDetail> ShowAsync(RoleName name, Caller caller, CancellationToken cancellationToken)
     {
         var view = operations.Situation().View;
         var (job, resource) = Require(view, name);
         var info = Describe(view, job, resource);
         var runs = view.Ledgers.TryGetValue(name, out var ledger) ? ledger.Value.Runs : [];
         var checkpoint = info.Present is { } present ? (await _jobs.FindCheckpointAsync(name, present.Id, cancellationToken))?.Data : null;
-        return new JobDetail(info, DeclarationWriter.Write(view.Roles[name].Value), checkpoint, info.Present is null ? null : await ProgressAsync(view, name, cancellationToken), [.. runs.Select(RunReport.Describe)]);
+        if (checkpoint is not null && job.Kind == CommandJob.Kind.Name && caller.Level < AccessLevel.Admin) checkpoint = $"\"{SecretText.Masked}\""; // Its program can store anything there.
+        return new JobDetail(info, caller.Show(view.Roles[name].Value), checkpoint, info.Present is null ? null : await ProgressAsync(view, name, cancellationToken), [.. runs.Select(RunReport.Describe)]);
     }
 
     /// <summary>The runs of a job that were due, and that are to come.</summary>
@@ -71,6 +76,16 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
             .Select(run => held is null || run.State == JobState.Skipped ? run : run with { Begins = null, State = JobState.Paused, Reason = $"the job is {held}" })
             .Select(run => new CalendarRun(run.Run, run.Due, run.Begins, run.State, run.Reason, Past: false, null));
         return new JobCalendar(name.Value, begin, end, [.. past.Concat(coming).OrderBy(run => run.Due)]);
+    }
+
+    /// <summary>Asks for a run now, if the caller's level is enough for what the job does.</summary>
+    /// <exception cref="HoldfastException">Codes <c>job.not-found</c>, <c>job.refused</c>, <c>access.denied</c>.</exception>
+    public Task<JobRunAnswer> RunAsync(RoleName name, Caller caller, CancellationToken cancellationToken)
+    {
+        var view = operations.Situation().View;
+        var hasRun = Describe(view, name).Last is not null;
+        RoleEffects.OfRunning(RoleMask.Of(view.Roles[name].Value), hasRun).RequireLevel(caller.Who, caller.Level);
+        return RunAsync(name, cancellationToken);
     }
 
     /// <summary>Asks for a run now.</summary>

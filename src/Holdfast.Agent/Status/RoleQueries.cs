@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
-using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Status;
@@ -15,7 +15,7 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
     public void Map(NodeRoutes routes)
     {
         routes.Map(RoleApi.List, _ => Roles());
-        routes.Map(RoleApi.Get, http => Detail(http.Role()));
+        routes.Map(RoleApi.Get, http => Detail(http.Role(), Caller.Of(http)));
         routes.Map(RoleApi.Explain, http => Explain(http.Role()));
         routes.Map(RoleApi.ListStandbys, http => Standbys(http.Role()));
     }
@@ -26,7 +26,7 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         return report.Roles(view, seen);
     }
 
-    private RoleDetail Detail(RoleName role)
+    private RoleDetail Detail(RoleName role, Caller caller)
     {
         var (view, seen) = operations.Situation();
         var summary = report.Role(view, seen, role);
@@ -40,7 +40,7 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
                 : null;
         return new RoleDetail(
             summary,
-            DeclarationWriter.Write(view.Roles[role].Value),
+            caller.Show(view.Roles[role].Value),
             placement?.History ?? [],
             measured?.TotalSeconds,
             view.Roles[role].Value.Deleting

@@ -54,6 +54,9 @@ public sealed record ClusterView
     /// <summary>Gets the alert rules, channels, mutes and encrypted channel secrets as they are stored, by key. They are needed while the store is down.</summary>
     public ImmutableDictionary<string, ImmutableArray<byte>> AlertSettings { get; init; } = ImmutableDictionary<string, ImmutableArray<byte>>.Empty;
 
+    /// <summary>Gets the encrypted secrets of environment variables as they are stored, by name. Health checks need them while the store is down.</summary>
+    public ImmutableDictionary<string, ImmutableArray<byte>> EnvironmentSecrets { get; init; } = ImmutableDictionary<string, ImmutableArray<byte>>.Empty;
+
     /// <summary>Gets the revision of each replicated database's credentials, by key. Members reload them when it changes.</summary>
     public ImmutableDictionary<string, long> DatabaseSecrets { get; init; } = ImmutableDictionary<string, long>.Empty;
 

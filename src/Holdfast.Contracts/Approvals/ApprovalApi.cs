@@ -1,4 +1,4 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Approvals;
 
@@ -20,16 +20,16 @@ public static class ApprovalApi
         };
 
     public static Contract<ApprovalDetail> Get =>
-        new(Group, "/approvals/{id}", "Returns an approval request with its request body.", Admin);
+        new(Group, "/approvals/{id}", "Returns an approval request with its request body.", Reveals);
 
     public static Contract<ApprovalAnswer, ApprovalDone> Approve =>
-        new(Group, "POST /approvals/{id}/approve", Admin, [], "Approves a request and executes it immediately.")
+        new(Group, "POST /approvals/{id}/approve", Executes, [], "Approves a request and executes it immediately.")
         {
             ReadOnlyFieldsOf = typeof(ApprovalInfo),
         };
 
     public static Contract<ApprovalRefusal, ApprovalDone> Reject =>
-        new(Group, "POST /approvals/{id}/refuse", Admin, [], "Rejects a request, or withdraws your own.")
+        new(Group, "POST /approvals/{id}/refuse", Configures, [], "Rejects a request, or withdraws your own.")
         {
             RestAlias = "/approvals/{id}/reject",
             ReadOnlyFieldsOf = typeof(ApprovalInfo),

@@ -1,3 +1,5 @@
+using Holdfast.Contracts.Settings;
+
 namespace Holdfast.Contracts.Approvals;
 
 /// <summary>An act that destroys something, and that a second person may have to agree to.</summary>
@@ -13,4 +15,6 @@ public sealed record DestructiveAct(string Name, string Sentence)
 
     /// <summary>Gets whether carrying it out twice leaves what once leaves. Another one is not repeated when nobody knows whether it was done.</summary>
     public bool Repeatable { get; init; } = true;
+
+    public bool NeedsApproval(SecondPersonSettings settings) => settings.IsOn && (GuardsItself || settings.Names(Name));
 }

@@ -57,6 +57,12 @@ public static class DestructiveActs
         Removes = true,
     };
 
+    /// <summary>Creates or changes a sync.</summary>
+    public static readonly DestructiveAct SyncDeclare = new(
+        "sync.declare",
+        "Create or change a sync, which can overwrite and delete files"
+    );
+
     /// <summary>Deletes a sync.</summary>
     public static readonly DestructiveAct SyncDelete = new("sync.delete", "Delete a sync") { Removes = true };
 

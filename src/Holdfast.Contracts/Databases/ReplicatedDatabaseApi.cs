@@ -1,7 +1,7 @@
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Databases;
 
@@ -19,7 +19,13 @@ public static class ReplicatedDatabaseApi
         new(Group, "/replicated-databases/{role}", "Returns a replicated database with its members.");
 
     public static Contract<DatabaseCreateRequest, DatabaseChange> Create =>
-        new(Group, "POST /replicated-databases", Admin, [], "Creates a replicated PostgreSQL database.")
+        new(
+            Group,
+            "POST /replicated-databases",
+            Executes | Overwrites,
+            [SnapshotRestore],
+            "Creates a replicated PostgreSQL database."
+        )
         {
             Query = [("dryRun", "Set to true to validate it and return its YAML without creating it.")],
         };
@@ -28,7 +34,7 @@ public static class ReplicatedDatabaseApi
         new(
             Group,
             "POST /replicated-databases/{role}/settings",
-            Admin,
+            Configures | Executes,
             [DeclarationChange],
             "Changes a replicated database's members or settings."
         )
@@ -41,17 +47,17 @@ public static class ReplicatedDatabaseApi
             Group,
             "/replicated-databases/{role}/credentials",
             "Returns the administrator's password and the CA certificate.",
-            Admin
+            Reveals
         );
 
     public static Contract<Done> Restart =>
-        new(Group, "POST /replicated-databases/{role}/restart", Operator, [], "Restarts the members one at a time.");
+        new(Group, "POST /replicated-databases/{role}/restart", Controls, [], "Restarts the members one at a time.");
 
     public static Contract<DatabaseRotateRequest, Done> Rotate =>
         new(
             Group,
             "POST /replicated-databases/{role}/rotation",
-            Admin,
+            Configures,
             [],
             "Rotates the replication password or the certificates, without an outage."
         );
@@ -60,7 +66,7 @@ public static class ReplicatedDatabaseApi
         new(
             Group,
             "POST /replicated-databases/{role}/upgrade",
-            Admin,
+            Executes | Overwrites,
             [DeclarationChange],
             "Begins an upgrade to a new major version, or its check. The database's status shows the outcome."
         );
@@ -69,7 +75,7 @@ public static class ReplicatedDatabaseApi
         new(
             Group,
             "POST /replicated-databases/{role}/upgrade/rollback",
-            Admin,
+            Deletes,
             [DatabasePromote],
             "Returns a stopped database to its state before the last major upgrade."
         );
@@ -78,7 +84,7 @@ public static class ReplicatedDatabaseApi
         new(
             Group,
             "POST /replicated-databases/{role}/members/{node}/reinit",
-            Admin,
+            Deletes,
             [DatabaseReinit],
             "Discards a standby's data and clones it again."
         );
@@ -94,7 +100,7 @@ public static class ReplicatedDatabaseApi
         new(
             Group,
             "POST /replicated-databases/{role}/members/{node}/promotion",
-            Admin,
+            Deletes,
             [DatabasePromote],
             "Forces the promotion of a member, although commits may be lost."
         );

@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Deployment;
 
@@ -10,10 +10,16 @@ public static class DeploymentApi
     private static readonly ApiGroup SocketOnly = new(ApiArea.Cluster, ApiServers.NodeSocket);
 
     public static Contract<HostKeyRequest, HostKey> ScanHostKey =>
-        new(Group, "POST /hosts/{host}/key", Admin, [], "Returns the SSH host key that a host presents, unverified.");
+        new(Group, "POST /hosts/{host}/key", Reveals, [], "Returns the SSH host key that a host presents, unverified.");
 
     public static Contract<DeployRequest, DeployPlan> Check =>
-        new(Group, "POST /hosts/{host}/check", Admin, [], "Checks over SSH whether a host can join. Changes nothing.")
+        new(
+            Group,
+            "POST /hosts/{host}/check",
+            Executes,
+            [],
+            "Checks over SSH whether a host can join. Changes nothing."
+        )
         {
             HidesBody = true,
         };
@@ -23,7 +29,7 @@ public static class DeploymentApi
         new(
             Group,
             "POST /hosts/{host}/deploy",
-            Admin,
+            Executes,
             [],
             "Installs Holdfast on a host over SSH and joins it. Rolls back on failure or when the client disconnects."
         )
@@ -33,8 +39,14 @@ public static class DeploymentApi
         };
 
     public static Contract<DeployCluster> GetCluster =>
-        new(SocketOnly, "/deploy/cluster", "Returns what a deployment needs to know about the cluster.", Admin);
+        new(SocketOnly, "/deploy/cluster", "Returns what a deployment needs to know about the cluster.", Reveals);
 
     public static Contract<Done> CancelJoin =>
-        new(SocketOnly, "DELETE /tokens/{id}", Admin, [], "Deletes a join token and evicts the node that used it.");
+        new(
+            SocketOnly,
+            "DELETE /tokens/{id}",
+            Configures,
+            [],
+            "Deletes a join token and evicts the node that used it."
+        );
 }

@@ -1,5 +1,5 @@
-using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Nodes;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.History;
 
@@ -24,7 +24,7 @@ public static class HistoryApi
         new(
             Group,
             "POST /history/move",
-            AccessLevel.Admin,
+            Configures,
             [],
             "Starts moving the history to a replicated database role, or back to SQLite."
         )
@@ -53,7 +53,7 @@ public static class HistoryApi
         new(Group, "/operations/{id}", "Returns a job run.") { RestAlias = "/job-runs/{id}" };
 
     public static Contract<Stream> GetScreenshot =>
-        new(Group, "/operations/{id}/screenshot", "Returns the screenshot of a boot verification.", AccessLevel.Admin)
+        new(Group, "/operations/{id}/screenshot", "Returns the screenshot of a boot verification.", Reveals)
         {
             RestAlias = "/job-runs/{id}/screenshot",
             ResponseMediaType = "image/png",

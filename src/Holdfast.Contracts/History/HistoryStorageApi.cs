@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.History;
 
@@ -9,19 +9,19 @@ public static class HistoryStorageApi
     private static readonly ApiGroup Group = new(ApiArea.Settings, ApiServers.NodeSocket);
 
     public static Contract<HistoryFile> GetFile =>
-        new(Group, "/management/history/files/{node}", "Describes a node's SQLite history.", Admin)
+        new(Group, "/management/history/files/{node}", "Describes a node's SQLite history.", Reveals)
         {
             IsAudited = false,
         };
 
     public static Contract<HistoryFileRange, Stream> ReadFile =>
-        new(Group, "POST /management/history/files/{node}/read", Admin, [], "Reads part of a node's SQLite history.")
+        new(Group, "POST /management/history/files/{node}/read", Reveals, [], "Reads part of a node's SQLite history.")
         {
             IsAudited = false,
         };
 
     public static Contract<HistoryLogin> GetLogin =>
-        new(Group, "/management/history/databases/{role}", "Returns the history login of a database role.", Admin)
+        new(Group, "/management/history/databases/{role}", "Returns the history login of a database role.", Reveals)
         {
             IsAudited = false,
         };
@@ -30,7 +30,7 @@ public static class HistoryStorageApi
         new(
             Group,
             "POST /management/history/databases/{role}/account",
-            Admin,
+            Configures,
             [],
             "Creates the history account and database in a database role, unless they exist."
         )

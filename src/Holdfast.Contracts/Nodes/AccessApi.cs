@@ -1,5 +1,5 @@
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -12,13 +12,13 @@ public static class AccessApi
         new(Group, "/access", "Lists access grants for local accounts and client certificates.");
 
     public static Contract<GrantRequest, Done> Grant =>
-        new(Group, "POST /access", Admin, [AccessAdmin], "Grants access to a local account or client certificate.")
+        new(Group, "POST /access", Configures, [AccessAdmin], "Grants access to a local account or client certificate.")
         {
             Areas = ApiArea.Unlimited(ApiArea.People),
         };
 
     public static Contract<Done> Revoke =>
-        new(Group, "DELETE /access/{subject}", Admin, [], "Revokes an access grant.");
+        new(Group, "DELETE /access/{subject}", Configures, [], "Revokes an access grant.");
 
     public static Contract<IReadOnlyList<AuditEntry>> ListAudit =>
         new(Group, "/audit", "Lists recent audit log entries from the cluster store.")

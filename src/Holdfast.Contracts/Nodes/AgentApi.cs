@@ -1,4 +1,4 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -14,19 +14,19 @@ public static class AgentApi
         };
 
     public static Contract<CreateClusterRequest, IAsyncEnumerable<ProgressLine>> CreateCluster =>
-        new(Group, "POST /cluster", Admin, [], "Creates a cluster with this machine as its first node.")
+        new(Group, "POST /cluster", Configures, [], "Creates a cluster with this machine as its first node.")
         {
             HidesBody = true,
         };
 
     public static Contract<JoinRequest, IAsyncEnumerable<ProgressLine>> Join =>
-        new(Group, "POST /join", Admin, [], "Joins this machine to a cluster.") { HidesBody = true };
+        new(Group, "POST /join", Configures, [], "Joins this machine to a cluster.") { HidesBody = true };
 
     public static Contract<IAsyncEnumerable<ProgressLine>> Recover =>
-        new(Group, "POST /recover", Admin, [], "Restores quorum without the lost voters.");
+        new(Group, "POST /recover", Configures, [], "Restores quorum without the lost voters.");
 
     public static Contract<MoveStoreRequest, IAsyncEnumerable<ProgressLine>> MoveStore =>
-        new(Group, "POST /move-store", Admin, [], "Moves a single-node cluster to a shared store.")
+        new(Group, "POST /move-store", Configures, [], "Moves a single-node cluster to a shared store.")
         {
             HidesBody = true,
         };

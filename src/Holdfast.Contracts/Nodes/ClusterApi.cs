@@ -1,5 +1,6 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using Holdfast.Contracts.Effects;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -16,19 +17,25 @@ public static class ClusterApi
         new(NodeOnly, "/watch", "Streams the cluster status whenever it changes.");
 
     public static Contract<Done> Stop =>
-        new(Group, "POST /cluster/stop", Operator, [], "Stops all roles and jobs except the management service.");
+        new(Group, "POST /cluster/stop", Controls, [], "Stops all roles and jobs except the management service.");
 
     public static Contract<Done> Start =>
-        new(Group, "POST /cluster/start", Operator, [], "Starts the roles and jobs of a stopped cluster.");
+        new(Group, "POST /cluster/start", Controls, [], "Starts the roles and jobs of a stopped cluster.");
 
     public static Contract<MaintenanceRequest, Done> StartMaintenance =>
-        new(Group, "POST /cluster/maintenance", Operator, [], "Starts maintenance mode for the cluster.");
+        new(Group, "POST /cluster/maintenance", Controls, [], "Starts maintenance mode for the cluster.");
 
     public static Contract<Done> EndMaintenance =>
-        new(Group, "DELETE /cluster/maintenance", Operator, [], "Ends maintenance mode for the cluster.");
+        new(Group, "DELETE /cluster/maintenance", Controls, [], "Ends maintenance mode for the cluster.");
 
     public static Contract<string, ApplyResponse> Apply =>
-        new(NodeOnly, "POST /apply", Admin, [], "Applies a configuration of roles, jobs and calendars atomically.")
+        new(
+            NodeOnly,
+            "POST /apply",
+            Executes | Overwrites | Deletes,
+            [DeclarationChange, RetentionLower, SyncDeclare, .. RoleEffects.JobActs],
+            "Applies a configuration of roles, jobs and calendars atomically."
+        )
         {
             Query = [("dryRun", "Set to true to preview the changes without applying them.")],
         };
@@ -52,7 +59,7 @@ public static class ClusterApi
     public static Contract<DoctorReport> Doctor => new(Group, "/doctor", "Runs diagnostics on every node.");
 
     public static Contract<TokenRequest, TokenResponse> CreateJoinToken =>
-        new(Group, "POST /tokens", Admin, [], "Creates a join token for a new node.")
+        new(Group, "POST /tokens", Configures | Reveals, [], "Creates a join token for a new node.")
         {
             RestPath = "/tokens/join",
             Areas = ApiArea.Unlimited(ApiArea.People),
@@ -60,13 +67,13 @@ public static class ClusterApi
 
     // The backup holds every record, including sealed secrets and password hashes.
     public static Contract<Stream> Backup =>
-        new(Group, "/backup", "Downloads a backup of the cluster configuration.", Admin);
+        new(Group, "/backup", "Downloads a backup of the cluster configuration.", Reveals);
 
     public static Contract<RestoreRequest, RestoreResponse> Restore =>
         new(
             Group,
             "POST /restore",
-            Admin,
+            Executes | Overwrites,
             [ClusterRestore],
             "Restores the cluster configuration from a backup. Supports a dry run."
         )

@@ -1,4 +1,5 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -8,14 +9,14 @@ public static class DocumentApi
     private static readonly ApiGroup Group = new(ApiArea.Settings, ApiServers.NodeSocket);
 
     public static Contract<IReadOnlyList<DocumentInfo>> List =>
-        new(Group, "/management/documents", "Lists the documents.", Admin) { IsAudited = false };
+        new(Group, "/management/documents", "Lists the documents.", Reveals) { IsAudited = false };
 
     public static Contract<DocumentPut, DocumentRevision> Put =>
         new(
             Group,
             "PUT /management/documents/{name}",
-            Admin,
-            [],
+            Overwrites,
+            [SecondPersonLoosen],
             "Writes or deletes a document, if its revision and the service's epoch are current."
         )
         {
@@ -23,10 +24,10 @@ public static class DocumentApi
         };
 
     public static Contract<ManagementSecret> GetSecret =>
-        new(Group, "/management/secrets/{name}", "Decrypts a secret of the service.", Admin) { IsAudited = false };
+        new(Group, "/management/secrets/{name}", "Decrypts a secret of the service.", Reveals) { IsAudited = false };
 
     public static Contract<ManagementSecret, Done> PutSecret =>
-        new(Group, "PUT /management/secrets/{name}", Admin, [], "Encrypts and saves a secret, or deletes it.")
+        new(Group, "PUT /management/secrets/{name}", Configures, [], "Encrypts and saves a secret, or deletes it.")
         {
             IsAudited = false,
             HidesBody = true,

@@ -1,4 +1,5 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using Holdfast.Contracts.Effects;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -18,28 +19,29 @@ public static class JobApi
             Query = [("from", "Start time. Default: one day ago."), ("to", "End time. Default: one week from now.")],
         };
 
-    public static Contract<JobRunAnswer> Run => new(Group, "POST /jobs/{job}/run", Operator, [], "Runs a job now.");
+    public static Contract<JobRunAnswer> Run =>
+        new(Group, "POST /jobs/{job}/run", Controls, [.. RoleEffects.JobActs], "Runs a job now.");
 
     public static Contract<JobPauseRequest, Done> Pause =>
-        new(Group, "POST /jobs/{job}/pause", Operator, [], "Pauses a job.");
+        new(Group, "POST /jobs/{job}/pause", Controls, [], "Pauses a job.");
 
-    public static Contract<Done> Resume => new(Group, "POST /jobs/{job}/resume", Operator, [], "Resumes a job.");
+    public static Contract<Done> Resume => new(Group, "POST /jobs/{job}/resume", Controls, [], "Resumes a job.");
 
     public static Contract<Done> Cancel =>
-        new(Group, "POST /jobs/{job}/cancel", Operator, [], "Cancels the current run of a job.");
+        new(Group, "POST /jobs/{job}/cancel", Controls, [], "Cancels the current run of a job.");
 
     public static Contract<IReadOnlyList<SchedulerInfo>> ListSchedulers =>
         new(Group, "/schedulers", "Lists each node's scheduler and its jobs.");
 
     public static Contract<Done> StartScheduler =>
-        new(Group, "POST /schedulers/{node}/start", Operator, [], "Starts a node's scheduler.");
+        new(Group, "POST /schedulers/{node}/start", Controls, [], "Starts a node's scheduler.");
 
     public static Contract<SchedulerStopRequest, Done> StopScheduler =>
-        new(Group, "POST /schedulers/{node}/stop", Operator, [], "Stops a node's scheduler.");
+        new(Group, "POST /schedulers/{node}/stop", Controls, [], "Stops a node's scheduler.");
 
     public static Contract<IReadOnlyList<CalendarInfo>> ListCalendars =>
         new(Group, "/calendars", "Lists calendars and the jobs that use them.");
 
     public static Contract<Done> DeleteCalendar =>
-        new(Group, "DELETE /calendars/{calendar}", Admin, [], "Deletes an unused calendar.");
+        new(Group, "DELETE /calendars/{calendar}", Configures, [], "Deletes an unused calendar.");
 }

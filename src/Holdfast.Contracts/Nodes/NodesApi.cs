@@ -1,6 +1,6 @@
 using Holdfast.Cluster.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -12,37 +12,37 @@ public static class NodesApi
     public static Contract<IReadOnlyList<NodeStatus>> List => new(Group, "/nodes", "Lists nodes.");
 
     public static Contract<Done> Pause =>
-        new(Group, "POST /nodes/{node}/pause", Operator, [], "Pauses a node so that it receives no new roles.");
+        new(Group, "POST /nodes/{node}/pause", Controls, [], "Pauses a node so that it receives no new roles.");
 
     public static Contract<Done> Resume =>
-        new(Group, "POST /nodes/{node}/resume", Operator, [], "Resumes a node so that it can receive roles.");
+        new(Group, "POST /nodes/{node}/resume", Controls, [], "Resumes a node so that it can receive roles.");
 
     public static Contract<Done> Drain =>
-        new(Group, "POST /nodes/{node}/drain", Operator, [], "Drains a node by moving all its roles to other nodes.");
+        new(Group, "POST /nodes/{node}/drain", Controls, [], "Drains a node by moving all its roles to other nodes.");
 
     public static Contract<Done> Evict =>
-        new(Group, "POST /nodes/{node}/evict", Admin, [NodeEvict], "Evicts a node from the cluster.");
+        new(Group, "POST /nodes/{node}/evict", Deletes, [NodeEvict], "Evicts a node from the cluster.");
 
     public static Contract<Done> Revoke =>
-        new(Group, "POST /nodes/{node}/revoke", Admin, [NodeRevoke], "Evicts a node and rotates the cluster key.");
+        new(Group, "POST /nodes/{node}/revoke", Deletes, [NodeRevoke], "Evicts a node and rotates the cluster key.");
 
     public static Contract<Done> ConfirmDown =>
         new(
             Group,
             "POST /nodes/{node}/confirm-down",
-            Admin,
+            Overwrites,
             [NodeConfirmDown],
             "Confirms manual fencing of a node so that its roles can fail over."
         );
 
     public static Contract<Done> RenewCertificate =>
-        new(Group, "POST /nodes/{node}/renew-certificate", Admin, [], "Renews a node's certificate.");
+        new(Group, "POST /nodes/{node}/renew-certificate", Configures, [], "Renews a node's certificate.");
 
     public static Contract<NodeTestAnswer> Test =>
         new(
             Group,
             "POST /nodes/{node}/test",
-            Operator,
+            Inspects,
             [],
             "Tests the connection to a node: latency, clock offset, version and certificates."
         )
@@ -58,7 +58,7 @@ public static class NodesApi
         new(
             Group,
             "PUT /nodes/{node}/settings",
-            Admin,
+            Configures | Executes,
             [],
             "Replaces a node's settings. Omitted settings are reset to their defaults."
         );

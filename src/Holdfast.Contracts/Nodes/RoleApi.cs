@@ -1,5 +1,6 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using Holdfast.Contracts.Effects;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -13,7 +14,8 @@ public static class RoleApi
     public static Contract<RoleDetail> Get =>
         new(Group, "/roles/{role}", "Returns a role with its configuration and recent placement decisions.");
 
-    public static Contract<Done> Delete => new(Group, "DELETE /roles/{role}", Admin, [RoleDelete], "Deletes a role.");
+    public static Contract<Done> Delete =>
+        new(Group, "DELETE /roles/{role}", Deletes, [RoleDelete, SyncDelete], "Deletes a role.");
 
     public static Contract<RoleExplain> Explain =>
         new(Group, "/roles/{role}/explain", "Explains the placement of a role.");
@@ -22,29 +24,29 @@ public static class RoleApi
         new(Group, "/roles/{role}/standby", "Lists a role's standby nodes with estimated failover times.");
 
     public static Contract<MoveRequest, Done> Move =>
-        new(Group, "POST /roles/{role}/move", Operator, [], "Moves a role to another node.");
+        new(Group, "POST /roles/{role}/move", Controls, [], "Moves a role to another node.");
 
-    public static Contract<Done> Start => new(Group, "POST /roles/{role}/start", Operator, [], "Starts a role.");
+    public static Contract<Done> Start => new(Group, "POST /roles/{role}/start", Controls, [], "Starts a role.");
 
-    public static Contract<Done> Stop => new(Group, "POST /roles/{role}/stop", Operator, [], "Stops a role.");
+    public static Contract<Done> Stop => new(Group, "POST /roles/{role}/stop", Controls, [], "Stops a role.");
 
     public static Contract<Done> Failback =>
-        new(Group, "POST /roles/{role}/failback", Operator, [], "Fails a role back to its preferred owner.");
+        new(Group, "POST /roles/{role}/failback", Controls, [], "Fails a role back to its preferred owner.");
 
     public static Contract<Done> Stay =>
-        new(Group, "POST /roles/{role}/stay", Operator, [], "Declines failback and keeps a role on its current owner.");
+        new(Group, "POST /roles/{role}/stay", Controls, [], "Declines failback and keeps a role on its current owner.");
 
     public static Contract<MaintenanceRequest, Done> StartMaintenance =>
-        new(Group, "POST /roles/{role}/maintenance", Operator, [], "Starts maintenance mode for a role.");
+        new(Group, "POST /roles/{role}/maintenance", Controls, [], "Starts maintenance mode for a role.");
 
     public static Contract<Done> EndMaintenance =>
-        new(Group, "DELETE /roles/{role}/maintenance", Operator, [], "Ends maintenance mode for a role.");
+        new(Group, "DELETE /roles/{role}/maintenance", Controls, [], "Ends maintenance mode for a role.");
 
     public static Contract<RehearsalAnswer> Rehearse =>
         new(
             Group,
             "POST /roles/{role}/rehearse",
-            Operator,
+            Controls,
             [],
             "Rehearses a failover by starting a role in isolation on a standby node."
         )
@@ -60,23 +62,29 @@ public static class RoleApi
         };
 
     public static Contract<string, Done> AddResource =>
-        new(Group, "POST /roles/{role}/resources", Admin, [], "Adds a resource, defined in YAML, to a role.");
+        new(
+            Group,
+            "POST /roles/{role}/resources",
+            Executes | Overwrites,
+            [DeclarationChange, .. RoleEffects.JobActs],
+            "Adds a resource, defined in YAML, to a role."
+        );
 
     public static Contract<Done> OnlineResource =>
-        new(Group, "POST /roles/{role}/resources/{resource}/online", Operator, [], "Brings a resource online.");
+        new(Group, "POST /roles/{role}/resources/{resource}/online", Controls, [], "Brings a resource online.");
 
     public static Contract<Done> OfflineResource =>
-        new(Group, "POST /roles/{role}/resources/{resource}/offline", Operator, [], "Takes a resource offline.");
+        new(Group, "POST /roles/{role}/resources/{resource}/offline", Controls, [], "Takes a resource offline.");
 
     public static Contract<Done> RestartResource =>
-        new(Group, "POST /roles/{role}/resources/{resource}/restart", Operator, [], "Restarts a resource.");
+        new(Group, "POST /roles/{role}/resources/{resource}/restart", Controls, [], "Restarts a resource.");
 
     public static Contract<Done> UseNetworkName =>
         new(
             Group,
             "POST /roles/{role}/resources/{resource}/use-network-name",
-            Admin,
-            [],
+            Configures,
+            [DeclarationChange],
             "Sets a resource's host name to the role's network name."
         );
 

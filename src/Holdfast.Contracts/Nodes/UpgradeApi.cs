@@ -1,4 +1,4 @@
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -11,7 +11,7 @@ public static class UpgradeApi
         new(Group, "/upgrade", "Returns each node's version and the next upgrade step.");
 
     public static Contract<IAsyncEnumerable<ProgressLine>> Run =>
-        new(Group, "POST /upgrade", Admin, [], "Performs a rolling upgrade to the installed version.")
+        new(Group, "POST /upgrade", Executes, [], "Performs a rolling upgrade to the installed version.")
         {
             Query =
             [
@@ -27,11 +27,11 @@ public static class UpgradeApi
         new(
             Group,
             "POST /authority/replace",
-            Admin,
+            Configures,
             [],
             "Starts or resumes replacing the certificate authority, without downtime."
         );
 
     public static Contract<IAsyncEnumerable<ProgressLine>> SetProfile =>
-        new(Group, "POST /profile/{profile}", Admin, [], "Changes the timing profile without downtime.");
+        new(Group, "POST /profile/{profile}", Configures, [], "Changes the timing profile without downtime.");
 }

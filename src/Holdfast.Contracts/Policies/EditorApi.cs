@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Policies;
 
@@ -12,7 +12,7 @@ public static class EditorApi
         new(Group, "/inventory", "Lists the volumes and replicated databases that a policy can protect.");
 
     public static Contract<DirectoryListing> ListDirectories =>
-        new(Group, "/machines/{name}/directories", "Lists up to 1,000 subdirectories on a machine.", Admin)
+        new(Group, "/machines/{name}/directories", "Lists up to 1,000 subdirectories on a machine.", Reveals)
         {
             Query =
             [
@@ -22,7 +22,7 @@ public static class EditorApi
         };
 
     public static Contract<IReadOnlyList<RunningDatabase>> ListDatabaseServers =>
-        new(Group, "/machines/{name}/database-servers", "Lists the database servers that run on a machine.", Admin);
+        new(Group, "/machines/{name}/database-servers", "Lists the database servers that run on a machine.", Reveals);
 
     public static Contract<ScheduleRuns> GetScheduleRuns =>
         new(Group, "/schedule-runs", "Returns the next times at which a schedule is due.")
@@ -31,8 +31,8 @@ public static class EditorApi
         };
 
     public static Contract<Policy, PolicyYaml> FormatPolicy =>
-        new(Group, "POST /policy-yaml/format", Operator, [], "Converts a policy to the configuration file format.");
+        new(Group, "POST /policy-yaml/format", Inspects, [], "Converts a policy to the configuration file format.");
 
     public static Contract<string, Policy> ParsePolicy =>
-        new(Group, "POST /policy-yaml/parse", Operator, [], "Reads one policy in the configuration file format.");
+        new(Group, "POST /policy-yaml/parse", Inspects, [], "Reads one policy in the configuration file format.");
 }

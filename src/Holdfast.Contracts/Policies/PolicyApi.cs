@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Effects;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Policies;
 
@@ -21,8 +22,8 @@ public static class PolicyApi
         new(
             Group,
             "PUT /policies/{name}",
-            Admin,
-            [RetentionLower],
+            Executes | Deletes,
+            [RetentionLower, DeclarationChange],
             "Creates or replaces a policy and updates its jobs."
         );
 
@@ -30,7 +31,7 @@ public static class PolicyApi
         new(
             Group,
             "DELETE /policies/{name}",
-            Admin,
+            Deletes,
             [PolicyDelete],
             "Deletes a policy and its jobs. Snapshots are kept."
         );
@@ -39,7 +40,7 @@ public static class PolicyApi
         new(
             Group,
             "POST /policies/{name}/preview",
-            Operator,
+            Inspects,
             [],
             "Validates a policy and previews the changes to its jobs."
         );
@@ -48,8 +49,8 @@ public static class PolicyApi
         new(
             Group,
             "POST /apply",
-            Admin,
-            [DeclarationChange, RetentionLower],
+            Executes | Overwrites | Deletes,
+            [DeclarationChange, RetentionLower, SyncDeclare, .. RoleEffects.JobActs],
             "Applies a configuration of roles, jobs, calendars and policies atomically."
         )
         {

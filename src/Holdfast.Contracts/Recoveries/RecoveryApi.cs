@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Recoveries;
 
@@ -23,7 +23,7 @@ public static class RecoveryApi
         new(
             Group,
             "POST /recoveries",
-            Admin,
+            Overwrites | Reveals,
             [SnapshotRestore],
             "Starts a mount, instant restore, iSCSI target or virtual machine in a new role."
         )
@@ -33,19 +33,25 @@ public static class RecoveryApi
         };
 
     public static Contract<ExportRequest, ExportStarted> Export =>
-        new(Group, "POST /exports", Admin, [SnapshotRestore], "Exports a volume image to a new disk file on a node.")
+        new(
+            Group,
+            "POST /exports",
+            Overwrites | Reveals,
+            [SnapshotRestore],
+            "Exports a volume image to a new disk file on a node."
+        )
         {
             Servers = ApiServers.Rest,
         };
 
     public static Contract<Done> Stop =>
-        new(Group, "POST /recoveries/{recovery}/stop", Operator, [], "Stops a recovery and keeps its changes.")
+        new(Group, "POST /recoveries/{recovery}/stop", Controls, [], "Stops a recovery and keeps its changes.")
         {
             Areas = ChangesRoles,
         };
 
     public static Contract<Done> Resume =>
-        new(Group, "POST /recoveries/{recovery}/resume", Operator, [], "Starts a stopped recovery of a role again.")
+        new(Group, "POST /recoveries/{recovery}/resume", Controls, [], "Starts a stopped recovery of a role again.")
         {
             Areas = ChangesRoles,
         };
@@ -54,7 +60,7 @@ public static class RecoveryApi
         new(
             Group,
             "POST /recoveries/{recovery}/discard",
-            Admin,
+            Deletes,
             [RecoveryDiscard, RoleDelete],
             "Stops a recovery and deletes its changes, its pin and its resource or role."
         )
@@ -64,14 +70,14 @@ public static class RecoveryApi
 
     // An audit record for each frame or keystroke would displace all others. The agent records an event per user.
     public static Contract<Stream> Screen =>
-        new(Group, "/recoveries/{recovery}/screen", "Returns the screen of a virtual machine.", Admin)
+        new(Group, "/recoveries/{recovery}/screen", "Returns the screen of a virtual machine.", Reveals)
         {
             ResponseMediaType = "image/png",
             IsAudited = false,
         };
 
     public static Contract<SendKeysRequest, Done> SendKeys =>
-        new(Group, "POST /recoveries/{recovery}/keys", Admin, [], "Types text or keys into a virtual machine.")
+        new(Group, "POST /recoveries/{recovery}/keys", Executes, [], "Types text or keys into a virtual machine.")
         {
             IsAudited = false,
             HidesBody = true,
@@ -81,7 +87,7 @@ public static class RecoveryApi
         new(
             Group,
             "POST /recoveries/{recovery}/backup",
-            Admin,
+            Configures,
             [],
             "Starts a backup of a disk with its changes. The recovery's field backup has the result."
         );
@@ -90,7 +96,7 @@ public static class RecoveryApi
         new(
             Group,
             "POST /recoveries/{recovery}/mirror",
-            Admin,
+            Overwrites,
             [SnapshotRestore],
             "Starts to mirror a disk to a device or file while it is in use."
         );
@@ -99,7 +105,7 @@ public static class RecoveryApi
         new(
             Group,
             "POST /recoveries/{recovery}/mirror/finish",
-            Admin,
+            Configures,
             [],
             "Switches a disk to its mirror, or cancels the mirror."
         );

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Syncs;
 
@@ -24,39 +24,45 @@ public static class SyncApi
         new(
             Group,
             "DELETE /syncs/{sync}",
-            Admin,
+            Deletes,
             [SyncDelete, RoleDelete],
             "Deletes a sync. Its files and versions stay."
         );
 
     public static Contract<Done> Run =>
-        new(Group, "POST /syncs/{sync}/run", Operator, [], "Runs a sync now. A monitor rescans its endpoints.");
+        new(Group, "POST /syncs/{sync}/run", Controls, [], "Runs a sync now. A monitor rescans its endpoints.");
 
     public static Contract<JobPauseRequest, Done> Pause =>
-        new(Group, "POST /syncs/{sync}/pause", Operator, [], "Pauses a sync.");
+        new(Group, "POST /syncs/{sync}/pause", Controls, [], "Pauses a sync.");
 
-    public static Contract<Done> Resume => new(Group, "POST /syncs/{sync}/resume", Operator, [], "Resumes a sync.");
+    public static Contract<Done> Resume => new(Group, "POST /syncs/{sync}/resume", Controls, [], "Resumes a sync.");
 
     public static Contract<SyncDecisionRequest, Done> Confirm =>
-        new(Group, "POST /syncs/{sync}/confirm", Admin, [SyncConfirm], "Applies the changes that the brake holds.");
+        new(
+            Group,
+            "POST /syncs/{sync}/confirm",
+            Overwrites | Deletes,
+            [SyncConfirm],
+            "Applies the changes that the brake holds."
+        );
 
     public static Contract<SyncDecisionRequest, Done> Reject =>
-        new(Group, "POST /syncs/{sync}/reject", Admin, [], "Rejects the changes that the brake holds.");
+        new(Group, "POST /syncs/{sync}/reject", Configures, [], "Rejects the changes that the brake holds.");
 
     public static Contract<SyncTestResult> Test =>
-        new(Group, "POST /syncs/{sync}/test", Operator, [], "Tests each endpoint's connection and permissions.");
+        new(Group, "POST /syncs/{sync}/test", Inspects, [], "Tests each endpoint's connection and permissions.");
 
     public static Contract<SyncPreview> Preview =>
-        new(Group, "POST /syncs/{sync}/preview", Operator, [], "Lists what a sync would change now.");
+        new(Group, "POST /syncs/{sync}/preview", Inspects, [], "Lists what a sync would change now.");
 
     public static Contract<string, SyncTestResult> TestDeclaration =>
-        new(Group, "POST /sync-tests", Admin, [], "Tests the endpoints of an unsaved kind: Sync document.")
+        new(Group, "POST /sync-tests", Reveals, [], "Tests the endpoints of an unsaved kind: Sync document.")
         {
             Areas = AreasOfApply,
         };
 
     public static Contract<string, SyncPreview> PreviewDeclaration =>
-        new(Group, "POST /sync-previews", Admin, [], "Lists what an unsaved kind: Sync document would change.")
+        new(Group, "POST /sync-previews", Reveals, [], "Lists what an unsaved kind: Sync document would change.")
         {
             Areas = AreasOfApply,
         };
@@ -71,7 +77,7 @@ public static class SyncApi
         };
 
     public static Contract<SyncUnlockRequest, Done> Unlock =>
-        new(Group, "POST /syncs/{sync}/unlock", Operator, [], "Breaks the lock on a file.");
+        new(Group, "POST /syncs/{sync}/unlock", Controls, [], "Breaks the lock on a file.");
 
     public static Contract<SyncVersionList> ListVersions =>
         new(Group, "/syncs/{sync}/versions", "Lists the kept versions at one endpoint, newest first.")
@@ -86,5 +92,5 @@ public static class SyncApi
         };
 
     public static Contract<SyncUndoRequest, SyncUndoResult> Undo =>
-        new(Group, "POST /syncs/{sync}/undo", Admin, [SyncUndo], "Restores kept versions at one endpoint.");
+        new(Group, "POST /syncs/{sync}/undo", Overwrites, [SyncUndo], "Restores kept versions at one endpoint.");
 }

@@ -1,7 +1,7 @@
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Recoveries;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Vaults;
 
@@ -36,13 +36,13 @@ public static class SnapshotApi
         };
 
     public static Contract<IReadOnlyList<SnapshotFile>> ListFiles =>
-        new(Group, "/snapshots/{id}/files", "Lists a directory of a snapshot.", Operator)
+        new(Group, "/snapshots/{id}/files", "Lists a directory of a snapshot.", Inspects)
         {
             Query = [InVault, ("path", "Directory to list. Default: /."), .. InImage],
         };
 
     public static Contract<SnapshotKindInfo> GetKind =>
-        new(Group, "/snapshots/{id}/kind", "Tells whether a snapshot holds files, an image or a database.", Operator)
+        new(Group, "/snapshots/{id}/kind", "Tells whether a snapshot holds files, an image or a database.", Inspects)
         {
             Query = [InVault],
             IsAudited = false,
@@ -54,7 +54,7 @@ public static class SnapshotApi
             Group,
             "/snapshots/{id}/content",
             "Downloads a file from a snapshot, or a directory as a tar archive.",
-            Admin
+            Reveals
         )
         {
             Query =
@@ -66,19 +66,19 @@ public static class SnapshotApi
         };
 
     public static Contract<IReadOnlyList<DifferentFile>> Compare =>
-        new(Group, "/snapshots/{id}/differences", "Lists the differences between two snapshots.", Operator)
+        new(Group, "/snapshots/{id}/differences", "Lists the differences between two snapshots.", Inspects)
         {
             Query = [InVault, ("from", "Snapshot to compare with.")],
         };
 
     public static Contract<IReadOnlyList<DatabaseInVault>> ListDatabases =>
-        new(Group, "/databases", "Lists the databases in a vault and their base backups.", Operator)
+        new(Group, "/databases", "Lists the databases in a vault and their base backups.", Inspects)
         {
             Query = [InVault],
         };
 
     public static Contract<TagsAsked, SnapshotDone> ChangeTags =>
-        new(Group, "POST /snapshots/{id}/tags", Admin, [], "Changes the tags of a snapshot. This changes its ID.")
+        new(Group, "POST /snapshots/{id}/tags", Configures, [], "Changes the tags of a snapshot. This changes its ID.")
         {
             Query = [InVault],
         };
@@ -87,7 +87,7 @@ public static class SnapshotApi
         new(
             Group,
             "POST /snapshots/{id}/hold",
-            Admin,
+            Configures,
             [],
             "Places a legal hold on a snapshot so that it cannot be forgotten."
         )
@@ -96,13 +96,13 @@ public static class SnapshotApi
         };
 
     public static Contract<SnapshotDone> Release =>
-        new(Group, "DELETE /snapshots/{id}/hold", Admin, [HoldRelease], "Releases the legal hold on a snapshot.")
+        new(Group, "DELETE /snapshots/{id}/hold", Deletes, [HoldRelease], "Releases the legal hold on a snapshot.")
         {
             Query = [InVault],
         };
 
     public static Contract<SnapshotDone> Forget =>
-        new(Group, "DELETE /snapshots/{id}", Admin, [SnapshotForget], "Forgets a snapshot.")
+        new(Group, "DELETE /snapshots/{id}", Deletes, [SnapshotForget], "Forgets a snapshot.")
         {
             Query =
             [
@@ -118,7 +118,7 @@ public static class SnapshotApi
         new(
             Group,
             "POST /snapshots/{id}/bring-back",
-            Admin,
+            Configures,
             [],
             "Undeletes a forgotten snapshot within its grace period."
         )
@@ -132,7 +132,7 @@ public static class SnapshotApi
         new(
             Group,
             "POST /restores",
-            Admin,
+            Overwrites | Reveals,
             [SnapshotRestore],
             "Restores files or a database to a node. Supports a dry run."
         );

@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Vaults;
 
@@ -12,55 +12,61 @@ public static class VaultApi
     public static Contract<IReadOnlyList<VaultInfo>> List => new(Group, "/vaults", "Lists registered vaults.");
 
     public static Contract<VaultPut, Done> Put =>
-        new(Group, "PUT /vaults/{name}", Admin, [], "Creates or registers a vault, or updates its settings.")
+        new(Group, "PUT /vaults/{name}", Configures, [], "Creates or registers a vault, or updates its settings.")
         {
             ReadOnlyFieldsOf = typeof(VaultInfo),
         };
 
     public static Contract<Done> Delete =>
-        new(Group, "DELETE /vaults/{name}", Admin, [VaultDelete], "Unregisters a vault. Its data is kept.");
+        new(Group, "DELETE /vaults/{name}", Deletes, [VaultDelete], "Unregisters a vault. Its data is kept.");
 
     public static Contract<VaultAccessInfo> GetAccess =>
-        new(Group, "POST /vaults/{name}/access", Admin, [], "Returns a vault's password and credentials. Audited.");
+        new(Group, "POST /vaults/{name}/access", Reveals, [], "Returns a vault's password and credentials. Audited.");
 
     public static Contract<RecoverySheet> ShowSheet =>
-        new(Group, "POST /vaults/{name}/sheet", Admin, [], "Returns a vault's recovery sheet. Audited.");
+        new(Group, "POST /vaults/{name}/sheet", Reveals, [], "Returns a vault's recovery sheet. Audited.");
 
     public static Contract<SheetConfirmation, Done> ConfirmSheet =>
-        new(Group, "POST /vaults/{name}/sheet/confirm", Admin, [], "Confirms that the recovery sheet was saved.");
+        new(Group, "POST /vaults/{name}/sheet/confirm", Configures, [], "Confirms that the recovery sheet was saved.");
 
     public static Contract<Done> Test =>
-        new(Group, "POST /vaults/{name}/test", Admin, [], "Tests a vault by opening it and listing its snapshots.");
+        new(
+            Group,
+            "POST /vaults/{name}/test",
+            Configures,
+            [],
+            "Tests a vault by opening it and listing its snapshots."
+        );
 
     public static Contract<Done> RefreshCatalog =>
-        new(Group, "POST /vaults/{name}/catalogue", Admin, [], "Refreshes the snapshot catalog of a vault.");
+        new(Group, "POST /vaults/{name}/catalogue", Configures, [], "Refreshes the snapshot catalog of a vault.");
 
     public static Contract<IReadOnlyList<FoundFile>> FindFiles =>
-        new(Group, "/vaults/{name}/files", "Finds files in all snapshots of a vault.", Operator)
+        new(Group, "/vaults/{name}/files", "Finds files in all snapshots of a vault.", Inspects)
         {
             Query = [("pattern", "File name pattern with * and ?. A pattern with a slash matches the full path.")],
         };
 
     public static Contract<VaultFigures> GetStatistics =>
-        new(Group, "/vaults/{name}/statistics", "Returns the restore size and stored size of a vault.", Operator);
+        new(Group, "/vaults/{name}/statistics", "Returns the restore size and stored size of a vault.", Inspects);
 
     public static Contract<CreateAsked, Done> Create =>
         new(
             Group,
             "POST /vaults/{name}/create",
-            Admin,
+            Configures,
             [],
             "Initializes a registered vault. An existing vault is not modified."
         );
 
     public static Contract<IReadOnlyList<VaultKey>> ListKeys =>
-        new(Group, "/vaults/{name}/keys", "Lists the keys of a vault.", Operator);
+        new(Group, "/vaults/{name}/keys", "Lists the keys of a vault.", Inspects);
 
     public static Contract<KeyAsked, Done> AddKey =>
         new(
             Group,
             "POST /vaults/{name}/keys",
-            Admin,
+            Configures,
             [],
             "Adds a key to a vault and optionally switches the cluster to it."
         );
@@ -69,7 +75,7 @@ public static class VaultApi
         new(
             Group,
             "DELETE /vaults/{name}/keys/{key}",
-            Admin,
+            Deletes,
             [KeyRemove],
             "Removes a key from a vault. The key in use cannot be removed."
         );
@@ -78,7 +84,7 @@ public static class VaultApi
         new(
             Group,
             "POST /vaults/{name}/unlock",
-            Admin,
+            Deletes,
             [VaultUnlock],
             "Removes stale locks, or all locks, from a vault."
         );
@@ -87,7 +93,7 @@ public static class VaultApi
         new(
             Group,
             "POST /vaults/{name}/check",
-            Admin,
+            Configures,
             [],
             "Checks the integrity of a vault and optionally reads its data."
         );
@@ -96,7 +102,7 @@ public static class VaultApi
         new(
             Group,
             "POST /vaults/{name}/prune",
-            Admin,
+            Deletes,
             [VaultPrune],
             "Prunes unreferenced data from a vault. Supports a dry run."
         );
@@ -105,19 +111,25 @@ public static class VaultApi
         new(
             Group,
             "POST /vaults/{name}/forget",
-            Admin,
-            [SnapshotForget],
+            Deletes,
+            [SnapshotForget, VaultPrune],
             "Applies retention rules to a vault and prunes it. Supports a dry run."
         );
 
     public static Contract<CopyAsked, VaultWorkAnswer> Copy =>
-        new(Group, "POST /vaults/{name}/copy", Admin, [], "Copies snapshots into a vault from another one.");
+        new(
+            Group,
+            "POST /vaults/{name}/copy",
+            Configures | Reveals,
+            [],
+            "Copies snapshots into a vault from another one."
+        );
 
     public static Contract<SeedAsked, VaultWorkAnswer> Seed =>
         new(
             Group,
             "POST /vaults/{name}/seed",
-            Admin,
+            Configures | Reveals,
             [],
             "Seeds a vault with a complete backup set from another vault. Supports a dry run."
         );
@@ -126,7 +138,7 @@ public static class VaultApi
         new(
             Group,
             "POST /vaults/{name}/repair",
-            Admin,
+            Deletes,
             [VaultRepair],
             "Repairs the index, packs or snapshots of a vault. Supports a dry run."
         );

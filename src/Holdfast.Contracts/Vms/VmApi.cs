@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Vms;
 
@@ -15,7 +15,7 @@ public static class VmApi
         new(Group, "/roles/{role}/vm", "Returns the state, disks and addresses of a role's running virtual machine.");
 
     public static Contract<VmResizeRequest, Done> Resize =>
-        new(Group, "POST /roles/{role}/vm/resize", Admin, [], "Grows a disk of a role's running virtual machine.");
+        new(Group, "POST /roles/{role}/vm/resize", Configures, [], "Grows a disk of a role's running virtual machine.");
 
     public static Contract<Stream> Serial =>
         Console("/roles/{role}/vm/serial", "Opens a WebSocket to the serial port of a role's virtual machine.");
@@ -25,5 +25,5 @@ public static class VmApi
 
     // What follows the handshake is not a body, so the audit must not read it.
     private static Contract<Stream> Console(string path, string summary) =>
-        new(Group, path, summary, Admin) { IsWebSocket = true, HidesBody = true };
+        new(Group, path, summary, Reveals | Executes) { IsWebSocket = true, HidesBody = true };
 }

@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Volumes;
 
@@ -17,7 +17,7 @@ public static class ClusterVolumeApi
         new(Group, "/shared-volumes/{role}", "Returns a cluster shared volume with its mounts.");
 
     public static Contract<VolumeCreateRequest, VolumeCreation> Create =>
-        new(Group, "POST /shared-volumes", Admin, [], "Creates a cluster shared volume from an ext4 or XFS disk.")
+        new(Group, "POST /shared-volumes", Configures, [], "Creates a cluster shared volume from an ext4 or XFS disk.")
         {
             Query = [("dryRun", "Set to true to validate it and return its YAML without creating it.")],
         };
@@ -29,7 +29,7 @@ public static class ClusterVolumeApi
         new(
             Group,
             "POST /shared-volumes/{role}/maintenance",
-            Operator,
+            Controls,
             [],
             "Restricts a shared volume to its attached node."
         );
@@ -38,7 +38,7 @@ public static class ClusterVolumeApi
         new(
             Group,
             "DELETE /shared-volumes/{role}/maintenance",
-            Operator,
+            Controls,
             [],
             "Ends a shared volume's maintenance mode."
         );

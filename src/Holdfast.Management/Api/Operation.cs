@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 
@@ -42,4 +43,7 @@ internal sealed record Operation(Contract Contract, Func<HttpContext, Person, Ta
         Contract.ResponseType == typeof(Stream) ? Contract.ResponseMediaType
         : Contract.ResponseType.Name == typeof(IAsyncEnumerable<>).Name ? "application/x-ndjson"
         : null;
+
+    /// <summary>The same operation, with the secrets in its responses masked for callers below administrator.</summary>
+    public Operation Masked() => this with { Handle = (http, by) => MaskingStream.ServeAsync(http, by.Level, context => Handle(context, by)) };
 }

@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Policies;
@@ -35,6 +37,13 @@ internal static class RequestFilter
 
         if (body is not JsonObject fields)
             throw RequestValidator.Invalid("The request body must be a JSON object.");
+
+        // An operator's preview may repeat what the operator has read; it stores nothing.
+        if (
+            operation.Level == AccessLevel.Admin
+            && fields.ToJsonString().Contains(SecretText.Masked, StringComparison.Ordinal)
+        )
+            throw RequestValidator.Invalid($"The request {SecretText.MaskedValueProblem}");
 
         if (type.Type == typeof(Policy) && ApiAliases.ResolvePolicyFields(fields))
         {

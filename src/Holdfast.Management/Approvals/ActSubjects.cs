@@ -32,10 +32,19 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
         // That it is off is true of this time that it is away.
         if (request.Is(NodesApi.ConfirmDown))
             return Of(await NodeAsync(request.Name("node"), cancellationToken) is var node ? $"{node.Address} {node.Incarnation} {node.State}" : "");
-        if (request.Is(RoleApi.Delete))
+        if (request.Is(JobApi.Run))
+        {
+            // Any run since then makes this a repetition, which nobody approved.
+            var job = await agent.CallAsync(JobApi.Get.At(request.Name("job")), cancellationToken);
+            return Of($"{job.Declaration} {(job.Runs is [var latest, ..] ? latest.Id : "")}");
+        }
+
+        if (request.Is(SnapshotApi.Forget, SnapshotApi.Release))
+            return request.Parameter("vault") is { } named ? Of(Vault(named)) : null;
+        if (request.Names.ContainsKey("role"))
             return Of((await RoleAsync(request.Name("role"), cancellationToken)).Declaration);
         if (request.Is(PolicyApi.Apply))
-            return Of(JsonSerializer.Serialize(await policies.WouldApplyAsync(Encoding.UTF8.GetString(request.Body), caller: null, cancellationToken), ApiJson.Default.ApplyResponse));
+            return Of(JsonSerializer.Serialize(await policies.WouldApplyAsync(request.Text(), caller: null, cancellationToken), ApiJson.Default.ApplyResponse));
         if (request.Is(PolicyApi.Delete))
             return Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy));
         if (request.Is(PolicyApi.Put))

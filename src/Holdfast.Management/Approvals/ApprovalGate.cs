@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Http;
@@ -10,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Management.Approvals;
 
 /// <summary>Stands before what destroys something: where it needs a second person it is kept, not carried out, and answered with 202.</summary>
-internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<SecondPersonSettings> settings)
+internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<SecondPersonSettings> settings)
 {
     /// <summary>Why somebody asks, escaped as in a URL.</summary>
     public const string ReasonHeader = "Holdfast-Reason";
@@ -21,29 +22,33 @@ internal sealed class ApprovalGate(ApprovalDesk desk, ActJudge judge, Func<Secon
     public Operation Guard(Operation operation) => operation.Acts.Count > 0 ? operation with { Handle = (http, by) => PassAsync(http, by, operation) } : operation;
 
     /// <summary>Whether an act needs a second person, as things are set.</summary>
-    public static bool Needs(SecondPersonSettings settings, DestructiveAct act) => settings.IsOn && (act.GuardsItself || settings.Names(act.Name));
+    public static bool Needs(SecondPersonSettings settings, DestructiveAct act) => act.NeedsApproval(settings);
 
     private async Task PassAsync(HttpContext http, Person by, Operation operation)
     {
         var now = settings();
-        if (!now.IsOn)
+        if (IsRoot(by) || !operation.Acts.Any(act => act.NeedsApproval(now)))
         {
             await operation.Handle(http, by);
             return;
         }
 
         var request = await AskedRequest.ReadAsync(http, operation.Path);
-        var (what, acts) = await judge.JudgeAsync(request, operation.Contract.Acts, by, http.RequestAborted);
-        if (acts.FirstOrDefault(act => Needs(now, act)) is not { } needed)
+        var impact = await judge.JudgeAsync(request, operation.Contract, by, http.RequestAborted);
+        impact.RequireLevel(by.Name, by.Level);
+        if (impact.FindApproval(now) is not { } needed)
         {
             await operation.Handle(http, by);
             return;
         }
 
-        var approval = await desk.AskAsync(needed, what, request, by, ReasonOf(http), TimeSpan.FromHours(now.ExpiresHours), http.RequestAborted);
+        var approval = await desk.AskAsync(needed, SecretText.Mask(impact.What), request, by, ReasonOf(http), TimeSpan.FromHours(now.ExpiresHours), http.RequestAborted);
         http.Response.StatusCode = StatusCodes.Status202Accepted;
         await NodeApi.AnswerAsync(http, RestJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Not executed yet: the request needs approval by a second administrator.", ApprovalOperations.InfoOf(approval, by, approval.At))));
     }
+
+    // Only a node's socket proves such a name. The service runs as the agent's account: root, except under 'holdfast dev'.
+    private static bool IsRoot(Person by) => by is { Session: null, Behind: null } && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
 
     private static string? ReasonOf(HttpContext http)
     {

@@ -3,9 +3,11 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
+using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Holdfast.Management.Approvals;
 
@@ -44,6 +46,20 @@ internal sealed record AskedRequest(string Method, string Route, string Path, st
 
     /// <summary>One parameter of the route.</summary>
     public string Name(string parameter) => Names[parameter];
+
+    /// <summary>One parameter of the query; null if it is absent.</summary>
+    public string? Parameter(string name) => QueryHelpers.ParseQuery(Query).GetValueOrDefault(name);
+
+    /// <summary>Whether the query asks for a dry run. Must agree with the handlers, or a real change would skip approval.</summary>
+    public bool IsDryRun(Contract contract) =>
+        contract.Query.Any(parameter => parameter.Name == "dryRun") && Booleans.Parse(Parameter("dryRun")) is true;
+
+    /// <summary>A text body as the handler will read it, which includes a byte order mark's encoding.</summary>
+    public string Text()
+    {
+        using var reader = new StreamReader(new MemoryStream(Body, writable: false), ConfigurationText.Encoding);
+        return reader.ReadToEnd();
+    }
 
     /// <summary>Whether it is a request for one of these operations.</summary>
     public bool Is(params Contract[] contracts) => contracts.Any(contract => contract.Method == Method && contract.RestPath == Route);

@@ -94,7 +94,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var subjects = new ActSubjects(agent, policies, vaults, people, settings);
         _approvals = new ApprovalDesk(new ApprovalStore(documents), new ApprovalRun(() => operations, subjects.StampAsync, people.Find).CarryOutAsync, subjects.StampAsync, time, loggers.CreateLogger<ApprovalDesk>());
         _approvals.Changed += () => _follower.Tell(new StreamEvent("approval", "{}"));
-        var gate = new ApprovalGate(_approvals, new ActJudge(policies, people, settings), () => settings.Current.SecondPerson);
+        var gate = new ApprovalGate(_approvals, new RequestJudge(new DeclarationJudge(agent, policies, schema), people, settings, new(agent, vaults, _follower, time)), () => settings.Current.SecondPerson);
         operations.AddRange((IEnumerable<Operation>)
         [
             .. new PeopleOperations(people).All(),
@@ -115,7 +115,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
-        Operations = [.. operations.Select(gate.Guard)];
+        Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new WebSocketGuard(time));
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, history, options);
         _loops =

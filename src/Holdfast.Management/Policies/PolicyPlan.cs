@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
@@ -33,7 +34,7 @@ public static class PolicyPlan
                 problems.Add(new("name", $"would create job {job.Name}, but an unrelated role has that name; rename one of them."));
             var changes = SpecDiff.Between(present, Over(present, job.Role));
             // Of a new job every line would be new, most of them what every job has; its declaration is in the preview.
-            diff.AddRange(present is null ? [$"+ roles.{job.Name}"] : changes.Select(change => change.ToString()));
+            diff.AddRange(present is null ? [$"+ roles.{job.Name}"] : changes.Select(change => RoleMask.Of(change).ToString()));
             jobs.Add(new(job.Name, present is null ? "create" : changes.Count == 0 ? "unchanged" : "update", job.Purpose, job.Thing, job.Vault, job.Declaration));
         }
 

@@ -103,6 +103,13 @@ public static class RegistryKeys
     /// <summary>The credentials of replicated databases; the role's name follows.</summary>
     public const string DatabaseSecrets = Secrets + "postgresql.";
 
+    /// <summary>Below <see cref="Secrets"/>: the secrets that environment variables refer to. The secret's name follows.</summary>
+    public const string EnvironmentSecretPrefix = "environment.";
+
+    /// <summary>The name of the environment secret under a key; null for any other key.</summary>
+    public static string? EnvironmentSecretOf(string key) =>
+        key.StartsWith(Secrets + EnvironmentSecretPrefix, StringComparison.Ordinal) ? key[(Secrets + EnvironmentSecretPrefix).Length..] : null;
+
     /// <summary>The names of the alert settings below <see cref="Management"/>.</summary>
     public const string AlertRules = "alert-rules", AlertChannels = "alert-channels", AlertMutes = "alert-mutes";
 

@@ -130,6 +130,7 @@ public static class ViewBuilder
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
+            _ when RegistryKeys.EnvironmentSecretOf(key) is { } secret => view with { EnvironmentSecrets = view.EnvironmentSecrets.SetItem(secret, [.. value.Span]) },
             _ when key.StartsWith(RegistryKeys.DatabaseSecrets, StringComparison.Ordinal) => view with { DatabaseSecrets = view.DatabaseSecrets.SetItem(key, revision) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
         };
@@ -156,6 +157,7 @@ public static class ViewBuilder
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
             RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },
+            _ when RegistryKeys.EnvironmentSecretOf(key) is { } secret => view with { EnvironmentSecrets = view.EnvironmentSecrets.Remove(secret) },
             _ when prefix != RegistryKeys.Calendars && !RoleName.IsValid(name) => view, // No name that anything was known by.
             RegistryKeys.Nodes or RegistryKeys.Leases or RegistryKeys.Healths or RegistryKeys.Builds or RegistryKeys.Trusts or RegistryKeys.Schedulers when !EntityName.IsValid(name) => view,
             RegistryKeys.Nodes => view with { Nodes = view.Nodes.Remove(new NodeName(name)) },

@@ -37,7 +37,7 @@ internal static class AccessCommands
     private static Verb Grant()
     {
         var (subject, level) = (Subject(), Level());
-        return new Verb("grant", "Grant an access level: viewer (read-only), operator (also move, start, stop and drain) or admin (equivalent to root).",
+        return new Verb("grant", "Grant an access level: viewer (read-only), operator (also start, stop, move and run what is declared) or admin (equivalent to root).",
             "holdfast access grant user:alice viewer", "holdfast access grant group:operators operator") { subject, level }
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(AccessApi.Grant, new GrantRequest(run.Get(subject), LevelOf(run.Get(level))), cancellationToken)));
     }

@@ -27,6 +27,7 @@ using Holdfast.Cli.Policies;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Resources;
 using Holdfast.Cli.Roles;
+using Holdfast.Cli.Secrets;
 using Holdfast.Cli.Syncs;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cli.VirtualMachines;
@@ -58,6 +59,7 @@ internal static class HoldfastCommandLine
             ApplianceCommands.Create(),
             RoleCommands.Create(),
             ResourceCommands.Create(),
+            SecretCommands.Create(),
             JobCommands.Create(),
             SchedulerCommands.Create(),
             CalendarCommands.Create(),

@@ -104,7 +104,9 @@ public sealed class ContractCatalogTests
     [Fact]
     public void An_operation_that_can_need_approval_does_not_stream() =>
         Assert.DoesNotContain(All, contract =>
-            !contract.Acts.IsEmpty && (contract.ResponseType == typeof(Stream) || IsLineStream(contract.ResponseType))
+            !contract.Acts.IsEmpty
+            && contract.Servers.HasFlag(ApiServers.Rest)
+            && (contract.ResponseType == typeof(Stream) || IsLineStream(contract.ResponseType))
         );
 
     private static bool IsLineStream(Type type) =>

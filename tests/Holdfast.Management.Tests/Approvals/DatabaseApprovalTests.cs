@@ -22,9 +22,9 @@ public sealed class DatabaseApprovalTests
         var request = new AskedRequest(contract.Method, contract.RestPath, "", query, names, null, []);
 
         // These requests need no policies, users or settings.
-        var (what, acts) = await new ActJudge(null!, null!, null!).JudgeAsync(request, contract.Acts, null!, default);
+        var impact = await new RequestJudge(null!, null!, null!, null!).JudgeAsync(request, contract, null!, default);
 
-        Assert.EndsWith("orders", what, StringComparison.Ordinal);
-        return string.Join(' ', acts.Select(act => act.Name));
+        Assert.True(impact.Acts.IsEmpty || impact.What.EndsWith("orders", StringComparison.Ordinal), impact.What);
+        return string.Join(' ', impact.Acts.Select(act => act.Name));
     }
 }

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
 using Microsoft.Extensions.Logging;
@@ -102,12 +103,13 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
         Revocations = OcfEffects.Revocations(context, _agent, StopLimit),
     }, cancellationToken);
 
-    private static string Complaint(RunResult result, string action, TimeSpan limit)
+    private string Complaint(RunResult result, string action, TimeSpan limit)
     {
         if (result.TimedOut) return $"{action} timed out after {Durations.Format(limit)}";
         const string Mark = "ocf-exit-reason:";
-        var lines = result.Output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var reason = lines.LastOrDefault(line => line.StartsWith(Mark, StringComparison.Ordinal))?[Mark.Length..].Trim().TrimEnd('.') ?? ResourceFailure.LastLine(result.Output);
+        var output = SecretText.Redact(result.Output, context.Resource.Map("parameters").Where(parameter => SecretText.IsSecret(parameter.Key, parameter.Value)));
+        var lines = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var reason = lines.LastOrDefault(line => line.StartsWith(Mark, StringComparison.Ordinal))?[Mark.Length..].Trim().TrimEnd('.') ?? ResourceFailure.LastLine(output);
         return action == "monitor" && result.ExitCode == NotRunning ? $"it is no longer running: {reason}" : $"{action} failed: {Meaning(result.ExitCode)} ({result.ExitCode}): {reason}";
     }
 

@@ -21,7 +21,7 @@ internal sealed class ProcessResource(ResourceContext context, string tag, Func<
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
-        var runAs = RunAs.Of(context.Resource, context.Node);
+        var runAs = await RunAs.OpenAsync(context.Resource, context.Node, context.Secrets, cancellationToken);
         ProcessId = await context.Leash.StartAsync(new StartRequest
         {
             Unit = context.Unit,

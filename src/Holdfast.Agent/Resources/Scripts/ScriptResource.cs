@@ -37,7 +37,7 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
             var result = await RunAsync("offline", context.Resource.StopTimeout, newTag: "", cancellationToken);
             if (Complaint(result, "offline", context.Resource.StopTimeout) is { } complaint) Log.OfflineFailed(context.Logger, context.Unit, complaint);
         }
-        catch (LeashRefusedException refusal)
+        catch (Exception refusal) when (refusal is LeashRefusedException or HoldfastException { Code: SecretReferences.UnavailableCode })
         {
             Log.OfflineFailed(context.Logger, context.Unit, refusal.Message);
         }
@@ -51,11 +51,11 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
         context.Resource.List("check").IsEmpty ? null
         : Complaint(await RunAsync("check", CheckTimeout, newTag: null, cancellationToken), "check", CheckTimeout);
 
-    private Task<RunResult> RunAsync(string property, TimeSpan limit, string? newTag, CancellationToken cancellationToken)
+    private async Task<RunResult> RunAsync(string property, TimeSpan limit, string? newTag, CancellationToken cancellationToken)
     {
         ImmutableArray<string> command = context.Resource.List(property);
-        var runAs = RunAs.Of(context.Resource, context.Node);
-        return context.Leash.RunAsync(new RunRequest
+        var runAs = await RunAs.OpenAsync(context.Resource, context.Node, context.Secrets, cancellationToken);
+        var result = await context.Leash.RunAsync(new RunRequest
         {
             Unit = context.Unit,
             Warrant = context.Warrant,
@@ -67,6 +67,7 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
             Tag = newTag,
             HostName = Names.ComputerName.Of(context.Role, context.Resource),
         }, cancellationToken);
+        return result.ExitCode == 0 ? result : result with { Output = runAs.Redact(result.Output) };
     }
 
     private static string? Complaint(RunResult result, string property, TimeSpan limit) =>

@@ -1,5 +1,6 @@
 import { Button, type ButtonProps } from '@mantine/core';
 import { useState } from 'react';
+import { executed } from '../api/acts';
 import { useCan } from '../api/features';
 import { invalidate, queries } from '../api/hooks';
 import type { Policy, PolicyPreview } from '../api/management';
@@ -14,7 +15,7 @@ export async function startBackups({ jobs }: PolicyPreview, problem = 'The polic
   try {
     const warnings: string[] = [];
     for (const { name } of backups) {
-      const { warning } = await call('POST /jobs/{job}/run', { params: { job: name } });
+      const warning = executed(await call('POST /jobs/{job}/run', { params: { job: name } }))?.warning;
       if (warning) warnings.push(warning);
     }
     const requested = `Requested ${count(backups.length, 'backup')}.`;

@@ -1,0 +1,122 @@
+using Holdfast.Cluster.Access;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Effects;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Recoveries;
+using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Syncs;
+using Holdfast.Contracts.Users;
+using Holdfast.Contracts.Vaults;
+using Holdfast.Management.DisasterRecovery;
+using Holdfast.Management.People;
+using Holdfast.Management.Settings;
+
+namespace Holdfast.Management.Approvals;
+
+/// <summary>Narrows what a route can do to what one request would do, given its body and the current state.</summary>
+internal sealed class RequestJudge(
+    DeclarationJudge declarations,
+    PeopleDesk people,
+    SettingsDesk settings,
+    JournalSurvey recoveries
+)
+{
+    /// <exception cref="HoldfastException">The handler would refuse the request, so nobody is asked to approve it.</exception>
+    public async Task<Impact> JudgeAsync(
+        AskedRequest request,
+        Contract contract,
+        Person by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request.IsDryRun(contract))
+            return new(contract.Effects, contract.Summary);
+        if (request.Is(PolicyApi.Apply))
+            return await declarations.OfApplyAsync(request.Text(), cancellationToken);
+        if (request.Is(JobApi.Run))
+            return await declarations.OfRunAsync(request.Name("job"), cancellationToken);
+        if (request.Is(RoleApi.AddResource))
+            return DeclarationJudge.OfAddedResource(request.Name("role"), request.Text());
+        if (request.Is(RoleApi.Delete))
+            return await declarations.OfDeletionAsync(request.Name("role"), cancellationToken);
+        if (request.BodyFor(PolicyApi.Put) is { } policy)
+            return declarations.OfPolicy(policy with { Name = request.Name("name") });
+        if (request.BodyFor(SettingsApi.Put) is { } asked)
+            return new(contract.Effects, $"Set {settings.Require(asked, by)}", [.. ActsOf(settings.Current, asked)]);
+
+        var isHarmless = IsHarmless(request, by) || await ResumesAsync(request, cancellationToken);
+        return new(
+            contract.Effects,
+            Describe(request) ?? DeclarationJudge.Describe(contract.Acts[0], [.. request.Names.Values]),
+            isHarmless ? [] : contract.Acts
+        );
+    }
+
+    private static string? Describe(AskedRequest request)
+    {
+        if (request.BodyFor(SnapshotApi.Restore) is { } restore)
+            return $"Restore {(restore.Database is { } database ? $"database {database.Name}" : restore.Snapshot)} "
+                + $"from {restore.Vault} to {restore.Target} on {restore.Node}"
+                + (restore.Overwrite == true ? ", overwriting existing files" : "");
+        if (request.BodyFor(RecoveryApi.Start) is { } start)
+            return $"Instantly restore {start.Database?.Name ?? start.Snapshot} from {start.Vault} to {start.Target} on {start.Node}";
+        if (request.BodyFor(DisasterRecoveryApi.Start) is { } disaster)
+            return $"Run 'recover {disaster.Scenario}' from {disaster.Vault} with plan {disaster.Fingerprint}"
+                + string.Concat(disaster.Options?.Select(option => $", {option.Key} {option.Value}") ?? []);
+        if (request.BodyFor(RecoveryApi.Export) is { } export)
+            return $"Export {export.Snapshot} from {export.Vault} to {export.Target} on {export.Node}";
+        if (request.BodyFor(RecoveryApi.Mirror) is { } mirror)
+            return $"Mirror disk {mirror.Disk} of {request.Name("recovery")} to {mirror.Target}"
+                + (mirror.Overwrite ? ", overwriting it" : "");
+        if (request.BodyFor(SyncApi.Undo) is { } undo)
+            return $"Restore {undo.Path ?? "all files"} at endpoint {undo.Endpoint} of sync {request.Name("sync")}"
+                + (undo.Since is { } since ? $" as of {since:u}" : "");
+        if (request.BodyFor(ReplicatedDatabaseApi.Create) is { } created)
+            return $"Restore a backup as the new database {created.Name}";
+        if (request.Is(ReplicatedDatabaseApi.Update))
+            return $"Change the members or settings of database {request.Name("role")}";
+        if (request.BodyFor(VaultApi.Forget) is { Keep: { } keep })
+            return $"Forget snapshots in {request.Name("name")}, keeping "
+                + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"));
+        if (request.BodyFor(AccessApi.Grant) is { } grant)
+            return $"Grant admin access to {grant.Subject}";
+        return request.Is(UserApi.Put) ? $"Make {request.Name("name")} an administrator" : null;
+    }
+
+    private static IEnumerable<DestructiveAct> ActsOf(ManagementSettings now, ManagementSettings asked)
+    {
+        if (SettingsRules.Loosens(now.SecondPerson, asked.SecondPerson))
+            yield return DestructiveActs.SecondPersonLoosen;
+        if (!SettingsRules.Shortened(now.History, asked.History).IsEmpty)
+            yield return DestructiveActs.HistoryShorten;
+    }
+
+    // Any request that is not listed here performs all acts of its route.
+    private bool IsHarmless(AskedRequest request, Person by) =>
+        request.BodyFor(ClusterApi.Restore) is { DryRun: true }
+        || request.BodyFor(SnapshotApi.Restore) is { DryRun: true }
+        || request.BodyFor(SyncApi.Undo) is { DryRun: true }
+        || request.BodyFor(VaultApi.Prune) is { DryRun: true }
+        || request.BodyFor(VaultApi.Repair) is { DryRun: true }
+        || request.BodyFor(VaultApi.Forget) is { DryRun: true } or { Keep: null or { Count: 0 } }
+        || request.BodyFor(VaultApi.Unlock) is { All: false }
+        || request.BodyFor(ReplicatedDatabaseApi.Upgrade) is { DryRun: true }
+        || request.BodyFor(ReplicatedDatabaseApi.Create) is { Restore: null or { Count: 0 } }
+        || request.BodyFor(RecoveryApi.Start) is { Kind: not RecoveryKind.InstantRestore }
+        || request.BodyFor(AccessApi.Grant) is { Level: not AccessLevel.Admin }
+        || (
+            request.BodyFor(UserApi.Put) is { } user
+            && !AdminRules.Makes(request.Name("name"), people.Find(request.Name("name")), user, by)
+        );
+
+    // The fingerprint of a resumption names the unfinished recovery, so it can start no other.
+    private async Task<bool> ResumesAsync(AskedRequest request, CancellationToken cancellationToken) =>
+        request.BodyFor(DisasterRecoveryApi.Start) is { Fingerprint: { } fingerprint }
+        && (await recoveries.ListAsync(cancellationToken)).Recoveries.Any(unfinished =>
+            (unfinished.Plan with { Resumes = unfinished.Id }).Fingerprint == fingerprint
+        );
+}
