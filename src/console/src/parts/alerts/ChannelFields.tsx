@@ -80,7 +80,7 @@ export function WebhookFields(form: Props) {
       <TextInput
         label="URL"
         type="url"
-        description="Receives JSON with a Slack-style text field. Operators can read this address."
+        description="Receives JSON with a Slack-style text field. Only administrators can read its path."
         required
         {...bind(form, 'url')}
       />
