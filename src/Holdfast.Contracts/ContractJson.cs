@@ -10,6 +10,7 @@ using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Contracts;
 
@@ -27,6 +28,7 @@ public static class ContractJson
             yield return ComplianceJson.Default;
             yield return AlertApiJson.Default;
             yield return SettingsJson.Default;
+            yield return SignInJson.Default;
             yield return RecoveryJson.Default;
             yield return DeploymentJson.Default;
             yield return SyncJson.Default;

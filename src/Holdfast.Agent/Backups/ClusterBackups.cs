@@ -85,7 +85,7 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         return backup.Records.SetItems(secrets.Select(secret => KeyValuePair.Create(secret.Key, Resealed(secret.Key, secret.Value, old))));
     }
 
-    private static bool IsSecret(string key) => key.StartsWith(RegistryKeys.Secrets, StringComparison.Ordinal) && RestorePlan.Covers(key);
+    private static bool IsSecret(string key) => key.StartsWith(RegistryKeys.Secrets, StringComparison.Ordinal) && RestorePlan.Covers(key, intoAnother: true);
 
     private ReadOnlyMemory<byte> Resealed(string key, ReadOnlyMemory<byte> value, byte[] old)
     {

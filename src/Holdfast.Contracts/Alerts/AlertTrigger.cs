@@ -156,4 +156,20 @@ public enum AlertTrigger
     /// <summary>The guest agent or the qemu of a virtual machine does not answer. Needs record format 3.</summary>
     [JsonStringEnumMemberName("vm-unresponsive")]
     VmUnresponsive,
+
+    /// <summary>An API token that is in use expires within 7 days. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("token-expiring")]
+    TokenExpiring,
+
+    /// <summary>A sign-in had the correct password but a wrong code. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("second-factor-failed")]
+    SecondFactorFailed,
+
+    /// <summary>A second factor, or the requirement to have one, was removed. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("second-factor-removed")]
+    SecondFactorRemoved,
+
+    /// <summary>The identity provider does not answer. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("sso-unavailable")]
+    SsoUnavailable,
 }

@@ -54,6 +54,10 @@ public static class DefaultAlertRules
         Rule("volume-degraded", AlertTrigger.VolumeDegraded, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(1) },
         Rule("recovery-unfinished", AlertTrigger.RecoveryUnfinished, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(2) },
         Rule("recovery-sheet-unsaved", AlertTrigger.RecoverySheetUnsaved, AlertSeverity.Warning),
+        Rule("token-expiring", AlertTrigger.TokenExpiring, AlertSeverity.Warning),
+        Rule("second-factor-failed", AlertTrigger.SecondFactorFailed, AlertSeverity.Warning) with { Count = 5, Within = TimeSpan.FromDays(1) },
+        Rule("second-factor-removed", AlertTrigger.SecondFactorRemoved, AlertSeverity.Warning),
+        Rule("sso-unavailable", AlertTrigger.SsoUnavailable, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];
 

@@ -42,6 +42,10 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
     /// <summary>Whether whoever asks speaks TLS with the door: a cookie that must not travel in the clear would be lost on <c>holdfast dev</c>'s plain address.</summary>
     public static bool IsSecure(HttpContext http) => http.Request.Headers[ManagementRole.SchemeHeader] == "https";
 
+    /// <summary>Gives a browser its session. Each sign-in has a new secret: one that was planted before is worth nothing after.</summary>
+    public static void SetSessionCookie(HttpContext http, string secret, DateTimeOffset expires) =>
+        http.Response.Cookies.Append(SessionCookie, secret, new CookieOptions { HttpOnly = true, Secure = IsSecure(http), SameSite = SameSiteMode.Strict, Path = "/", Expires = expires });
+
     private async Task HandleAsync(HttpContext http, Operation operation)
     {
         try

@@ -35,7 +35,7 @@ internal sealed class ApprovalOperations(ApprovalDesk desk, Func<SecondPersonSet
     /// <summary>An approval as somebody is told of it.</summary>
     internal static ApprovalInfo InfoOf(Approval approval, Person by, DateTimeOffset now) => new(
         approval.Id, approval.Act, approval.What, approval.Request.Method, approval.Request.Path + approval.Request.Query, approval.Digest, approval.AskedBy, approval.At, approval.Expires, approval.Reason,
-        approval.StateAt(now), approval.Principal == by.Principal, approval.DecidedBy, approval.DecidedAt, approval.Outcome);
+        approval.StateAt(now), by.Is(approval.Principal), approval.DecidedBy, approval.DecidedAt, approval.Outcome);
 
     private ApprovalInfo Info(Approval approval, Person by) => InfoOf(approval, by, time.GetUtcNow());
 

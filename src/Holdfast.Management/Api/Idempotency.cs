@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Http;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
@@ -25,7 +26,8 @@ internal sealed class Idempotency(RepositoryDatabase repository)
     public async Task HandleAsync(HttpContext http, Operation operation, Person person)
     {
         var given = http.Request.Headers[Header].ToString();
-        if (given.Length == 0 || !operation.Changes || operation.StreamAnswer is not null || person.Name.Length == 0)
+        // The answers of signing in hold TOTP keys and recovery codes, which must be neither stored nor repeated.
+        if (given.Length == 0 || !operation.Changes || operation.StreamAnswer is not null || operation.Level == AccessLevel.None)
         {
             await operation.Handle(http, person);
             return;

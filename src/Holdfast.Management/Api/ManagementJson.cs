@@ -9,4 +9,5 @@ namespace Holdfast.Management.Api;
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(CamelCaseEnum<AccessLevel>)])]
 [JsonSerializable(typeof(PeopleRecord))]
 [JsonSerializable(typeof(SessionsRecord))]
+[JsonSerializable(typeof(TokenUsageRecord))]
 internal sealed partial class ManagementJson : JsonSerializerContext;

@@ -31,6 +31,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly Collector _collector;
     private readonly AlertService _alerts;
     private readonly RateLimits _limits;
+    private readonly SignInParts _signIn;
     private readonly WebhookSender _webhooks;
     private readonly ApprovalDesk _approvals;
     private readonly WorkDesk _work;
@@ -42,7 +43,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         // Who may do what.
         PeopleDesk? desk = null;
         var settings = new SettingsDesk(documents, by => desk!.ApproversBeside(by));
-        var people = desk = new PeopleDesk(documents, () => settings.Current, time);
+        _signIn = new SignInParts(agent, documents, () => settings.Current, cluster, time, loggers);
+        var people = desk = _signIn.People;
         _limits = new RateLimits(() => settings.Current.RequestsPerSecond);
 
         // What is, and what was.
@@ -92,12 +94,12 @@ internal sealed class ServiceParts : IAsyncDisposable
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
         var subjects = new ActSubjects(agent, policies, vaults, people, settings);
-        _approvals = new ApprovalDesk(new ApprovalStore(documents), new ApprovalRun(() => operations, subjects.StampAsync, people.Find).CarryOutAsync, subjects.StampAsync, time, loggers.CreateLogger<ApprovalDesk>());
+        _approvals = new ApprovalDesk(new ApprovalStore(documents), new ApprovalRun(() => operations, subjects.StampAsync, people.LevelOf).CarryOutAsync, subjects.StampAsync, time, loggers.CreateLogger<ApprovalDesk>());
         _approvals.Changed += () => _follower.Tell(new StreamEvent("approval", "{}"));
         var gate = new ApprovalGate(_approvals, new ActJudge(policies, people, settings), () => settings.Current.SecondPerson);
         operations.AddRange((IEnumerable<Operation>)
         [
-            .. new PeopleOperations(people).All(),
+            .. _signIn.Operations,
             .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, coverage, _approvals, history, time).All(),
             .. new AgentForwarder(agent).All(),
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
@@ -122,6 +124,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
             catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync, heartbeat.RunAsync, time.RunAsync,
+            stop => _signIn.RunAsync(_alerts, stop),
         ];
     }
 
@@ -150,6 +153,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _approvals.Dispose();
         _webhooks.Dispose();
         _limits.Dispose();
+        _signIn.Dispose();
         await _repository.DisposeAsync();
     }
 

@@ -1,27 +1,20 @@
-using System.Collections.Immutable;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
-using Holdfast.Management.Api;
 using Holdfast.Management.Link;
-using Holdfast.Management.Settings;
 
 namespace Holdfast.Management.People;
 
-/// <summary>People, their sessions and the tokens of programs.</summary>
-internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> settings, TimeProvider time)
+/// <summary>Local users and the tokens of programs.</summary>
+internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignInThrottle throttle, SignInSecrets secrets, TokenUsage usage, Func<ManagementSettings> settings, TimeProvider time)
 {
     private const int ShortestPassword = 12;
     private const int LongestPassword = 200;
-    private const int MostSessions = 1000;
     private const int MostTokens = 200;
-    private readonly Throttle _throttle = new(time);
 
-    private PeopleRecord People => documents.Find(PeopleRecord.Document, ManagementJson.Default.PeopleRecord) ?? new PeopleRecord();
-
-    private SessionsRecord Sessions => documents.Find(SessionsRecord.Document, ManagementJson.Default.SessionsRecord) ?? new SessionsRecord();
+    private PeopleRecord People => store.Current;
 
     /// <summary>Everybody who may sign in.</summary>
     public IReadOnlyList<PersonRecord> List() => [.. People.People.OrderBy(person => person.Name, StringComparer.Ordinal)];
@@ -29,64 +22,36 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     /// <summary>Somebody who may sign in; null when there is nobody of that name.</summary>
     public PersonRecord? Find(string name) => People.Find(name);
 
-    /// <summary>How many people there are who could approve what somebody asks for.</summary>
-    public int ApproversBeside(Person asker) => People.People.Count(person => IsAdmin(person) && person.Name != asker.Principal);
+    /// <summary>How many accounts there are that could approve what somebody asks for.</summary>
+    public int ApproversBeside(Person asker) => People.People.Select(person => person.Name).Concat(People.SignIn.SsoUsers.Select(user => user.Id)).Count(other => LevelOf(other) == AccessLevel.Admin && !asker.Is(other));
 
     /// <summary>Every token.</summary>
     public IReadOnlyList<TokenRecord> Tokens() => [.. People.Tokens.OrderBy(token => token.Name, StringComparer.Ordinal)];
 
-    /// <summary>Signs somebody in.</summary>
-    /// <param name="newPassword">Their own from now on, which ends their other sessions; null keeps the one they have, but for one that serves once.</param>
-    /// <returns>The session, and the secret for the cookie.</returns>
-    /// <exception cref="HoldfastException">Codes <c>session.refused</c>, <c>session.too-many-attempts</c>, <c>session.password-used</c>.</exception>
-    public async Task<(SessionRecord Session, string Secret, PersonRecord Person)> SignInAsync(string name, string password, string? newPassword, string address, CancellationToken cancellationToken)
-    {
-        PersonRecord? person = null;
-        var (right, wait) = await _throttle.TryAsync([KeyOf(name), "address " + address], () =>
-        {
-            person = People.Find(name);
-            // As long for a name that does not exist, and with the same words: nobody learns names here.
-            return PasswordHash.Matches(person?.Password ?? PasswordHash.OfNobody, password) && person is { Disabled: false };
-        }, cancellationToken);
-        if (wait > TimeSpan.Zero)
-            throw new HoldfastException(ErrorKind.TooMany, "session.too-many-attempts", $"Too many failed sign-in attempts. Try again in {Math.Ceiling(wait.TotalSeconds)} s.", "To reset a forgotten password, run as root on a node: holdfast console password NAME");
-        if (!right) throw new HoldfastException(ErrorKind.Unauthenticated, "session.refused", "Incorrect user name or password.", "Try again, or reset the password as root on a node: holdfast console password NAME");
-        if (person!.OneTime && newPassword is null) throw new HoldfastException(ErrorKind.Conflict, "session.password-used", "This is a one-time password; you must set a new one.", "Sign in again and include newPassword.");
-        if (newPassword is not null)
-        {
-            Require(newPassword);
-            person = person with { Password = PasswordHash.Make(newPassword), OneTime = false, PasswordBy = name };
-            var self = new Person(name, person.Level, address);
-            await ChangeAsync(people => people.With(person), $"changed the password of {name}", self, cancellationToken);
-            await EndSessionsAsync(other => other.Person == name, $"signed out {name} everywhere else", self, cancellationToken);
-        }
+    /// <summary>The access that a local or SSO user has now.</summary>
+    public AccessLevel LevelOf(string principal) => Identities.LevelOf(People, principal);
 
-        _throttle.Forget(KeyOf(name));
-        var secret = Secrets.Make();
-        var now = time.GetUtcNow();
-        var session = new SessionRecord(Secrets.HashOf(secret), name, Secrets.Make(), now.AddHours(settings().Sessions.Hours));
-        await documents.ChangeAsync(SessionsRecord.Document, ManagementJson.Default.SessionsRecord, sessions => new SessionsRecord { Sessions = [.. (sessions?.Sessions ?? []).Where(other => other.Expires > now).TakeLast(MostSessions - 1), session] }, new Person(name, person.Level, address).Did("signed in"), cancellationToken);
-        return (session, secret, person);
-    }
+    /// <summary>Whether a local user has a second factor.</summary>
+    public bool HasSecondFactor(string name) => People.SignIn.FactorOf(name) is not null;
+
+    /// <summary>When a token was last used; null if no use is recorded.</summary>
+    public DateTimeOffset? LastUseOf(TokenRecord token) => usage.LastUseOf(token.Id);
 
     /// <summary>Who a cookie's secret belongs to; null when to nobody.</summary>
-    public Person? FindSession(string secret, string address)
-    {
-        var hash = Secrets.HashOf(secret);
-        return Sessions.Sessions.FirstOrDefault(session => session.Hash == hash && session.Expires - time.GetUtcNow() is { Ticks: > 0 } left && left <= SettingsRules.LongestSession) is { } session
-            && People.Find(session.Person) is { Disabled: false } person ? new Person(person.Name, person.Level, address, session) : null;
-    }
+    public Person? FindSession(string secret, string address) => sessions.Find(secret) is { } session ? Identities.OfSession(People, session, address) : null;
 
-    /// <summary>Who a token's text belongs to; null when to nobody.</summary>
+    /// <summary>Who a token's text belongs to; null when to nobody. Counts as a use of the token.</summary>
     public Person? FindToken(string text, string address)
     {
-        var hash = Secrets.HashOf(text);
-        return People.Tokens.FirstOrDefault(token => token.Has(hash) && token.Expires > time.GetUtcNow()) is { } token ? new Person($"token {token.Name}", token.Level, address, Behind: token.By) { Areas = token.Areas } : null;
+        var (hash, people, now) = (Secrets.HashOf(text), People, time.GetUtcNow());
+        if (people.Tokens.FirstOrDefault(token => token.Has(hash) && token.Expires > now) is not { } token || Identities.OfToken(people, token, address) is not { } person) return null;
+        usage.Record(token.Id, now);
+        return person;
     }
 
     /// <summary>Ends a session.</summary>
     public Task SignOutAsync(Person person, CancellationToken cancellationToken) =>
-        EndSessionsAsync(session => session.Hash == person.Session?.Hash, $"signed out {person.Name}", person, cancellationToken);
+        sessions.EndAsync(session => session.Hash == person.Session?.Hash, $"signed out {person.Name}", person, cancellationToken);
 
     /// <summary>Makes or changes a person. Whose password or level changes is signed out everywhere.</summary>
     /// <returns>The one-time password, when one was asked for.</returns>
@@ -95,12 +60,12 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     {
         EntityName.Require(name, "user");
         if (put is { Password: not null, OneTimePassword: true }) throw Invalid("password", "cannot be combined with oneTimePassword.");
-        if (put.Password is { } chosen) Require(chosen);
+        if (put.Password is { } chosen) RequirePassword(chosen);
         if (put.Level is AccessLevel.None) throw Invalid("level", "cannot be none; disable the user instead.");
         if (People.Find(name) is null && put is { Password: null, OneTimePassword: false }) throw Invalid("password", "is required unless oneTimePassword is set.");
         var oneTime = put.OneTimePassword ? Secrets.MakePassword() : null;
         var hash = (oneTime ?? put.Password) is { } password ? PasswordHash.Make(password) : null;
-        await ChangeAsync(
+        await store.ChangeAsync(
             people =>
             {
                 var known = people.Find(name);
@@ -108,24 +73,27 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
                 RequireAdmins(people, next);
                 return next;
             }, $"set user {name}", by, cancellationToken);
-        if (hash is not null) _throttle.Forget(KeyOf(name)); // Nobody guessed at the new one yet.
-        await EndSessionsAsync(session => session.Person == name, $"signed out {name} everywhere", by, cancellationToken);
+        if (hash is not null) throttle.Forget(name); // Nobody guessed at the new one yet.
+        await sessions.EndAllAsync(name, by, cancellationToken);
         return oneTime;
     }
 
-    /// <summary>Removes a person and their sessions.</summary>
+    /// <summary>Removes a person, their second factor and their sessions. A link to an SSO user stays, so that a new account of this name is no second person.</summary>
     /// <exception cref="HoldfastException">Codes <c>person.not-found</c>, <c>person.last-admin</c>.</exception>
     public async Task RemoveAsync(string name, Person by, CancellationToken cancellationToken)
     {
-        await ChangeAsync(
+        SecondFactorRecord? factor = null;
+        await store.ChangeAsync(
             people =>
             {
+                factor = people.SignIn.FactorOf(name);
                 if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {name} does not exist.", "List users with GET /api/v1/users.");
-                var next = people with { People = people.People.RemoveAll(person => person.Name == name) };
+                var next = people with { People = people.People.RemoveAll(person => person.Name == name), SignIn = people.SignIn.WithFactor(name, null) };
                 RequireAdmins(people, next);
                 return next;
             }, $"removed user {name}", by, cancellationToken);
-        await EndSessionsAsync(session => session.Person == name, $"signed out {name} everywhere", by, cancellationToken);
+        if (factor is not null) await secrets.DeleteAsync(SignInSecrets.NameOfSeed(factor.Id), cancellationToken);
+        await sessions.EndAllAsync(name, by, cancellationToken);
     }
 
     /// <summary>Makes a token.</summary>
@@ -136,28 +104,27 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
         var now = time.GetUtcNow();
         if (!EntityName.IsValid(asked.Name)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"name: '{asked.Name}' is not a valid name.", "Use lower-case letters, digits and hyphens.");
         if (asked.Level is AccessLevel.None || asked.Level > by.Level) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", "level: cannot be none or higher than your own.", "Choose viewer, operator or admin, up to your own.");
-        var days = settings().Sessions.LongestTokenDays;
-        if (asked.Expires <= now || asked.Expires > now.AddDays(days)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"expires: {asked.Expires:O} is not within the next {days} days.", "Choose an expiry date within that range.");
+        var expires = TokenExpiry.Of(asked.Expires, settings().Sessions.LongestTokenDays, People.SignIn.FindSsoUser(by.Principal), now);
         var areas = TokenAreas.Of(asked.Areas, by);
         var text = "hf_" + Secrets.Make();
-        var token = new TokenRecord(Guid.NewGuid().ToString("N")[..12], asked.Name, asked.Level, TokenRecord.HashOf(Secrets.HashOf(text), areas), asked.Expires, by.Principal) { Areas = areas };
-        await ChangeAsync(
-            people => people.Tokens.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"The limit of {MostTokens} tokens is reached.", "Revoke unused tokens.")
-                : people with { Tokens = [.. people.Tokens.Where(other => other.Expires > now || AgentClock.IsInDoubt(time)), token] },
+        var token = new TokenRecord(Guid.NewGuid().ToString("N")[..12], asked.Name, asked.Level, TokenRecord.HashOf(Secrets.HashOf(text), areas), expires, by.Principal) { Areas = areas, Created = now };
+        await store.ChangeAsync(
+            people => people.Tokens.RemoveAll(other => other.Expires <= now && !AgentClock.IsInDoubt(time)) is var valid && valid.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"The limit of {MostTokens} tokens is reached.", "Revoke unused tokens.")
+                : people with { Tokens = valid.Add(token) },
             $"created token {asked.Name} ({string.Join(", ", (string[])[asked.Level.ToString().ToLowerInvariant(), .. areas])})", by, cancellationToken);
         return (token, text);
     }
 
     /// <summary>Takes a token back.</summary>
     /// <exception cref="HoldfastException">Code <c>token.not-found</c>.</exception>
-    public Task RemoveTokenAsync(string id, Person by, CancellationToken cancellationToken) => ChangeAsync(
+    public Task RemoveTokenAsync(string id, Person by, CancellationToken cancellationToken) => store.ChangeAsync(
         people => people.Tokens.Any(token => token.Id == id) ? people with { Tokens = people.Tokens.RemoveAll(token => token.Id == id) }
             : throw new HoldfastException(ErrorKind.NotFound, "token.not-found", $"Token {id} does not exist.", "List tokens with GET /api/v1/tokens."),
-        $"revoked token {id}", by, cancellationToken);
+        $"revoked token {id} ({People.Tokens.FirstOrDefault(token => token.Id == id)?.Name})", by, cancellationToken);
 
-    private static string KeyOf(string name) => "name " + name;
-
-    private static void Require(string password)
+    /// <summary>Validates a new password.</summary>
+    /// <exception cref="HoldfastException">Code <c>person.invalid</c>.</exception>
+    public static void RequirePassword(string password)
     {
         if (password.Length is < ShortestPassword or > LongestPassword) throw Invalid("password", $"has {password.Length} characters; it must have {ShortestPassword} to {LongestPassword}.");
     }
@@ -174,13 +141,4 @@ internal sealed class PeopleDesk(Documents documents, Func<ManagementSettings> s
     private static bool IsAdmin(PersonRecord person) => person is { Level: AccessLevel.Admin, Disabled: false };
 
     private static HoldfastException Invalid(string field, string message) => new(ErrorKind.Invalid, "person.invalid", $"{field}: {message}", "Nothing was changed.");
-
-    private Task ChangeAsync(Func<PeopleRecord, PeopleRecord> change, string what, Person by, CancellationToken cancellationToken) =>
-        documents.ChangeAsync(PeopleRecord.Document, ManagementJson.Default.PeopleRecord, people => change(people ?? new PeopleRecord()), by.Did(what), cancellationToken);
-
-    private async Task EndSessionsAsync(Func<SessionRecord, bool> which, string what, Person by, CancellationToken cancellationToken)
-    {
-        if (!Sessions.Sessions.Any(which)) return;
-        await documents.ChangeAsync(SessionsRecord.Document, ManagementJson.Default.SessionsRecord, sessions => new SessionsRecord { Sessions = [.. (sessions?.Sessions ?? ImmutableArray<SessionRecord>.Empty).Where(session => !which(session))] }, by.Did(what), cancellationToken);
-    }
 }

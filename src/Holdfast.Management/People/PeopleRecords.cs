@@ -12,6 +12,9 @@ internal sealed record PeopleRecord
 
     public ImmutableArray<TokenRecord> Tokens { get; init; } = [];
 
+    /// <summary>Gets the second factors and single sign-on. Not part of <see cref="PersonRecord"/>, whose text is the stamp of waiting approvals.</summary>
+    public SignInRecord SignIn { get; init => field = value ?? new(); } = new();
+
     public PersonRecord? Find(string name) => People.FirstOrDefault(person => person.Name == name);
 
     public PeopleRecord With(PersonRecord person) => this with { People = [.. People.Where(other => other.Name != person.Name), person] };
@@ -41,6 +44,9 @@ internal sealed record TokenRecord(string Id, string Name, AccessLevel Level, st
     /// <summary>Gets the areas of the API that it is limited to; empty for all.</summary>
     public ImmutableArray<string> Areas { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets when it was created; null if an earlier release wrote it.</summary>
+    public DateTimeOffset? Created { get; init; }
+
     /// <summary>The hash of a token.</summary>
     /// <param name="hash">Of its secret.</param>
     public static string HashOf(string hash, ImmutableArray<string> areas) => areas.IsEmpty ? hash : Limited + hash;
@@ -59,7 +65,8 @@ internal sealed record SessionsRecord
 
 /// <summary>One session.</summary>
 /// <param name="Hash">SHA-256 of the secret in the cookie, hexadecimal.</param>
-/// <param name="Person">Who.</param>
+/// <param name="Person">A local user's name, or an SSO user's ID.</param>
 /// <param name="Csrf">What changes have to repeat in a header.</param>
 /// <param name="Expires">Until when.</param>
-internal sealed record SessionRecord(string Hash, string Person, string Csrf, DateTimeOffset Expires);
+/// <param name="Factor">The ID of the second factor that was verified; null for none.</param>
+internal sealed record SessionRecord(string Hash, string Person, string Csrf, DateTimeOffset Expires, string? Factor = null);

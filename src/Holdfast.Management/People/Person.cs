@@ -17,13 +17,22 @@ internal sealed record Person(string Name, AccessLevel Level, string Address, Se
     public ImmutableArray<string> Areas { get; init; } = [];
 
     /// <summary>Gets who it is, whichever way they came: nobody is a second person to themselves.</summary>
-    public string Principal => Behind ?? Name;
+    public string Principal => Behind ?? Session?.Person ?? Name;
+
+    /// <summary>Gets the other principals of the same person: linked local and SSO users.</summary>
+    public ImmutableArray<string> Aliases { get; init; } = [];
+
+    /// <summary>Gets whether it is a Unix account on a node, which the agent's socket proved.</summary>
+    public bool IsOnNode => Behind is null && Session is null && Name.StartsWith("user ", StringComparison.Ordinal);
 
     /// <summary>Gets whether somebody is there who can look at what they agree to: no program, and no node.</summary>
     public bool HasEyes => Behind is null && !Name.StartsWith("node ", StringComparison.Ordinal) && !Name.StartsWith("token ", StringComparison.Ordinal);
 
     /// <summary>Gets the person as the node API is told.</summary>
     public string Caller => CallerText.Write(Level, Address, Name);
+
+    /// <summary>Whether a principal is this person, under any of their accounts.</summary>
+    public bool Is(string principal) => principal == Principal || Aliases.Contains(principal);
 
     /// <summary>What the audit says of a deed.</summary>
     /// <param name="what">The end of a sentence that begins with who did it.</param>

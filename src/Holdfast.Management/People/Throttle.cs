@@ -4,13 +4,15 @@ namespace Holdfast.Management.People;
 /// Slows down who guesses passwords: after <see cref="Free"/> failures under one name or from one address each further one doubles the time in which no attempt is even
 /// looked at. Kept by the one service there is; a takeover forgets it, which an attacker cannot cause.
 /// </summary>
-internal sealed class Throttle(TimeProvider time)
+/// <param name="memory">How long after the last failure the count starts again; by default the longest pause.</param>
+internal sealed class Throttle(TimeProvider time, TimeSpan? memory = null)
 {
     /// <summary>How many failures cost nothing: people mistype.</summary>
     public const int Free = 5;
 
     private const int MostKept = 10_000;
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
+    private readonly TimeSpan _memory = memory ?? Longest;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Dictionary<string, (int Failures, TimeSpan Until, TimeSpan Last)> _known = new(StringComparer.Ordinal);
@@ -57,13 +59,13 @@ internal sealed class Throttle(TimeProvider time)
             var now = time.GetElapsedTime(0);
             foreach (var key in keys)
             {
-                var failures = (_known.TryGetValue(key, out var found) && now - found.Last < Longest ? found.Failures : 0) + 1;
+                var failures = (_known.TryGetValue(key, out var found) && now - found.Last < _memory ? found.Failures : 0) + 1;
                 var pause = failures < Free ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(Longest.TotalSeconds, Math.Pow(2, failures - Free)));
                 _known[key] = (failures, now + pause, now);
             }
 
             if (_known.Count <= MostKept) return;
-            foreach (var old in _known.Where(item => now - item.Value.Last >= Longest).Select(item => item.Key).ToList()) _known.Remove(old);
+            foreach (var old in _known.Where(item => now - item.Value.Last >= _memory).Select(item => item.Key).ToList()) _known.Remove(old);
             if (_known.Count > MostKept) _known.Remove(_known.MinBy(item => item.Value.Last).Key);
         }
     }

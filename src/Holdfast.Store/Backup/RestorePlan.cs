@@ -47,13 +47,13 @@ public static class RestorePlan
         RegistryKeys.FenceOptions]; // These belong to node records, which are not restored.
 
     /// <summary>Who may do what. It goes to another cluster, which has nobody yet; in its own, whom it was taken from must not get it back.</summary>
-    private static readonly string[] OfPeople = [RegistryKeys.Access, RegistryKeys.Management + "people"];
+    private static readonly string[] OfPeople = [RegistryKeys.Access, RegistryKeys.Management + "people", RegistryKeys.Secrets + "management.sign-in-"];
 
     /// <summary>Whether restoring touches a record.</summary>
     /// <param name="intoAnother">Whether it goes into another cluster than the backup is of.</param>
     public static bool Covers(string key, bool intoAnother = false)
     {
-        return Restored.Any(Begins) && !OfTheFounding.Contains(key) && !OfTheMoment.Any(Begins) && (intoAnother || !OfPeople.Contains(key));
+        return Restored.Any(Begins) && !OfTheFounding.Contains(key) && !OfTheMoment.Any(Begins) && (intoAnother || !OfPeople.Any(Begins));
 
         bool Begins(string prefix) => key.StartsWith(prefix, StringComparison.Ordinal);
     }

@@ -48,6 +48,8 @@ internal static class HoldfastCommandLine
             Hide(AgentCommand.Create()),
             Hide(ManagementCommand.Create()),
             ConsoleCommands.Create(),
+            ApiTokenCommands.Create(),
+            SsoCommands.Create(),
             SettingsCommands.Create(),
             HistoryCommands.Create(),
             ApprovalCommands.Create(),

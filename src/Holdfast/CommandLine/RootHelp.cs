@@ -23,7 +23,10 @@ internal static class RootHelp
         ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "coverage", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["alert", "events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
-        ("Manage access and settings", ["console", "access", "approval", "audit", "history", "settings"]),
+        (
+            "Manage access and settings",
+            ["console", "token", "sso", "access", "approval", "audit", "history", "settings"]
+        ),
     ];
 
     public static void Write(Command root, TextWriter output)

@@ -15,10 +15,11 @@ namespace Holdfast.Cli.Consoles;
 /// <summary><c>holdfast console …</c></summary>
 internal static class ConsoleCommands
 {
-    public static VerbGroup Create() => new("console", "Show the web console's address and reset passwords.", "holdfast console address", "holdfast console password admin")
+    public static VerbGroup Create() => new("console", "Show the web console's address, and manage passwords and second factors.", "holdfast console address", "holdfast console password admin")
     {
         Address(),
         Password(),
+        SecondFactorCommands.Create(),
     };
 
     private static Verb Address() => new Verb("address", "Show the console's URLs: the management service's virtual address, if any, and every node that is up.", "holdfast console address")
@@ -50,7 +51,7 @@ internal static class ConsoleCommands
         var name = new Argument<string>("NAME") { Description = "The user name.", DefaultValueFactory = _ => "admin" };
         var level = new Option<string?>("--level") { Description = "Access level: viewer, operator or admin. The default is admin for the first user and viewer for later ones.", HelpName = "LEVEL" };
         level.AcceptOnlyFromAmong("viewer", "operator", "admin");
-        return new Verb("password", "Create a one-time password, which the user replaces at sign-in. Creates the user if needed.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
+        return new Verb("password", "Create a one-time password, which the user replaces at sign-in. Creates the user if needed. A second factor stays in place.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
             .Does(async (run, cancellationToken) =>
             {
                 AccessLevel? wanted = run.Get(level) is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;

@@ -23,6 +23,7 @@ const waves = (name: string, unit: string, size: number) => ({ name, unit, point
 
 const routes: [string, Answer][] = [
   ['POST /session', () => ((signedIn = true), person)],
+  ['GET /session/options', () => ({ ssoUrl: null })],
   ['GET /session', () => (signedIn ? person : null)],
   ['DELETE /session', () => ((signedIn = false), undefined)],
   ['GET /overview', () => seed.overview],
@@ -113,6 +114,8 @@ const routes: [string, Answer][] = [
   ['GET /people', () => page([person, { name: 'bob', level: 'viewer', disabled: true }])],
   ['PUT /people/{name}', () => done('Kept.')],
   ['DELETE /people/{name}', () => done('Removed.')],
+  ['GET /second-factor', () => ({ required: false })],
+  ['GET /sso', () => ({ settings: null, redirectUri: null, users: [], links: [], lastFailure: null })],
   ['GET /tokens', () => page([{ id: 't1', name: 'ci', level: 'viewer', expires: seed.ago(-86400 * 30) }])],
   ['POST /tokens', () => ({ id: 't2', name: 'new', token: 'hf_example_0123456789' })],
   ['DELETE /tokens/{id}', () => done('Revoked.')],

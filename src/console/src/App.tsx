@@ -66,7 +66,7 @@ export function App() {
       <Shell person={person} />
       <Toasts />
       <Modal opened={state === 'lost'} onClose={() => undefined} withCloseButton={false} title="Session expired" closeOnEscape={false}>
-        <SignIn again={person.name} />
+        <SignIn again={person} />
       </Modal>
     </>
   );

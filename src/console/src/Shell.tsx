@@ -14,6 +14,7 @@ import { MoonIcon, SunIcon, UserIcon } from './parts/icons';
 import { zoneName } from './parts/format';
 import { PasswordDialog } from './parts/PasswordDialog';
 import { Link, usePlace } from './parts/router';
+import { SecondFactorDialog } from './parts/signIn/SecondFactorDialog';
 import { State } from './parts/Badge';
 import { Crashed } from './parts/Crashed';
 import { connection } from './api/live';
@@ -37,7 +38,7 @@ export function Shell({ person }: { person: Session }) {
   const { state } = useCell(connection);
   const { setColorScheme } = useMantineColorScheme();
   const scheme = useComputedColorScheme('light');
-  const [changing, setChanging] = useState(false);
+  const [changing, setChanging] = useState<'password' | 'second-factor' | null>(null);
   const overview = useGet('/overview', {}, 30_000).data;
   useEffect(close, [place.path, close]);
   const current = (to: string) => (to === '/' ? place.path === '/' : place.path === to || place.path.startsWith(`${to}/`));
@@ -66,7 +67,8 @@ export function Shell({ person }: { person: Session }) {
               <Menu.Dropdown>
                 <Menu.Label>{person.name}, {person.level}</Menu.Label>
                 <Menu.Item hiddenFrom="sm" onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>{scheme === 'dark' ? 'Use light theme' : 'Use dark theme'}</Menu.Item>
-                <Menu.Item onClick={() => setChanging(true)}>Change password…</Menu.Item>
+                {!person.sso && <Menu.Item onClick={() => setChanging('password')}>Change password…</Menu.Item>}
+                {!person.sso && <Menu.Item onClick={() => setChanging('second-factor')}>Second factor…</Menu.Item>}
                 <Menu.Item onClick={() => void signOut()}>Sign out</Menu.Item>
               </Menu.Dropdown>
             </Menu>
@@ -92,7 +94,8 @@ export function Shell({ person }: { person: Session }) {
         <Text size="xs" c="dimmed" className="zone">Time zone: {zoneName()}</Text>
       </AppShell.Navbar>
       <AppShell.Main id="page" style={{ background: 'var(--hf-canvas)' }}>
-        {changing && <PasswordDialog name={person.name} onClose={() => setChanging(false)} />}
+        {changing === 'password' && <PasswordDialog person={person} onClose={() => setChanging(null)} />}
+        {changing === 'second-factor' && <SecondFactorDialog person={person} onClose={() => setChanging(null)} />}
         <Banner />
         <AsksForMe overview={overview} />
         <Crashed key={place.path}>

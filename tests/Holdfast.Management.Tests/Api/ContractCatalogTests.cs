@@ -86,7 +86,7 @@ public sealed class ContractCatalogTests
     [Fact]
     public void Only_signing_in_and_out_changes_something_below_operator_access() =>
         Assert.Equivalent(
-            new[] { $"{UserApi.SignIn}", $"{UserApi.SignOut}" },
+            new[] { $"{UserApi.SignIn}", $"{UserApi.SignOut}", $"{SecondFactorApi.Enroll}" },
             All.Where(contract => contract.Changes && contract.Level < AccessLevel.Operator)
                 .Select(contract => $"{contract}"),
             strict: true

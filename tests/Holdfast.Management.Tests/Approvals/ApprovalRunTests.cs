@@ -68,5 +68,5 @@ public sealed class ApprovalRunTests
             _done.Add($"{by.Name}: {http.Request.Method} {http.Request.Path}{http.Request.QueryString} {NodeApi.Part(http, "name")} {await NodeApi.TextAsync(http)}");
             return "Set.";
         })],
-        (_, _) => Task.FromResult(_stamp), name => name == "anna" ? _anna : null).CarryOutAsync(approval, default);
+        (_, _) => Task.FromResult(_stamp), name => Identities.LevelOf(new PeopleRecord { People = _anna is null ? [] : [_anna] }, name)).CarryOutAsync(approval, default);
 }

@@ -94,7 +94,7 @@ public sealed class AccessTests(DevService dev)
     {
         var document = await dev.Admin.Http.GetFromJsonAsync<JsonElement>("openapi/v1.json");
 
-        Assert.Equal("POST session", Assert.Single(Requests(document), request => request.Needed == "none") is var open ? $"{open.Method} {open.Path}" : "");
+        Assert.Equal(["POST session", "GET session/options", "POST session/second-factor", "GET sso/callback", "GET sso/start"], Requests(document).Where(request => request.Needed == "none").Select(open => $"{open.Method} {open.Path}"));
         Assert.DoesNotContain(Requests(document), request => request.Method != HttpMethod.Get && request.Needed == "viewer" && request.Path != "session");
     }
 

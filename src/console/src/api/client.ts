@@ -62,7 +62,7 @@ export class Client {
     if (response.status === 401 && !path.startsWith('/session')) this.world.signedOut();
     // Who tries passwords is told at once that it was too often.
     // The service answers, and says that its database is away: that is news, and no reason to wait in silence.
-    if ((!again.has(response.status) && problem.code !== inProgress) || problem.code === 'repository.down' || (response.status === 429 && path === '/session')) throw problem;
+    if ((!again.has(response.status) && problem.code !== inProgress) || problem.code === 'repository.down' || (response.status === 429 && method === 'POST' && path.startsWith('/session'))) throw problem;
     return { error: new Unreachable(problem.message, problem.status, problem.code), after: retryAfter(response) };
   }
 

@@ -13,6 +13,8 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { told } from '../parts/told';
 import { ShownOnce } from '../parts/ShownOnce';
+import { SecondFactorPanel } from '../parts/signIn/SecondFactorPanel';
+import { SsoPanels } from '../parts/signIn/SsoPanels';
 import { Tokens } from './Tokens';
 
 export const levels: { value: Level; label: string }[] = [{ value: 'viewer', label: 'Viewer: read-only' }, { value: 'operator', label: 'Operator: move roles, run jobs' }, { value: 'admin', label: 'Admin: full access' }];
@@ -34,6 +36,7 @@ export function People() {
           { title: 'Access level', cell: row => row.level, look: 'tight' },
           { title: 'State', cell: row => <State of={row.disabled ? 'paused' : 'active'} text={row.disabled ? 'Disabled' : 'Active'} />, look: 'tight' },
           { title: 'Password', cell: row => (row.oneTimePassword ? 'One-time' : 'Set'), look: 'tight' },
+          { title: 'Second factor', cell: row => (row.secondFactor ? 'Yes' : 'No'), look: 'tight' },
           { title: '', cell: row => (
             <Group gap={6} wrap="nowrap">
               {can('PUT /people/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
@@ -44,6 +47,8 @@ export function People() {
         ]} />
       </Panel>
       {can('GET /tokens') && <Tokens of={tokens} />}
+      {can('GET /second-factor') && <SecondFactorPanel />}
+      {can('GET /sso') && <SsoPanels />}
       {grants.data && (
         <Panel title="Command-line access" flush>
           <DataTable<GrantInfo> label="Grants" rows={grants.data} rowKey={row => row.subject} empty="Only root may use the command line." columns={[

@@ -5,6 +5,7 @@ import type { Level } from '../api/cluster';
 import { areas, useCan } from '../api/features';
 import { useChange, type useList } from '../api/hooks';
 import type { ApiToken } from '../api/management';
+import { session } from '../api/session';
 import { Act } from '../parts/Act';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
 import { DataTable } from '../parts/DataTable';
@@ -26,6 +27,7 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<'/tokens'>> }) {
         { title: 'Access level', cell: row => row.level, look: 'tight' },
         { title: 'Areas', cell: row => (row.areas?.length ? row.areas.join(', ') : 'all'), look: 'tight' },
         { title: 'Expires', cell: row => <When at={row.expires} absolute />, look: 'tight' },
+        { title: 'Last used', cell: row => <When at={row.lastUsed} />, look: 'tight' },
         { title: 'Created by', cell: row => row.by ?? '–', look: 'tight' },
         { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} params={{ id: row.id }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">Clients that use this token lose access immediately.</Text> }}>Revoke</Act> },
       ]} />
@@ -37,7 +39,7 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<'/tokens'>> }) {
 function TokenDialog({ onMade, onClose }: { onMade: (text: string) => void; onClose: () => void }) {
   const [name, setName] = useState('');
   const [level, setLevel] = useState<Level>('viewer');
-  const [days, setDays] = useState<number | string>(90);
+  const [days, setDays] = useState<number | string>(useCell(session).person?.sso ? 14 : 90); // An SSO user's token ends 30 days after the sign-in at the latest.
   const [only, setOnly] = useState<string[]>([]);
   const known = useCell(areas);
   const change = useChange('POST /tokens', ['/tokens']);
