@@ -20,6 +20,7 @@ public sealed class SsoTests(Browser browser, SsoWorld world) : IClassFixture<Ss
             new
             {
                 claims = new { },
+                metadata = new { },
                 signature = "current",
                 groupsInIdToken = true,
                 down = false,
@@ -119,6 +120,33 @@ public sealed class SsoTests(Browser browser, SsoWorld world) : IClassFixture<Ss
         await _window.PressAsync("Log in");
 
         await RefusedAsync("Single sign-on failed.", "Correlation failed");
+    }
+
+    [ConsoleFact]
+    public async Task An_HTTPS_console_gets_its_own_redirect_URI_and_secure_cookies()
+    {
+        await Dev.RunAsync(0, ["sso", "set", "--console-url", "https://holdfast.example.org:7400/"]);
+        using var client = new ApiClient(Dev.Address);
+
+        using var started = await client.SendAsync(HttpMethod.Get, "sso/start");
+
+        var query = Uri.UnescapeDataString(started.Headers.Location!.Query);
+        Assert.Contains("redirect_uri=https://holdfast.example.org:7400/api/v1/sso/callback&", query);
+        Assert.Contains("code_challenge_method=S256", query);
+        Assert.Equal(
+            2,
+            started.Headers.GetValues("Set-Cookie").Count(cookie => cookie.Contains("; secure; samesite=lax"))
+        );
+    }
+
+    [ConsoleFact]
+    public async Task A_provider_with_an_unencrypted_endpoint_is_refused()
+    {
+        await world.ControlAsync(new { metadata = new { token_endpoint = "ftp://127.0.0.2/token" } });
+
+        await _window.LoadAsync("/api/v1/sso/start");
+
+        await RefusedAsync("The identity provider is unavailable.", "does not use HTTPS");
     }
 
     [ConsoleFact]

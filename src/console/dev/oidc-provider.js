@@ -13,6 +13,7 @@ const [redirectUri, clientSecret] = process.argv.slice(2);
 const state = {
   accounts: {}, // Claims by subject.
   claims: {}, // Overrides in the ID token.
+  metadata: {}, // Overrides in the discovery document.
   signature: 'current', // Or 'retired' or 'none'.
   groupsInIdToken: true,
   down: false,
@@ -51,6 +52,7 @@ function createProvider() {
   });
   created.use(async (context, next) => {
     await next();
+    if (context.body?.token_endpoint) Object.assign(context.body, state.metadata);
     const isFaulty = state.signature !== 'current' || Object.keys(state.claims).length > 0;
     if (isFaulty && context.body?.id_token) context.body.id_token = reissue(context.body.id_token);
   });

@@ -75,6 +75,19 @@ public sealed class ReleasedSignInTests
             );
             Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "second-factor", new { required = true }));
             Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "sso/secret", client));
+            Assert.Equal(
+                notYet,
+                await admin.RefusedAsync(
+                    HttpMethod.Put,
+                    "alert-rules/x",
+                    new
+                    {
+                        name = "x",
+                        trigger = "token-expiring",
+                        severity = "warning",
+                    }
+                )
+            );
         });
 
         // A rollback reads what this build wrote.

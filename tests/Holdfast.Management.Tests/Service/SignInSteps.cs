@@ -55,7 +55,7 @@ internal static class SignInSteps
 
     public static Task AuditedAsync(this ApiClient admin, string text) =>
         Wait.AssertAsync(async () =>
-            Assert.Contains(text, await ValuesAsync(admin, "audit?limit=200"), StringComparison.Ordinal)
+            Assert.Contains(text, await ValuesAsync(admin, "history/audit?limit=200"), StringComparison.Ordinal)
         );
 
     public static Task AlertedAsync(this ApiClient admin, string rule, string subject) =>
