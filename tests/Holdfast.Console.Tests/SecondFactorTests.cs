@@ -1,6 +1,6 @@
 using Holdfast.Management.Tests.Service;
 using Microsoft.Playwright;
-using static Holdfast.Management.Tests.Service.SignInSteps;
+using static Holdfast.Management.Tests.Service.Authenticator;
 
 namespace Holdfast.Console.Tests;
 

@@ -3,7 +3,7 @@ using static Holdfast.Cluster.Access.AccessLevel;
 
 namespace Holdfast.Contracts.Users;
 
-/// <summary>The operations on the second factor of local users. Codes are sent with <see cref="UserApi.SignIn"/>.</summary>
+/// <summary>The operations on second factors. Codes are sent with <see cref="UserApi.SignIn"/>.</summary>
 public static class SecondFactorApi
 {
     private static readonly ApiGroup Group = new(ApiArea.People, ApiServers.Rest);

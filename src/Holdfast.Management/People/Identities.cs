@@ -9,14 +9,14 @@ internal static class Identities
     // No local user has a colon in their name.
     private const string SsoPrefix = "sso:";
 
-    /// <summary>The principal of an SSO user. Names and mail addresses can change hands, so they are no part of it.</summary>
+    /// <summary>The principal of an SSO user. Names can change hands, so they are no part of it.</summary>
     public static string SsoIdOf(string issuer, string subject) =>
         SsoPrefix + Secrets.HashOf($"{issuer}\n{subject}")[..16];
 
     /// <summary>The name of an SSO user in the audit log, which no local user, token or node can have.</summary>
     public static string AuditNameOf(SsoUserRecord user) => $"{user.Id} ({user.Name})";
 
-    /// <summary>An SSO user's level follows the current mapping, and ends when a linked local user is disabled.</summary>
+    /// <summary>An SSO user's level follows the current mapping, unless a linked local user is disabled.</summary>
     public static AccessLevel LevelOf(PeopleRecord people, string principal)
     {
         if (!IsSso(principal))

@@ -156,7 +156,7 @@ internal sealed class LocalSignIn(
             ErrorKind.Unauthenticated,
             "session.code-refused",
             "The code is incorrect or was already used.",
-            "Wait for the next code, or use a recovery code. Root on a node can run: holdfast console second-factor reset NAME"
+            "Wait for the next code, or use a recovery code. If you have neither, ask root to reset your second factor."
         );
 
     /// <summary>A verified sign-in, with the user and factor as they were when it was verified.</summary>
@@ -179,7 +179,7 @@ internal sealed class LocalSignIn(
                 yield return $"removed the second factor of {User.Name}";
         }
 
-        /// <summary>Verifies again within the compare-and-swap, so only one of two requests with a code succeeds.</summary>
+        /// <summary>Verifies again within the compare-and-swap, so that a code serves only one request.</summary>
         public PeopleRecord Apply(PeopleRecord people, string? newPasswordHash)
         {
             var factor = people.SignIn.FactorOf(User.Name);

@@ -8,7 +8,7 @@ internal sealed record SignInRecord
 {
     public const int CurrentVersion = 1;
 
-    /// <summary>An earlier release ignores this part and drops it when it writes, so it stays empty until then.</summary>
+    /// <summary>It stays empty before this format, because an earlier release would ignore and drop it.</summary>
     public const int SinceFormat = 3;
 
     public int Version { get; init; } = CurrentVersion;
@@ -36,7 +36,7 @@ internal sealed record SignInRecord
 }
 
 /// <param name="Id">Names the sealed TOTP seed.</param>
-/// <param name="LastStep">The time step of the last accepted code. Only later ones are accepted (RFC 6238, 5.2).</param>
+/// <param name="LastStep">The time step of the last code. Only later ones are accepted (RFC 6238, 5.2).</param>
 /// <param name="RecoveryCodes">The SHA-256 hashes of the unused codes.</param>
 internal sealed record SecondFactorRecord(string User, string Id, long LastStep, ImmutableArray<string> RecoveryCodes);
 

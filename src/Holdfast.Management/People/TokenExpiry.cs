@@ -5,7 +5,7 @@ namespace Holdfast.Management.People;
 /// <summary>Decides when a new API token expires. Pure.</summary>
 internal static class TokenExpiry
 {
-    /// <summary>The provider is asked only at sign-in, so this bounds the access of a user whom it has removed.</summary>
+    /// <summary>The provider is asked only at sign-in, so this bounds a removed user's access.</summary>
     public const int SsoDays = 30;
 
     private const int DefaultDays = 90;

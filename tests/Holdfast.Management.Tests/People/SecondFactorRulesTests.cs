@@ -65,7 +65,7 @@ public sealed class SecondFactorRulesTests
         var clock = new StillClock(TimeProvider.System.GetUtcNow());
         var enrollments = new Enrollments("prod", clock);
         var shown = enrollments.Begin("anna");
-        var code = SignInSteps.CodeOf(shown.Key);
+        var code = Authenticator.CodeOf(shown.Key);
 
         var factor = enrollments.Confirm("anna", code);
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using static Holdfast.Management.Tests.Service.SignInSteps;
+using static Holdfast.Management.Tests.Service.Authenticator;
 
 namespace Holdfast.Management.Tests.Service;
 
@@ -255,6 +255,46 @@ public sealed class SecondFactorTests(DevService dev) : IClassFixture<DevService
         await dev.Admin.PostAsync("restore", new { backup, dryRun = false });
 
         Assert.Equal("ok", await TryAsync("jon", CodeOf(key, 1)));
+    }
+
+    [Fact]
+    public async Task A_factor_is_restored_into_a_new_cluster_with_the_cluster_key()
+    {
+        var (key, _) = await EnrollAsync("kim");
+        using var agent = dev.OnSocket("agent.sock");
+        var backup = await agent.GetByteArrayAsync("v1/backup");
+        var clusterKey = await File.ReadAllTextAsync(Path.Join(dev.State, "cluster.key"));
+        var other = new DevService();
+        try
+        {
+            await other.InitializeAsync();
+
+            await other.Admin.PostAsync(
+                "restore",
+                new
+                {
+                    backup,
+                    dryRun = false,
+                    clusterKey,
+                }
+            );
+            await other.RestartManagementAsync();
+
+            var session = await other.Admin.PostAsync(
+                "session",
+                new
+                {
+                    name = "kim",
+                    password = Password,
+                    code = CodeOf(key, 1),
+                }
+            );
+            Assert.Equal("kim", session.Field("name"));
+        }
+        finally
+        {
+            await other.DisposeAsync();
+        }
     }
 
     private async Task<string> BeginAsync(string name) =>

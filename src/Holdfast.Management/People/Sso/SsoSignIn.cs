@@ -36,7 +36,7 @@ internal sealed partial class SsoSignIn(
             http.Response.Redirect(returnPath);
         });
 
-    /// <summary>Sends a failed browser back to the sign-in page with the error code. Administrators get the reason.</summary>
+    /// <summary>A failure returns to the sign-in page with its code. Only administrators see the reason.</summary>
     private async Task NavigateAsync(HttpContext http, Func<SsoSettings, Task> step)
     {
         try
