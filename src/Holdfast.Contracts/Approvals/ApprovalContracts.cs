@@ -16,7 +16,7 @@ public sealed record ApprovalInfo(
     string? DecidedBy, DateTimeOffset? DecidedAt, string? Outcome);
 
 /// <summary>GET /api/v1/approvals/{id}</summary>
-/// <param name="Body">The body of the request, as text; null of none, of one that is too long to show, and once it is decided.</param>
+/// <param name="Body">The body of the request, as text; null of none, and once it is decided.</param>
 /// <param name="BodyBytes">How long it is.</param>
 public sealed record ApprovalDetail(ApprovalInfo Approval, string? Body, int BodyBytes);
 

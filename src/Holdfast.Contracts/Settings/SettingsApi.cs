@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Settings;
 
@@ -16,7 +16,7 @@ public static class SettingsApi
         new(
             Group,
             "PUT /settings",
-            Admin,
+            Configures | Deletes,
             [SecondPersonLoosen, HistoryShorten],
             "Replaces the settings. Omitted settings are reset to their defaults."
         );
@@ -25,7 +25,7 @@ public static class SettingsApi
         new(
             Group,
             "POST /database/test",
-            Admin,
+            Reveals,
             [],
             "Tests the connection to a history database without modifying it."
         );

@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Users;
 
@@ -12,7 +12,7 @@ public static class SecondFactorApi
         new(
             Group,
             "POST /session/second-factor",
-            None,
+            SignsIn,
             [],
             "Generates a TOTP key. Sign in with newCode to activate it."
         )
@@ -21,10 +21,10 @@ public static class SecondFactorApi
         };
 
     public static Contract<SecondFactorPolicy> GetPolicy =>
-        new(Group, "/second-factor", "Returns whether local users need a second factor.", Admin);
+        new(Group, "/second-factor", "Returns whether local users need a second factor.", Reveals);
 
     public static Contract<SecondFactorPolicy, Done> PutPolicy =>
-        new(Group, "PUT /second-factor", Admin, [], "Sets whether local users need a second factor.")
+        new(Group, "PUT /second-factor", Configures, [], "Sets whether local users need a second factor.")
         {
             Areas = ApiArea.Unlimited(ApiArea.People),
         };
@@ -33,7 +33,7 @@ public static class SecondFactorApi
         new(
             Group,
             "DELETE /people/{name}/second-factor",
-            Admin,
+            Configures,
             [],
             "Removes a user's second factor. Only the command line on a node may call it."
         )

@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Users;
 
@@ -10,20 +10,20 @@ public static class UserApi
     private static readonly ApiGroup Group = new(ApiArea.People, ApiServers.Rest);
 
     public static Contract<SignIn, SessionInfo> SignIn =>
-        new(Group, "POST /session", None, [], "Signs in and sets a session cookie.")
+        new(Group, "POST /session", SignsIn, [], "Signs in and sets a session cookie.")
         {
             Areas = ApiArea.Unlimited(ApiArea.People),
         };
 
     public static Contract<SessionInfo> GetSession => new(Group, "/session", "Returns the current session.");
 
-    public static Contract<Done> SignOut => new(Group, "DELETE /session", Viewer, [], "Signs out.");
+    public static Contract<Done> SignOut => new(Group, "DELETE /session", ChangesOwnAccount, [], "Signs out.");
 
     public static Contract<IReadOnlyList<PersonInfo>> List =>
-        new(Group, "/people", "Lists users.", Admin) { RestAlias = "/users" };
+        new(Group, "/people", "Lists users.", Reveals) { RestAlias = "/users" };
 
     public static Contract<PersonPut, PersonDone> Put =>
-        new(Group, "PUT /people/{name}", Admin, [PersonAdmin], "Creates or updates a user.")
+        new(Group, "PUT /people/{name}", Configures, [PersonAdmin], "Creates or updates a user.")
         {
             RestAlias = "/users/{name}",
             Areas = ApiArea.Unlimited(ApiArea.People),
@@ -31,15 +31,15 @@ public static class UserApi
         };
 
     public static Contract<Done> Delete =>
-        new(Group, "DELETE /people/{name}", Admin, [PersonDelete], "Deletes a user.") { RestAlias = "/users/{name}" };
+        new(Group, "DELETE /people/{name}", Deletes, [PersonDelete], "Deletes a user.") { RestAlias = "/users/{name}" };
 
-    public static Contract<IReadOnlyList<TokenInfo>> ListTokens => new(Group, "/tokens", "Lists API tokens.", Admin);
+    public static Contract<IReadOnlyList<TokenInfo>> ListTokens => new(Group, "/tokens", "Lists API tokens.", Reveals);
 
     public static Contract<TokenAsked, TokenMade> CreateToken =>
-        new(Group, "POST /tokens", Admin, [], "Creates an API token. The secret is returned only once.")
+        new(Group, "POST /tokens", Configures | Reveals, [], "Creates an API token. The secret is returned only once.")
         {
             ReadOnlyFieldsOf = typeof(TokenInfo),
         };
 
-    public static Contract<Done> RevokeToken => new(Group, "DELETE /tokens/{id}", Admin, [], "Revokes an API token.");
+    public static Contract<Done> RevokeToken => new(Group, "DELETE /tokens/{id}", Configures, [], "Revokes an API token.");
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Settings;
@@ -11,8 +10,6 @@ namespace Holdfast.Management.Api;
 /// <summary>What waits for a second person.</summary>
 internal sealed class ApprovalOperations(ApprovalDesk desk, Func<SecondPersonSettings> settings, TimeProvider time)
 {
-    private const int LongestShown = 32 << 10;
-
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
@@ -24,7 +21,7 @@ internal sealed class ApprovalOperations(ApprovalDesk desk, Func<SecondPersonSet
         {
             var approval = desk.Require(NodeApi.Part(http, "id"));
             var body = approval.Request.Body;
-            return Task.FromResult(new ApprovalDetail(Info(approval, by), body.Length is > 0 and <= LongestShown ? Encoding.UTF8.GetString(body) : null, body.Length));
+            return Task.FromResult(new ApprovalDetail(Info(approval, by), body.Length > 0 ? approval.Request.Text() : null, body.Length));
         }),
         ApprovalApi.Approve.HandledBy(async (http, by, answer) =>
             Done(await desk.ApproveAsync(NodeApi.Part(http, "id"), by, answer.Digest, http.RequestAborted), by)),

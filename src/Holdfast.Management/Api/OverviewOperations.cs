@@ -34,7 +34,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var jobs = await agent.CallAsync(JobApi.List, cancellationToken);
         var redundancy = Redundancy.Of(cluster, failures, watch.IsBound);
         var waiting = approvals.Waiting.ToList();
-        var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => approval.Principal != person.Principal).ToList() : [];
+        var forMe = person.Level == AccessLevel.Admin && person.HasEyes ? waiting.Where(approval => !person.Is(approval.Principal)).ToList() : [];
         var stored = history.Report(cluster);
         var things = compliance.Things;
         var counts = Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => things.Count(thing => thing.State == state));

@@ -47,8 +47,8 @@ internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<S
         await NodeApi.AnswerAsync(http, RestJson.Default.ApprovalAsked, () => Task.FromResult(new ApprovalAsked("Not executed yet: the request needs approval by a second administrator.", ApprovalOperations.InfoOf(approval, by, approval.At))));
     }
 
-    // Only a node's socket proves such a name. The service runs as the agent's account: root, except under 'holdfast dev'.
-    private static bool IsRoot(Person by) => by is { Session: null, Behind: null } && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
+    // The service runs as the agent's account: root, except under 'holdfast dev'.
+    private static bool IsRoot(Person by) => by.IsOnNode && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
 
     private static string? ReasonOf(HttpContext http)
     {

@@ -24,7 +24,8 @@ internal sealed class ApprovalRun(Func<IEnumerable<Operation>> operations, Func<
             if (operation is null) throw Changed("This version no longer supports the request.");
             if (request.Digest() != approval.Digest) throw Changed("The stored request does not match its digest.");
             if (!MayStill(approval, operation.Level)) throw new HoldfastException(ErrorKind.Forbidden, "approval.asker-gone", $"The requester, {approval.AskedBy}, no longer has the required access.", "A user with the required access must submit it again.");
-            if (await look(request, cancellationToken) != approval.Stamp) throw Changed("The target has changed since the request was submitted.");
+            // A released version stored no stamp for some requests that have one now.
+            if (await look(request, cancellationToken) != approval.Stamp && approval.Stamp is not null) throw Changed("The target has changed since the request was submitted.");
             return await HandleAsync(request, operation, new Person($"{approval.AskedBy}, approved by {approval.DecidedBy}", approval.Level, approval.Address, Behind: approval.Principal));
         }
         catch (HoldfastException problem)

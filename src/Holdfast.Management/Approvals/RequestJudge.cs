@@ -84,6 +84,16 @@ internal sealed class RequestJudge(
                 + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"));
         if (request.BodyFor(AccessApi.Grant) is { } grant)
             return $"Grant admin access to {grant.Subject}";
+        if (request.BodyFor(SsoApi.Put) is { } sso)
+            return $"Let the groups of {sso.Issuer} grant access, which can make administrators";
+        if (request.Is(SsoApi.Delete))
+            return "Turn single sign-on off, and revoke the access of its users";
+        if (request.Is(SsoApi.RevokeUser))
+            return $"Revoke the sessions and API tokens of SSO user {request.Name("id")}";
+        if (request.BodyFor(SsoApi.Link) is { } link)
+            return $"Count user {request.Name("name")} and the SSO subject {link.Subject} as one person";
+        if (request.Is(SsoApi.Unlink))
+            return $"Count user {request.Name("name")} and their SSO account as two people";
         return request.Is(UserApi.Put) ? $"Make {request.Name("name")} an administrator" : null;
     }
 

@@ -63,7 +63,7 @@ public sealed class ApprovalRunTests
     }
 
     private Task<(int Status, string Outcome)> RunAsync(Approval approval) => new ApprovalRun(
-        () => [new Contract<Done>(new ApiGroup(ApiArea.Policies, ApiServers.Rest), "PUT /things/{name}", AccessLevel.Admin, [], "Sets a thing.").HandledBy(async (http, by) =>
+        () => [new Contract<Done>(new ApiGroup(ApiArea.Policies, ApiServers.Rest), "PUT /things/{name}", Contracts.Effects.Effect.Configures, [], "Sets a thing.").HandledBy(async (http, by) =>
         {
             _done.Add($"{by.Name}: {http.Request.Method} {http.Request.Path}{http.Request.QueryString} {NodeApi.Part(http, "name")} {await NodeApi.TextAsync(http)}");
             return "Set.";

@@ -53,7 +53,6 @@ function Details({ approval }: { approval: Approval }) {
       <Text size="sm">{approval.what}, requested by {approval.askedBy}{approval.reason ? `: ${approval.reason}` : '.'} It runs as soon as you approve it.</Text>
       <Text size="sm" className="mono" style={{ overflowWrap: 'anywhere' }}>{approval.method} {approval.path}</Text>
       {data?.body && <pre className="mono" tabIndex={0} aria-label="Request body" style={{ maxHeight: 240, overflow: 'auto', margin: 0 }}>{data.body}</pre>}
-      {data && !data.body && data.bodyBytes > 0 && <Text size="sm">The request body is too large to display ({data.bodyBytes} bytes).</Text>}
       <ProblemNote error={error} />
     </Stack>
   );

@@ -17,7 +17,7 @@ import { SecondFactorPanel } from '../parts/signIn/SecondFactorPanel';
 import { SsoPanels } from '../parts/signIn/SsoPanels';
 import { Tokens } from './Tokens';
 
-export const levels: { value: Level; label: string }[] = [{ value: 'viewer', label: 'Viewer: read-only' }, { value: 'operator', label: 'Operator: move roles, run jobs' }, { value: 'admin', label: 'Admin: full access' }];
+export const levels: { value: Level; label: string }[] = [{ value: 'viewer', label: 'Viewer: read-only' }, { value: 'operator', label: 'Operator: start, stop, move and run' }, { value: 'admin', label: 'Admin: full access' }];
 
 /** Who may sign in, and with which rights. */
 export function People() {
