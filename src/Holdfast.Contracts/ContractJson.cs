@@ -34,6 +34,7 @@ public static class ContractJson
             yield return SyncJson.Default;
             yield return Secrets.SecretJson.Default;
             yield return DatabaseJson.Default;
+            yield return Fleet.FleetJson.Default;
             yield return DisasterRecoveryJson.Default;
             yield return CoverageJson.Default;
         }

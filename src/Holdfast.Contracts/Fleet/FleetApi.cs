@@ -1,0 +1,78 @@
+using Holdfast.Contracts.Nodes;
+using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
+
+namespace Holdfast.Contracts.Fleet;
+
+/// <summary>The operations on fleet machines. The agents forward them to the fleet server (ADR 125).</summary>
+public static class FleetApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.All);
+    private static readonly ApiGroup Data = new(ApiArea.Vaults, ApiServers.All);
+
+    public static Contract<FleetStatus> Get => new(Group, "/fleet", "Returns the fleet server and its machines.");
+
+    public static Contract<FleetMachineDetail> GetMachine =>
+        new(Group, "/fleet/machines/{name}", "Returns a fleet machine with its recent runs.");
+
+    public static Contract<FleetLog> GetLog =>
+        new(Group, "/fleet/machines/{name}/runs/{run}/log", "Returns the output that a machine reported.", Reveals);
+
+    public static Contract<FleetEnrollmentRequest, FleetEnrollment> CreateEnrollment =>
+        new(Data, "POST /fleet/enrollments", Configures | Reveals, [], "Creates a single-use enrollment token.");
+
+    public static Contract<FleetMachineSettings, Done> PutMachine =>
+        new(Group, "PUT /fleet/machines/{name}", Configures, [DeclarationChange], "Sets a machine's labels and quota.");
+
+    public static Contract<Done> Run =>
+        new(Group, "POST /fleet/machines/{name}/run", Controls, [], "Backs a machine up at its next poll.");
+
+    public static Contract<Done> Revoke =>
+        new(Group, "POST /fleet/machines/{name}/revoke", Configures, [], "Revokes a machine. Its backups are kept.");
+
+    public static Contract<Done> Delete =>
+        new(Data, "DELETE /fleet/machines/{name}", Deletes, [SnapshotForget], "Deletes a revoked machine and its backups.");
+
+    public static Contract<FleetSnapshotList> ListSnapshots =>
+        new(Data, "/fleet/machines/{name}/snapshots", "Lists a machine's snapshots, by arrival, newest first.");
+
+    public static Contract<FleetFileList> ListFiles =>
+        new(Data, "/fleet/machines/{name}/snapshots/{id}/files", "Lists a directory of a snapshot.", Inspects)
+        {
+            Query = [("path", "The directory, as in the snapshot. Default: /.")],
+        };
+
+    public static Contract<Stream> Download =>
+        new(Data, "/fleet/machines/{name}/snapshots/{id}/content", "Downloads a file, or a directory as ZIP.", Reveals)
+        {
+            Query = [("path", "The file or directory, as in the snapshot.")],
+        };
+
+    public static Contract<FleetRestoreRequest, FleetRestoreCommands> DescribeRestore =>
+        new(
+            Data,
+            "POST /fleet/machines/{name}/restore-commands",
+            Reveals,
+            [],
+            "Returns the commands for a restore on the machine or its replacement."
+        );
+
+    public static Contract<FleetRestoreRequest, Done> Restore =>
+        new(
+            Data,
+            "POST /fleet/machines/{name}/restores",
+            Overwrites,
+            [SnapshotRestore],
+            "Has a machine restore files at its next poll, if it allows that."
+        );
+
+    public static Contract<Done> ReplaceAuthority =>
+        new(Group, "POST /fleet/authority/replace", Configures, [], "Starts replacing the fleet server's CA.");
+
+    public static Contract<FleetJobList, Done> PutJobs =>
+        new(Group, "PUT /fleet/jobs", Executes | Deletes, [RetentionLower], "Replaces the jobs of all policies.")
+        {
+            Servers = ApiServers.NodeSocket,
+            IsAudited = false,
+        };
+}

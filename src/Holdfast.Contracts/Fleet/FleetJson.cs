@@ -1,0 +1,21 @@
+using System.Text.Json.Serialization;
+using Holdfast.Cluster.Json;
+
+namespace Holdfast.Contracts.Fleet;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    Converters = [typeof(PropertyValueConverter)]
+)]
+[JsonSerializable(typeof(FleetStatus))]
+[JsonSerializable(typeof(FleetMachineDetail))]
+[JsonSerializable(typeof(FleetLog))]
+[JsonSerializable(typeof(FleetEnrollmentRequest))]
+[JsonSerializable(typeof(FleetEnrollment))]
+[JsonSerializable(typeof(FleetMachineSettings))]
+[JsonSerializable(typeof(FleetSnapshotList))]
+[JsonSerializable(typeof(FleetFileList))]
+[JsonSerializable(typeof(FleetRestoreRequest))]
+[JsonSerializable(typeof(FleetRestoreCommands))]
+[JsonSerializable(typeof(FleetJobList))]
+public sealed partial class FleetJson : JsonSerializerContext;

@@ -1,0 +1,59 @@
+namespace Holdfast.Contracts.Fleet;
+
+/// <param name="Name">A new machine, or an existing one whose replacement takes over its vault.</param>
+/// <param name="Client">holdfast, powershell or shell.</param>
+/// <param name="LifetimeSeconds">How long the token is valid. The default is one day.</param>
+/// <param name="Restic">For a script: the path or URL of restic on the machine.</param>
+/// <param name="ResticSha256">The hash of that file.</param>
+/// <param name="Replace">Confirms that an existing machine's credential is revoked when the token is used.</param>
+public sealed record FleetEnrollmentRequest(
+    string Name,
+    string Client = "holdfast",
+    FleetMachineSettings? Settings = null,
+    int? LifetimeSeconds = null,
+    string? Restic = null,
+    string? ResticSha256 = null,
+    bool Replace = false
+);
+
+/// <param name="Command">What to run on the machine.</param>
+/// <param name="ScriptName">The file name under which <paramref name="Command"/> expects the script.</param>
+public sealed record FleetEnrollment(
+    string Name,
+    string Token,
+    DateTimeOffset Expires,
+    string Command,
+    string? ScriptName = null,
+    string? Script = null
+);
+
+public sealed record FleetSnapshotList(IReadOnlyList<FleetSnapshot> Snapshots);
+
+/// <param name="Arrived">When the server received it.</param>
+/// <param name="ClaimedTime">The time that the machine wrote into it.</param>
+/// <param name="Job">The job whose run reported it; null if none did.</param>
+/// <param name="State">The outcome of that run.</param>
+public sealed record FleetSnapshot(
+    string Id,
+    DateTimeOffset Arrived,
+    DateTimeOffset ClaimedTime,
+    IReadOnlyList<string> Paths,
+    string? Job,
+    FleetRunState? State
+);
+
+/// <param name="DisplayPath">The directory as its machine writes it, such as C:\Users.</param>
+/// <param name="Truncated">Whether the directory has more entries than are listed.</param>
+public sealed record FleetFileList(string DisplayPath, IReadOnlyList<FleetFile> Files, bool Truncated);
+
+/// <param name="Path">The path in the snapshot, for further requests.</param>
+/// <param name="Type">file, dir, symlink, or another of restic's node types.</param>
+public sealed record FleetFile(string Name, string Path, string Type, long? Size, DateTimeOffset? Modified);
+
+/// <param name="Target">A directory on the machine.</param>
+/// <param name="Paths">The paths in the snapshot to restore. The default is all.</param>
+public sealed record FleetRestoreRequest(string Snapshot, string Target, IReadOnlyList<string>? Paths = null);
+
+/// <param name="OnMachine">The command for the enrolled machine.</param>
+/// <param name="OnReplacement">The steps for a machine that replaces it.</param>
+public sealed record FleetRestoreCommands(string OnMachine, IReadOnlyList<string> OnReplacement);

@@ -1,0 +1,92 @@
+using System.Text.Json.Serialization;
+
+namespace Holdfast.Contracts.Fleet;
+
+/// <param name="Server">Null if the cluster has no fleet server.</param>
+public sealed record FleetStatus(FleetServerInfo? Server, IReadOnlyList<FleetMachine> Machines);
+
+/// <param name="Url">Where machines reach it.</param>
+/// <param name="JobsRevision">The <see cref="FleetJobList.Revision"/> that it has.</param>
+/// <param name="AwaitingAuthority">The machines that delay a replacement of the CA; null unless one is under way.</param>
+public sealed record FleetServerInfo(
+    string Url,
+    string? JobsRevision,
+    long FreeBytes,
+    DateTimeOffset AuthorityExpires,
+    IReadOnlyList<string>? AwaitingAuthority = null
+);
+
+[JsonConverter(typeof(CamelCaseEnum<FleetMachineState>))]
+public enum FleetMachineState
+{
+    /// <summary>Its enrollment token has not been used.</summary>
+    Pending,
+    Active,
+
+    /// <summary>It has made no contact for longer than its limit.</summary>
+    Silent,
+    Revoked,
+}
+
+/// <summary>A fleet machine. Hostname, Os, Client and Version are its own claims.</summary>
+/// <param name="Errors">What is wrong now: failed runs, retention, checks, copies and the quota.</param>
+public sealed record FleetMachine(
+    string Name,
+    FleetMachineState State,
+    FleetMachineSettings Settings,
+    string? Hostname,
+    string? Os,
+    string? Client,
+    string? Version,
+    DateTimeOffset? Enrolled,
+    DateTimeOffset? LastContact,
+    long VaultBytes,
+    IReadOnlyList<FleetJobStatus> Jobs,
+    IReadOnlyList<string> Errors
+);
+
+/// <param name="QuotaBytes">Null for the server's default.</param>
+/// <param name="SilentAfterSeconds">Null for the default of one day.</param>
+public sealed record FleetMachineSettings(
+    IReadOnlyList<string>? Labels = null,
+    long? QuotaBytes = null,
+    int? SilentAfterSeconds = null
+);
+
+/// <param name="LastBackup">When the server handed out the last run that reported success and left a snapshot.</param>
+/// <param name="RpoMet">Null if the job has no RPO.</param>
+/// <param name="LastRun">The open run, or else the last one.</param>
+public sealed record FleetJobStatus(
+    string Job,
+    string Policy,
+    DateTimeOffset? LastBackup,
+    bool? RpoMet,
+    DateTimeOffset? NextDue,
+    FleetRun? LastRun
+);
+
+[JsonConverter(typeof(CamelCaseEnum<FleetRunState>))]
+public enum FleetRunState
+{
+    Running,
+    Completed,
+    Incomplete,
+    Failed,
+    Interrupted,
+}
+
+public sealed record FleetRun(
+    string Id,
+    string Job,
+    FleetRunState State,
+    string Reason,
+    DateTimeOffset Started,
+    DateTimeOffset? Ended = null,
+    string? Snapshot = null,
+    long? BytesDone = null,
+    long? BytesTotal = null
+);
+
+public sealed record FleetMachineDetail(FleetMachine Machine, IReadOnlyList<FleetRun> Runs);
+
+public sealed record FleetLog(string Text);
