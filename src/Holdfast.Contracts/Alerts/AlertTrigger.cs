@@ -172,4 +172,16 @@ public enum AlertTrigger
     /// <summary>The identity provider does not answer. Needs record format 3.</summary>
     [JsonStringEnumMemberName("sso-unavailable")]
     SsoUnavailable,
+
+    /// <summary>A fleet machine has made no contact for longer than its limit. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("fleet-machine-silent")]
+    FleetMachineSilent,
+
+    /// <summary>A fleet machine's vault is full, or its retention, check or copy failed. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("fleet-vault-problem")]
+    FleetVaultProblem,
+
+    /// <summary>The fleet server does not answer, or refuses the jobs of the policies. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("fleet-server-problem")]
+    FleetServerProblem,
 }

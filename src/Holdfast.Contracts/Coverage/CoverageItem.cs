@@ -3,7 +3,7 @@ using Holdfast.Contracts.History;
 namespace Holdfast.Contracts.Coverage;
 
 /// <summary>Something that holds data. A null in the properties of its copies means unknown.</summary>
-/// <param name="Kind">cluster, machine, disk, volume, database, vm, sync-endpoint, directory or image.</param>
+/// <param name="Kind">cluster, machine, disk, volume, database, vm, sync-endpoint, directory, image or fleet-machine.</param>
 public sealed record CoverageItem(string Kind, string Name)
 {
     public string Id => $"{Kind}:{Name}";

@@ -24,7 +24,10 @@ public sealed record Policy
     /// <summary>Gets what it protects.</summary>
     public ImmutableArray<PolicyThing> Things { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>Gets the vaults, by name. Each gets every thing, and the RPO is met when it is met in each.</summary>
+    /// <summary>Gets what it protects on fleet machines. Null for nothing, which earlier releases can read. Needs record format 3.</summary>
+    public IReadOnlyList<PolicyFleetItem>? Fleet { get; init => field = value is { Count: > 0 } ? value : null; }
+
+    /// <summary>Gets the vaults, by name. Each gets every thing, and the RPO is met when it is met in each. Fleet machines have their own vaults, which are copied to these.</summary>
     public ImmutableArray<string> Vaults { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Gets when backups run.</summary>

@@ -7,7 +7,8 @@ namespace Holdfast.Contracts.Policies;
 /// <param name="Warnings">What to know when it can.</param>
 /// <param name="Diff">What changes in the cluster, a line each; empty when nothing does.</param>
 /// <param name="Jobs">Every job that is the policy's, or was.</param>
-public sealed record PolicyPreview(ImmutableArray<PolicyProblem> Problems, ImmutableArray<PolicyProblem> Warnings, string Diff, ImmutableArray<PolicyJobChange> Jobs);
+/// <param name="Fleet">The machines of each fleet item; absent without fleet items.</param>
+public sealed record PolicyPreview(ImmutableArray<PolicyProblem> Problems, ImmutableArray<PolicyProblem> Warnings, string Diff, ImmutableArray<PolicyJobChange> Jobs, IReadOnlyList<PolicyFleetMatch>? Fleet = null);
 
 /// <summary>One job in a preview.</summary>
 /// <param name="Action"><c>create</c>, <c>update</c>, <c>unchanged</c> or <c>retire</c>.</param>

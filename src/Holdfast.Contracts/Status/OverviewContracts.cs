@@ -6,7 +6,8 @@ namespace Holdfast.Contracts.Status;
 /// <param name="Approvals">How many acts wait for a second person (waiting), and how many of them whoever asks could approve (forMe).</param>
 /// <param name="Needs">What needs somebody, the most urgent first.</param>
 /// <param name="Coverage">Null while it is unknown.</param>
-public sealed record Overview(ClusterLight Cluster, ServiceInfo Service, DatabaseLight Database, IReadOnlyDictionary<string, int> Things, IReadOnlyDictionary<string, int> Alerts, IReadOnlyDictionary<string, int> Jobs, IReadOnlyList<Need> Needs, IReadOnlyDictionary<string, int> Approvals, CoverageSummary? Coverage = null);
+/// <param name="Fleet">Null without a fleet server.</param>
+public sealed record Overview(ClusterLight Cluster, ServiceInfo Service, DatabaseLight Database, IReadOnlyDictionary<string, int> Things, IReadOnlyDictionary<string, int> Alerts, IReadOnlyDictionary<string, int> Jobs, IReadOnlyList<Need> Needs, IReadOnlyDictionary<string, int> Approvals, CoverageSummary? Coverage = null, FleetSummary? Fleet = null);
 
 /// <summary>The cluster in one light.</summary>
 /// <param name="State">ok, degraded or no-quorum.</param>

@@ -58,6 +58,9 @@ public static class DefaultAlertRules
         Rule("second-factor-failed", AlertTrigger.SecondFactorFailed, AlertSeverity.Warning) with { Count = 5, Within = TimeSpan.FromDays(1) },
         Rule("second-factor-removed", AlertTrigger.SecondFactorRemoved, AlertSeverity.Warning),
         Rule("sso-unavailable", AlertTrigger.SsoUnavailable, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
+        Rule("fleet-machine-silent", AlertTrigger.FleetMachineSilent, AlertSeverity.Warning),
+        Rule("fleet-vault-problem", AlertTrigger.FleetVaultProblem, AlertSeverity.Warning),
+        Rule("fleet-server-problem", AlertTrigger.FleetServerProblem, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(1) },
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];
 

@@ -106,6 +106,14 @@ internal sealed class CoverageOperations(
         CancellationToken cancellationToken
     )
     {
+        if (request.Item.StartsWith($"{Fleet.FleetCoverage.Kind}:", StringComparison.Ordinal))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                $"{request.Item} needs a policy that names its paths.",
+                "'holdfast coverage' shows a command that creates one."
+            );
+
         var vault = vaults.Require(request.Vault).Name;
         var topology = await topologies.ReadAsync(inBackground: false, cancellationToken);
         var item = Require(

@@ -7,6 +7,7 @@ using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Databases;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Repository;
@@ -15,7 +16,7 @@ using Holdfast.Management.Syncs;
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, HistoryKeeper history, ManagementOptions options)
+internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, FleetWatch fleet, HistoryKeeper history, ManagementOptions options)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -36,6 +37,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         CoverageMetrics.Write(text, coverage.Latest);
         SyncMetrics.Write(text, syncs.Syncs);
         DatabaseMetrics.Write(text, databases.Databases);
+        FleetMetrics.Write(text, fleet.Latest);
         return text.ToString();
     }
 

@@ -9,6 +9,7 @@ using Holdfast.Management.Alerts;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -18,7 +19,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Management.Api;
 
 /// <summary>The first look, and the stream that keeps it true.</summary>
-internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, CoverageWatch coverage, ApprovalDesk approvals, HistoryKeeper history, TimeProvider time)
+internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follower, ServiceStanding standing, EventStream stream, AlertService alerts, AlertWatch watch, ComplianceWatch compliance, CoverageWatch coverage, FleetWatch fleet, ApprovalDesk approvals, HistoryKeeper history, TimeProvider time)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -49,10 +50,11 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
             JobAttention.Count(jobs, time.GetUtcNow()),
             [.. Open.Where(alert => covered is null || alert.Source != CoverageSignals.Source).OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. CoverageNeeds(covered), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count },
-            covered);
+            covered,
+            fleet.Latest?.Summarize());
     }
 
-    internal static string PageOf(string subject) => subject.StartsWith(CoverageSignals.Prefix, StringComparison.Ordinal) ? "/coverage" : subject.Split(':') is [("job" or "role" or "node" or "vault") and var kind, var name] ? $"/{kind}s/{name}" : "/alerts";
+    internal static string PageOf(string subject) => subject.StartsWith(CoverageSignals.Prefix, StringComparison.Ordinal) ? "/coverage" : subject.Split(':') is [("job" or "role" or "node" or "vault") and var kind, var name] ? $"/{kind}s/{name}" : FleetSignals.PageOf(subject) ?? "/alerts";
 
     // One entry stands for all their alerts, and stays when those are acknowledged.
     private static Need[] CoverageNeeds(Contracts.Coverage.CoverageSummary? covered) => covered is { OpenGaps: > 0 }

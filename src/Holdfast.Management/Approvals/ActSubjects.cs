@@ -5,6 +5,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -64,6 +65,13 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
         // A confirmation also names the held changes in its body, and the agent compares that.
         if (request.Is(SyncApi.Delete, SyncApi.Confirm, SyncApi.Undo))
             return Of((await agent.CallAsync(SyncApi.Get.At(request.Name("sync")), cancellationToken)).Declaration);
+        if (request.Is(FleetApi.PutMachine, FleetApi.Delete, FleetApi.Restore))
+        {
+            // A machine that enrolled since then may be another computer. Falling silent changes nothing.
+            var machine = (await agent.CallAsync(FleetApi.GetMachine.At(request.Name("name")), cancellationToken)).Machine;
+            return Of($"{machine.Enrolled:O} {machine.State == FleetMachineState.Revoked} {JsonSerializer.Serialize(machine.Settings, FleetJson.Default.FleetMachineSettings)}");
+        }
+
         if (request.Is(UserApi.Put, UserApi.Delete))
             return Of(people.Find(request.Name("name")) is { } person ? person.ToString() : throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {request.Name("name")} does not exist.", "List users with GET /api/v1/users."));
         return request.Is(SettingsApi.Put) ? settings.Numbered.Revision : null;

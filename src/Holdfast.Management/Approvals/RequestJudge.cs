@@ -4,6 +4,7 @@ using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Effects;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -82,6 +83,13 @@ internal sealed class RequestJudge(
         if (request.BodyFor(VaultApi.Forget) is { Keep: { } keep })
             return $"Forget snapshots in {request.Name("name")}, keeping "
                 + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"));
+        if (request.BodyFor(FleetApi.Restore) is { } files)
+            return $"Restore {(files.Paths is [_, ..] paths ? string.Join(", ", paths) : "all files")} of snapshot "
+                + $"{files.Snapshot} to {files.Target} on fleet machine {request.Name("name")}, overwriting existing files";
+        if (request.Is(FleetApi.PutMachine))
+            return $"Change the labels and limits of fleet machine {request.Name("name")}";
+        if (request.Is(FleetApi.Delete))
+            return $"Delete fleet machine {request.Name("name")} and all its backups";
         if (request.BodyFor(AccessApi.Grant) is { } grant)
             return $"Grant admin access to {grant.Subject}";
         if (request.BodyFor(SsoApi.Put) is { } sso)

@@ -45,7 +45,7 @@ internal sealed partial class AcceptanceStore(Documents documents)
         foreach (var old in evaluated)
         {
             var remaining = old.Remaining(items.GetValueOrDefault(old.Item));
-            if (ReferenceEquals(remaining, old))
+            if (ReferenceEquals(remaining, old) || Fleet.FleetCoverage.MayHide(report, old.Item))
                 continue;
             await ChangeAsync(
                 all =>

@@ -25,7 +25,7 @@ internal static class CoverageSignals
         var signals = (
             from item in report.Items
             from gap in item.Gaps
-            where gap.Accepted is null
+            where gap.Accepted is null && item.Kind != Fleet.FleetCoverage.Kind
             let subject = $"{Prefix}{item.Id}/{gap.Kind}"
             orderby open.Contains(subject) descending
             select new AlertSignal

@@ -4,6 +4,7 @@ using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Recoveries;
@@ -20,6 +21,7 @@ internal sealed partial class CoverageWatch(
     VaultLister lister,
     PolicyDesk policies,
     VaultDesk vaults,
+    FleetWatch fleet,
     AcceptanceStore acceptances,
     RepositoryDatabase repository,
     AlertService alerts,
@@ -82,7 +84,7 @@ internal sealed partial class CoverageWatch(
             .ToHashSet();
         var hasOwnTrigger =
             report.Summary.OpenGaps == 0 || await format.IsReachedAsync(cancellationToken, CoverageSignals.SinceFormat);
-        var signals = CoverageSignals.Of(report, open, hasOwnTrigger);
+        var signals = CoverageSignals.Of(report, open, hasOwnTrigger).AddRange(FleetCoverage.Signals(report, open));
         await alerts.TellAsync(new AlertInput.Observed(CoverageSignals.Source, signals), cancellationToken);
         await acceptances.RemoveClosedAsync(report, accepted, cancellationToken);
     }
@@ -96,6 +98,7 @@ internal sealed partial class CoverageWatch(
             (await repository.Vaults.ListAsync(cancellationToken)).Sum(vault => vault.Snapshots) <= SmallCatalog;
         var topology = await topologies.ReadAsync(inBackground, cancellationToken);
         var jobs = await JobsAsync(topology, cancellationToken);
+        var machines = await fleet.GetAsync(inBackground, cancellationToken);
         var sources = VaultSource.Of(vaults.All, jobs);
         await WaitForListingsAsync(
             sources.Where(source =>
@@ -139,7 +142,7 @@ internal sealed partial class CoverageWatch(
                 Acceptances = acceptances.All,
                 Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),
             };
-            return (CoverageRules.Evaluate(input), settled);
+            return (FleetCoverage.Extend(CoverageRules.Evaluate(input), machines, input), settled);
         }
     }
 

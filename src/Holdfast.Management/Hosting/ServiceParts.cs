@@ -8,6 +8,7 @@ using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Databases;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.Link;
@@ -36,6 +37,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly ApprovalDesk _approvals;
     private readonly WorkDesk _work;
     private readonly JobKeeper _jobs;
+    private readonly FleetLink _fleet;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
     public ServiceParts(ManagementOptions options, IDeclarationSchema schema, AgentLink agent, Documents documents, string cluster, AgentClock time, ILoggerFactory loggers)
@@ -62,7 +64,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         var vaults = new VaultDesk(agent, documents, _follower, _repository, time);
         var format = new FormatGuard(agent);
         var probes = new VaultWatch(agent, vaults, _follower, format, time);
-        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, schema);
+        _fleet = new FleetLink(agent, _follower, documents, vaults, time);
+        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, schema);
         var compliance = new ComplianceWatch(agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
@@ -87,9 +90,10 @@ internal sealed class ServiceParts : IAsyncDisposable
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
         var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
+        var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());
         var acceptances = new AcceptanceStore(documents);
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
-        var coverage = new CoverageWatch(agent, topology, new VaultLister(vaults, probes, _repository, time), policies, vaults, acceptances, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
+        var coverage = new CoverageWatch(agent, topology, new VaultLister(vaults, probes, _repository, time), policies, vaults, fleetWatch, acceptances, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -100,7 +104,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         operations.AddRange((IEnumerable<Operation>)
         [
             .. _signIn.Operations,
-            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, coverage, _approvals, history, time).All(),
+            .. new OverviewOperations(agent, _follower, Standing, new EventStream(_follower, Standing, _repository, time), _alerts, alertWatch, compliance, coverage, fleetWatch, _approvals, history, time).All(),
             .. new AgentForwarder(agent).All(),
             RoleApi.ListResourceTypes.HandledBy((_, _) => Task.FromResult(schema.ResourceTypes)),
             .. new HistoryOperations(_repository, vaults.LocationOf, probes.IsUnreachableAt, time).All(),
@@ -110,7 +114,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new RecoveryOperations(recoveries, vaults).All(),
             .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, new(agent, vaults, _follower, time), time).Operations(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
-            .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes), compliance).All(),
+            .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes, _fleet), compliance).All(),
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
@@ -119,11 +123,12 @@ internal sealed class ServiceParts : IAsyncDisposable
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new WebSocketGuard(time));
-        Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, history, options);
+        Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options);
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
             catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync, heartbeat.RunAsync, time.RunAsync,
+            fleetWatch.RunAsync,
             stop => _signIn.RunAsync(_alerts, stop),
         ];
     }
@@ -153,6 +158,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _approvals.Dispose();
         _webhooks.Dispose();
         _limits.Dispose();
+        _fleet.Dispose();
         _signIn.Dispose();
         await _repository.DisposeAsync();
     }

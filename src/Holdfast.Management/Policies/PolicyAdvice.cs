@@ -2,6 +2,7 @@ using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
 
 namespace Holdfast.Management.Policies;
 
@@ -14,7 +15,8 @@ internal static class PolicyAdvice
     public static IEnumerable<PolicyProblem> Of(Policy policy, IEnumerable<PolicyJob> jobs)
     {
         var backup = jobs.FirstOrDefault(job => job.Purpose == "backup" && jobs.All(other => other.Purpose != "log" || other.Thing != job.Thing));
-        var job = backup is not null ? JobReading.Find(backup.Role)?.Job : null;
+        var job = backup is not null ? JobReading.Find(backup.Role)?.Job
+            : policy.Fleet is not null ? FleetJobCompiler.ReadSchedule(FleetJobCompiler.KeysOf(policy.Schedule), out _) : null;
         if (policy.Rpo is { } rpo && job is not null)
         {
             if (job.Schedule is JobSchedule.OnDemand) yield return new("schedule.when", $"is on-demand, so no scheduled backup will meet the RPO of {Durations.Format(rpo)}.");
@@ -25,7 +27,7 @@ internal static class PolicyAdvice
         if (policy.Rpo is null) yield return new("rpoSeconds", "is not set, so no alert is raised when backups are too old.");
         if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not set, so the RTO cannot be estimated from test restores.");
         if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not set, so every snapshot is kept until the vault is full.");
-        if (policy.Vaults.Length == 1 && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not set, so damage to the only vault would go undetected.");
+        if (policy.Vaults.Length == 1 && !policy.Things.IsEmpty && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not set, so damage to the only vault would go undetected.");
     }
 
     /// <summary>The longest time between two due runs; null when it cannot be told.</summary>

@@ -20,8 +20,8 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
 
     /// <summary>Gets the warnings about what the items cover. The rest is advice, which only a preview shows.</summary>
     public IEnumerable<string> ItemWarnings => Policies.Zip(Previews).SelectMany(policy => policy.Second.Warnings
-        .Where(warning => warning.Field.StartsWith("things", StringComparison.Ordinal))
-        .Select(warning => $"policies.{policy.First.Name}: {warning with { Field = "items" + warning.Field["things".Length..] }}"));
+        .Where(warning => warning.Field.Split('[', '.')[0] is "things" or "fleet")
+        .Select(warning => $"policies.{policy.First.Name}: {warning with { Field = warning.Field.Replace("things", "items", StringComparison.Ordinal) }}"));
 
     /// <summary>Refuses the batch when a policy of it has a mistake.</summary>
     /// <param name="named">Whether it is told which policy, too.</param>

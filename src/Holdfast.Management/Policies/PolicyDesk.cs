@@ -7,6 +7,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Collecting;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Machines;
@@ -16,9 +17,9 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
-internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, IDeclarationSchema schema)
+internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, FleetLink fleet, IDeclarationSchema schema)
 {
-    private const string Document = "policies";
+    public const string Document = "policies";
     private readonly PolicyBook _book = new(schema);
 
     /// <summary>Gets every policy.</summary>
@@ -39,7 +40,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<PolicyPreview> PreviewAsync(Policy policy, CancellationToken cancellationToken)
     {
         var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen, and the inventory is not empty for want of that.
-        return PolicyPlan.Preview(Compile(policy), roles);
+        return FleetPolicyReport.Annotate(PolicyPlan.Preview(Compile(policy), roles), policy, await FleetOfAsync([policy], cancellationToken));
     }
 
     /// <summary>Takes a policy: checked whole, kept, and its jobs brought to what it says.</summary>
@@ -50,8 +51,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var batch = new PolicyBatch([policy], [await PreviewAsync(policy, cancellationToken)], "");
         batch.ThrowIfInvalid(named: false);
         batch.RequireUnchanged(All);
-        await TakeAsync(batch, by, cancellationToken);
-        return batch.Previews[0];
+        var (_, delay) = await TakeAsync(batch, by, cancellationToken);
+        return delay is null ? batch.Previews[0] : batch.Previews[0] with { Warnings = batch.Previews[0].Warnings.Add(delay) };
     }
 
     /// <summary>Takes a declaration, which may have policies in it. Policies, their jobs, and the roles, jobs and calendars beside them are checked as one before anything changes.</summary>
@@ -60,7 +61,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     {
         if (await BatchAsync(yaml, cancellationToken) is not { } batch) return await ApplyAsync(yaml, dryRun: false, by.Caller, cancellationToken);
         var changes = batch.Changes(All);
-        return Told(batch, changes, await TakeAsync(batch, by, cancellationToken));
+        var (applied, delay) = await TakeAsync(batch, by, cancellationToken);
+        return Told(batch, changes, delay is null ? applied : applied with { Warnings = [.. applied.Warnings ?? [], delay.ToString()] });
     }
 
     /// <summary>What applying a declaration would change.</summary>
@@ -77,11 +79,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <exception cref="HoldfastException">Code <c>policy.not-found</c>.</exception>
     public async Task RemoveAsync(string name, Person by, CancellationToken cancellationToken)
     {
-        Require(name);
+        var hasFleetItems = Require(name).Fleet is not null;
         var preview = PolicyPlan.Deletion(name, await RolesAsync(cancellationToken));
         // The jobs first: what breaks off between leaves a policy that can be removed again, and no jobs that are nobody's.
         await RetireAsync(preview.Jobs.Select(job => job.Name), by, cancellationToken);
         await documents.ChangeAsync(Document, PolicyJson.Default.PoliciesRecord, record => new PoliciesRecord([.. (record?.Policies ?? []).Where(other => other.Name != name)]), by.Did($"removed policy {name}"), cancellationToken);
+        if (hasFleetItems) await fleet.SyncAsync(cancellationToken); // After a failure, the fleet watch retries and alerts.
     }
 
     /// <summary>The roles of the cluster as they are declared now, jobs among them.</summary>
@@ -161,18 +164,23 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen.
         var edition = Edition;
         var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(declared)] };
-        var batch = new PolicyBatch(policies, [.. policies.Select(policy => PolicyPlan.Preview(PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema), roles))], documents.Others);
+        var view = await FleetOfAsync(policies, cancellationToken);
+        var batch = new PolicyBatch(policies, [.. policies.Select(policy => FleetPolicyReport.Annotate(PolicyPlan.Preview(PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema), roles), policy, view))], documents.Others);
         batch.ThrowIfInvalid(named: true);
         batch.RequireUnchanged(All);
         return batch;
     }
 
+    private async Task<FleetView> FleetOfAsync(ImmutableArray<Policy> policies, CancellationToken cancellationToken) =>
+        policies.Any(policy => policy.Fleet is not null) ? await fleet.ReadAsync(cancellationToken) : FleetView.None;
+
     // Whole or not at all: what follows was possible a moment ago.
-    private async Task<ApplyResponse> TakeAsync(PolicyBatch batch, Person by, CancellationToken cancellationToken)
+    private async Task<(ApplyResponse Applied, PolicyProblem? FleetDelay)> TakeAsync(PolicyBatch batch, Person by, CancellationToken cancellationToken)
     {
         await RequireFormatAsync(batch, cancellationToken);
         await TryAsync(batch, by.Caller, cancellationToken);
         var names = batch.Policies.Select(policy => policy.Name).ToHashSet(StringComparer.Ordinal);
+        var changesFleet = batch.Policies.Concat(All.Where(policy => names.Contains(policy.Name))).Any(policy => policy.Fleet is not null);
         await documents.ChangeAsync(
             Document, PolicyJson.Default.PoliciesRecord, record =>
             {
@@ -182,7 +190,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             }, by.Did($"set policy {string.Join(", ", names.Order(StringComparer.Ordinal))}"), cancellationToken);
         var applied = batch.Declaration.Length == 0 ? new ApplyResponse([]) : await ApplyAsync(batch.Declaration, dryRun: false, by.Caller, cancellationToken);
         await RetireAsync(batch.Retiring, by, cancellationToken);
-        return applied;
+        return (applied, changesFleet ? FleetPolicyReport.Delay(await fleet.SyncAsync(cancellationToken)) : null);
     }
 
     // The service can move to a node of record format 1, which would refuse the stored policy.
@@ -196,6 +204,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             Cluster.Upgrades.RecordFormat.RequireKey("machine", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {whole.Name}");
         if (batch.Policies.FirstOrDefault(policy => policy.Consistency is not null) is { } consistent)
             Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
+        if (batch.Policies.FirstOrDefault(policy => policy.Fleet is not null) is { } remote)
+            Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, FleetLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

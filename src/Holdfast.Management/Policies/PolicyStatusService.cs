@@ -2,18 +2,22 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.Link;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Policies;
 
 /// <summary>Gathers the inputs of <see cref="PolicyStatusRules"/>.</summary>
-internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults)
+internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults, FleetLink fleet)
 {
     public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
     {
         var all = await agent.CallAsync(JobApi.List, cancellationToken);
         var byPolicy = all.ToLookup(job => policies.OriginOf(job.Name)?.Policy);
+        var machines = policies.All.Any(policy => policy.Fleet is not null)
+            ? await fleet.SyncAsync(cancellationToken)
+            : FleetView.None;
         List<PolicyStatusInfo> statuses = [];
         foreach (var policy in policies.All.OrderBy(policy => policy.Name, StringComparer.Ordinal))
         {
@@ -22,6 +26,7 @@ internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, 
                 jobs.Add(await WithLastOutcomeAsync(job, cancellationToken));
             var compiled = policies.Compile(policy);
             var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
+            status = FleetPolicyReport.Annotate(status, policy, machines);
             var strays = byPolicy[null]
                 .Select(job => job.Name)
                 .Where(name => name.StartsWith($"{policy.Name}-", StringComparison.Ordinal));

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Policies;
@@ -82,6 +83,7 @@ public static class PolicyText
     {
         var root = new YamlBuilder().Add("kind", "Policy").Add("name", policy.Name).Add("description", policy.Description).Add("suspended", policy.Suspended ? "true" : null).Add("user", policy.User);
         root.Add(documentedKeys ? "items" : "things", policy.Things.Select(thing => WriteThing(thing, documentedKeys)));
+        root.Add(FleetItemText.Key, (policy.Fleet ?? []).Select(FleetItemText.Write));
         root.Add("vaults", policy.Vaults);
         var schedule = new YamlBuilder().Add("when", policy.Schedule.When);
         foreach (var (key, value) in policy.Schedule.Rules) schedule.Add(key, value);
@@ -116,7 +118,7 @@ public static class PolicyText
         {
             Name = name ?? "", Description = fields.TakeText("description"), User = fields.TakeText("user"),
             Suspended = fields.TakeBoolean("suspended", false), Consistency = fields.TakeText("consistency"),
-            Things = ReadThings(fields, reading), Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
+            Things = ReadThings(fields, reading), Fleet = FleetItemText.Read(fields, reading), Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
             Retention = Within(fields, "retention", reading) is { } retention ? ReadRetention(retention, reading) : new(),
             Verification = Within(fields, "verification", reading) is { } verification ? ReadVerification(verification) : new(),
             Rpo = TakeSpan(fields, "rpo"), Rto = TakeSpan(fields, "rto"), AlertChannels = Texts(fields, "alert-channels"), Revision = fields.TakeText("revision"),

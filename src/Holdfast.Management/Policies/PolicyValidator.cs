@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
 
 namespace Holdfast.Management.Policies;
 
@@ -23,12 +24,12 @@ public static partial class PolicyValidator
         if (!EntityName.IsValid(policy.Name) || policy.Name.Length > Policy.LongestName)
             Wrong("name", $"is '{policy.Name}'; use 1 to {Policy.LongestName} of a-z, 0-9 and '-', starting and ending with a letter or digit.");
         if (policy.Description is { Length: > 400 }) Wrong("description", "is longer than 400 characters.");
-        if (policy.Things.IsEmpty) Wrong("things", "is empty; list at least one item to protect.");
+        if (policy is { Things.IsEmpty: true, Fleet: null }) Wrong("things", "is empty; list at least one item to protect.");
         if (policy.Things.Length > MostThings) Wrong("things", $"has {policy.Things.Length} items; the limit is {MostThings}. Use patterns or several policies.");
         for (var i = 0; i < Math.Min(policy.Things.Length, MostThings); i++) Check(policy.Things[i], $"things[{i}]", Wrong);
 
         if (policy.User != "root" && policy.Things.Any(thing => thing is { Kind: ThingKind.Machine })) Wrong("user", "must be root to back up a machine.");
-        if (policy.Vaults.IsEmpty) Wrong("vaults", "is empty; list at least one vault.");
+        if (policy is { Vaults.IsEmpty: true } and not { Things.IsEmpty: true, Fleet: not null }) Wrong("vaults", "is empty; list at least one vault.");
         CheckTexts(policy.Vaults, "vaults", Wrong);
         CheckTexts(policy.AlertChannels, "alertChannels", Wrong);
         CheckTexts(policy.Schedule?.Preferred ?? [], "schedule.preferred", Wrong);
@@ -40,6 +41,7 @@ public static partial class PolicyValidator
         CheckRetention(policy.Retention, Wrong);
         CheckVerification(policy.Verification, Wrong);
         PolicyBoot.Validate(policy, Wrong);
+        FleetItemValidator.Validate(policy, Wrong);
         CheckSpan(policy.Rpo, "rpoSeconds", TimeSpan.FromMinutes(1), Wrong);
         CheckSpan(policy.Rto, "rtoSeconds", TimeSpan.FromSeconds(1), Wrong);
         return problems.ToImmutable();

@@ -47,8 +47,10 @@ internal static class PolicyCommands
             .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.Get.At(run.Get(name)), async policy =>
             {
                 run.Report.Line(PolicyText.Write(policy).TrimEnd());
-                if ((await StatusesAsync(run, cancellationToken)).FirstOrDefault(status => status.Policy == policy.Name) is { Reason: { } reason }) run.Report.Warn(reason);
-                PolicyTables.WriteThings(await run.Agent.CallAsync(PolicyApi.ListItems.With("policy", policy.Name), cancellationToken), run.Report);
+                var statuses = (await StatusesAsync(run, cancellationToken)).Where(status => status.Policy == policy.Name).ToList();
+                if (statuses is [{ Reason: { } reason }]) run.Report.Warn(reason);
+                PolicyTables.WriteFleet(statuses, run.Report);
+                if (!policy.Things.IsEmpty) PolicyTables.WriteThings(await run.Agent.CallAsync(PolicyApi.ListItems.With("policy", policy.Name), cancellationToken), run.Report);
             }, cancellationToken));
     }
 

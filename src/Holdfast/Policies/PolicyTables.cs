@@ -3,6 +3,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
 using Holdfast.Management.Policies;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 
@@ -27,7 +28,8 @@ internal static class PolicyTables
             var status = statuses.FirstOrDefault(known => known.Policy == policy.Name)?.Status ?? (policy.Suspended ? PolicyStatus.Suspended : PolicyStatus.Unknown);
             table.Row(
                 policy.Name, Phrases.Word(status), policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
-                string.Join(", ", policy.Things.Select(thing => $"{(thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind))} {thing.Name}")));
+                string.Join(", ", policy.Things.Select(thing => $"{(thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind))} {thing.Name}")
+                    .Concat((policy.Fleet ?? []).Select(item => $"fleet {item.Machines ?? $"label {item.Label}"}"))));
         }
 
         table.Write(report.Out, report.Palette, report.Width);
@@ -44,6 +46,14 @@ internal static class PolicyTables
         var table = new TextTable("POLICY", "STATUS", "REASON");
         foreach (var status in statuses) table.Row(status.Policy, Phrases.Word(status.Status), Phrases.OrNothing(status.Reason));
         table.Write(report.Out, report.Palette, report.Width);
+        WriteFleet(statuses, report);
+    }
+
+    public static void WriteFleet(IEnumerable<PolicyStatusInfo> statuses, Report report)
+    {
+        var lines = statuses.SelectMany(status => status.Fleet ?? [], (status, match) => $"{status.Policy}: {Describe(match)}").ToList();
+        if (lines.Count > 0) report.Line();
+        foreach (var line in lines) report.Line(line);
     }
 
     public static void WriteThings(ImmutableArray<ThingCompliance> things, Report report)
@@ -66,6 +76,14 @@ internal static class PolicyTables
         foreach (var problem in preview.Problems) report.Line($"  {report.Palette.Removed("error")}: {PolicyText.AsWritten(problem)}");
         foreach (var warning in preview.Warnings) report.Line($"  note: {PolicyText.AsWritten(warning)}");
         foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({(purpose == "proof" ? "verification" : purpose)}{(job.Thing is { } thing ? $" of {thing}" : "")} to {job.Vault})" : "")}");
+        foreach (var match in preview.Fleet ?? []) report.Line($"  {Describe(match)}");
         foreach (var line in preview.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries)) report.Line($"    {line}");
     }
+
+    private static string Describe(PolicyFleetMatch match) => $"fleet item {match.Item} matches " + match.Machines switch
+    {
+        null => "unknown machines",
+        [] => "no machine",
+        var names => $"{Plural.Of(names.Count, "machine")}: {MachineNames.Of(names, limit: 20)}",
+    };
 }

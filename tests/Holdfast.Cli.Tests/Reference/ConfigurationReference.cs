@@ -125,8 +125,9 @@ internal static class ConfigurationReference
             See [backup policies](../guides/backup-policies.md). The name has at most {Policy.LongestName} characters.
 
             {Header}
-            | `items` (or `things`) | A list of [protected items](#protected-item). | required |
-            | `vaults` | Registered vaults. Each receives every item. | required |
+            | `items` (or `things`) | A list of [protected items](#protected-item). | required without `fleet` |
+            | `fleet` | A list of [fleet items](#fleet-item). Needs record format 3. | none |
+            | `vaults` | Registered vaults. Each receives every item, and copies from fleet machines. | required with `items` |
             | `schedule` | A job schedule, or a map: `when`, `preferred`, `required` and a job's scheduling keys. | required |
             | `user` | The account that the jobs run as. | `nobody` |
             | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
@@ -150,6 +151,23 @@ internal static class ConfigurationReference
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
             | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
+
+            ### Fleet item
+
+            It needs `machines` or `label`, and one of `paths`, `command`, `whole-machine`, `image` and `database`.
+            The [guide](../guides/backup-policies.md#fleet-items) lists the keys of a policy that apply to it.
+
+            {Header}
+            | `name` | Identifies its snapshots for retention. Unique in the policy. | its kind, such as `files` |
+            | `machines` | A machine's name; `*` and `?` are wildcards. | any |
+            | `label` | A label that the machines must have. | any |
+            | `paths` | Absolute paths, such as `/home` or `'C:\Users'`. | |
+            | `command`, `file` | A one-line shell command, and the file name under which its output is saved. | |
+            | `whole-machine` | `on` backs up a Linux machine with its disk layout. | `off` |
+            | `image` | The absolute path of a device or image file. | |
+            | `database`, `data` | The name of a database server, and its data directory. | |
+            | `engine` | `postgresql` or `mariadb`. | `postgresql` |
+            | `exclude` | Patterns to exclude from `paths` or `whole-machine`. | none |
 
             ### Verification
 

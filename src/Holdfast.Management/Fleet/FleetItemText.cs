@@ -1,0 +1,67 @@
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
+using YamlDotNet.RepresentationModel;
+
+namespace Holdfast.Management.Fleet;
+
+/// <summary>Reads and writes the key <c>fleet</c> of a policy.</summary>
+internal static class FleetItemText
+{
+    public const string Key = "fleet";
+
+    public static IReadOnlyList<PolicyFleetItem>? Read(YamlFields policy, YamlReading reading)
+    {
+        if (policy.Take(Key) is not { } node)
+            return null;
+        if (node is not YamlSequenceNode list)
+        {
+            reading.Report(Key, "must be a list: - { machines: \"*\", paths: [/home] }", node);
+            return null;
+        }
+
+        return
+        [
+            .. list
+                .Children.Select((item, index) => YamlFields.Of(item, $"{Key}[{index}]", reading))
+                .OfType<YamlFields>()
+                .Select(ReadItem),
+        ];
+    }
+
+    public static YamlBuilder Write(PolicyFleetItem item) =>
+        new YamlBuilder()
+            .Add("name", item.Name)
+            .Add("machines", item.Machines)
+            .Add("label", item.Label)
+            .Add("paths", item.Paths)
+            .Add("command", item.Command)
+            .Add("file", item.File)
+            .Add("whole-machine", item.WholeMachine == true ? "on" : null)
+            .Add("image", item.Image)
+            .Add("database", item.Database)
+            .Add("data", item.Data)
+            .Add("engine", item.Engine)
+            .Add("exclude", item.Exclude);
+
+    private static PolicyFleetItem ReadItem(YamlFields fields)
+    {
+        var item = new PolicyFleetItem
+        {
+            Name = fields.TakeText("name"),
+            Machines = fields.TakeText("machines"),
+            Label = fields.TakeText("label"),
+            Paths = [.. fields.TakeList("paths").Select(path => path.Text)],
+            Command = fields.TakeText("command"),
+            File = fields.TakeText("file"),
+            WholeMachine = fields.TakeBoolean("whole-machine", false),
+            Image = fields.TakeText("image"),
+            Database = fields.TakeText("database"),
+            Data = fields.TakeText("data"),
+            Engine = fields.TakeText("engine"),
+            Exclude = [.. fields.TakeList("exclude").Select(pattern => pattern.Text)],
+        };
+        fields.RefuseRest("fleet item");
+        return item;
+    }
+}

@@ -1,0 +1,193 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
+
+namespace Holdfast.Management.Fleet;
+
+/// <summary>Checks a policy's fleet items, and refuses the policy's keys that the fleet server would ignore.</summary>
+internal static partial class FleetItemValidator
+{
+    private const int MaxItems = 200;
+    private const string NotForFleet = "does not apply to fleet items. Remove it, or move them to their own policy.";
+
+    private static readonly string[] ScheduleKeys =
+    [
+        "zone",
+        "days",
+        "not-on",
+        "window",
+        "blackout",
+        "jitter",
+        "bandwidth",
+        "pre-command",
+        "post-command",
+    ];
+
+    public static void Validate(Policy policy, Action<string, string> report)
+    {
+        if (policy.Fleet is not { } items)
+            return;
+        if (items.Count > MaxItems)
+            report("fleet", $"has {items.Count} items; the limit is {MaxItems}. Use patterns or labels.");
+
+        HashSet<string> names = [];
+        foreach (var (index, item) in items.Take(MaxItems).Index())
+        {
+            var field = $"fleet[{index}]";
+            if (item is null)
+            {
+                report(field, "is empty.");
+                continue;
+            }
+
+            if (!names.Add(FleetJobCompiler.NameOf(item)))
+                report(field, $"is the second item named {FleetJobCompiler.NameOf(item)}. Give it its own 'name'.");
+            CheckSelection(item, field, report);
+            CheckSource(item, field, report);
+        }
+
+        CheckPolicyKeys(policy, report);
+        if (!string.IsNullOrWhiteSpace(policy.Schedule?.When))
+            CheckSchedules(policy, report);
+    }
+
+    private static void CheckSelection(PolicyFleetItem item, string field, Action<string, string> report)
+    {
+        const string NameRule = "use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.";
+        if (item.Name is { } name && !EntityName.IsValid(name))
+            report($"{field}.name", $"is '{name}'; {NameRule}");
+        if (item is { Machines: null, Label: null })
+            report(field, "needs 'machines' or 'label'. To select all, use machines: \"*\".");
+        if (item.Machines is { } pattern && !NamePattern().IsMatch(pattern))
+            report($"{field}.machines", $"is '{pattern}'; it must be one name or pattern of a-z, 0-9, '-', * and ?.");
+        if (item.Label is { } label && !EntityName.IsValid(label))
+            report($"{field}.label", $"is '{label}'; {NameRule}");
+    }
+
+    private static void CheckSource(PolicyFleetItem item, string field, Action<string, string> report)
+    {
+        bool[] sources =
+        [
+            !item.Paths.IsEmpty,
+            item.Command is not null,
+            item.WholeMachine == true,
+            item.Image is not null,
+            item.Database is not null,
+        ];
+        if (sources.Count(given => given) != 1)
+        {
+            report(field, "needs exactly one of these keys: paths, command, whole-machine, image or database.");
+            return;
+        }
+
+        foreach (var (index, path) in item.Paths.Index())
+        {
+            if (Line($"paths[{index}]", path) && !IsAbsolute(path))
+                Report($"paths[{index}]", $@"is '{path}'; it must be an absolute path, such as /home or 'C:\Users'.");
+            else if (path is not null && Pattern.IsPattern(path))
+                Report($"paths[{index}]", "cannot be a pattern. Specify the parent directory and use exclude.");
+        }
+
+        foreach (var (index, pattern) in item.Exclude.Index())
+            Line($"exclude[{index}]", pattern);
+        if (!item.Exclude.IsEmpty && item is { Paths.IsEmpty: true, WholeMachine: null })
+            Report("exclude", "applies only to paths and whole-machine.");
+
+        if (item.Command is not null)
+            Line("command", item.Command);
+        if (item is { Command: null, File: not null })
+            Report("file", "applies only to a command.");
+        if (item.Command is not null && !FileName().IsMatch(item.File ?? ""))
+            Report("file", "must name the command's output with letters, digits, '.', '_' and '-', such as shop.bak.");
+
+        if (item.Image is { } image && !IsLinuxPath(image))
+            Report("image", "must be the absolute path of a device or an image file on Linux.");
+        if (item.Database is null)
+        {
+            if (item.Data is not null || item.Engine is not null)
+                Report(item.Data is null ? "engine" : "data", "applies only to a database.");
+            return;
+        }
+
+        if (!FileName().IsMatch(item.Database))
+            Report("database", "must be a name of letters, digits, '.', '_' and '-'.");
+        if (!IsLinuxPath(item.Data ?? ""))
+            Report("data", "must be the absolute path of the data directory on Linux.");
+        if (item.Engine is not (null or "postgresql" or "mariadb"))
+            Report("engine", $"is '{item.Engine}'; it must be postgresql or mariadb.");
+
+        void Report(string key, string message) => report($"{field}.{key}", message);
+
+        bool Line(string key, string? text)
+        {
+            if (!IsLine(text))
+                Report(key, @"must be one line without control characters. Put a Windows path in 'single quotes'.");
+            return IsLine(text);
+        }
+    }
+
+    private static void CheckPolicyKeys(Policy policy, Action<string, string> report)
+    {
+        var (verification, hasClusterJobs) = (policy.Verification, PolicyCompiler.HasClusterJobs(policy));
+        (string Field, bool IsRefused)[] keys =
+        [
+            ("consistency", policy.Consistency is not null),
+            ("rtoSeconds", policy.Rto is not null),
+            ("retention.keep.tag", policy.Retention.Keep.ContainsKey("tag")),
+            ("retention.when", policy.Retention.When is not null),
+            ("retention.delay", policy.Retention.Delay is not null),
+            ("verification.checkRead", verification.CheckRead is not null),
+            ("verification.proofWhen", verification.ProofWhen is not null),
+            ("verification.scratch", verification.Scratch is not null),
+            ("verification.sample", verification.Sample is not null),
+            ("user", !hasClusterJobs && policy.User is not null),
+            ("schedule.preferred", !hasClusterJobs && policy.Schedule is { Preferred.IsEmpty: false }),
+            ("schedule.required", !hasClusterJobs && policy.Schedule is { Required.IsEmpty: false }),
+        ];
+        foreach (var (field, _) in keys.Where(key => key.IsRefused))
+            report(field, NotForFleet);
+    }
+
+    private static void CheckSchedules(Policy policy, Action<string, string> report)
+    {
+        var rules = policy.Schedule.Rules;
+        foreach (var key in rules.Keys.Except(ScheduleKeys))
+            report(JobFields.Of("backup", key), NotForFleet);
+        foreach (var key in (string[])["pre-command", "post-command"])
+        {
+            if (rules.TryGetValue(key, out var command) && !IsLine(command.Text))
+                report(JobFields.Of("backup", key), "must be one line for fleet items.");
+        }
+
+        var job = FleetJobCompiler.ReadSchedule(FleetJobCompiler.KeysOf(policy.Schedule), out var problems);
+        foreach (var (key, message) in problems)
+            report(JobFields.Of("backup", key), message);
+        if (job?.Calendars.FirstOrDefault() is { } calendar)
+            report("schedule", $"names calendar {calendar}, but the fleet server has no calendars. List the days.");
+
+        if (policy.Verification.CheckWhen is not { } check)
+            return;
+        var keys = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add("schedule", PropertyValue.Of(check));
+        FleetJobCompiler.ReadSchedule(keys, out problems);
+        foreach (var (key, message) in problems)
+            report(JobFields.Of("check", key), message);
+    }
+
+    // The machine protocol sends each value as one line.
+    private static bool IsLine(string? text) => !string.IsNullOrWhiteSpace(text) && !text.Any(char.IsControl);
+
+    private static bool IsLinuxPath(string path) => IsLine(path) && path.StartsWith('/') && !Pattern.IsPattern(path);
+
+    private static bool IsAbsolute(string path) =>
+        path is ['/', ..] or ['\\', '\\', _, ..]
+        || (path is [var drive, ':', '\\' or '/', ..] && char.IsAsciiLetter(drive));
+
+    [GeneratedRegex(@"^[a-z0-9*?-]{1,63}\z")]
+    private static partial Regex NamePattern();
+
+    [GeneratedRegex(@"^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}\z")]
+    private static partial Regex FileName();
+}

@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
+
+namespace Holdfast.Management.Fleet;
+
+/// <summary>Turns the fleet items of valid policies into the fleet server's jobs. Pure.</summary>
+internal static class FleetJobCompiler
+{
+    /// <param name="stored">Null if this cluster has never stored a policy.</param>
+    /// <returns>
+    /// Null without stored policies: a rebuilt cluster must not take the jobs from a fleet server that survived.
+    /// </returns>
+    public static FleetJobList? Compile(PoliciesRecord? stored, IReadOnlyCollection<PolicyVault> vaults)
+    {
+        if (stored is null)
+            return null;
+        var list = new FleetJobList(
+            "",
+            [
+                .. from policy in stored.Policies.OrderBy(policy => policy.Name, StringComparer.Ordinal)
+                from item in policy.Fleet ?? []
+                select Compile(policy, item, vaults),
+            ]
+        );
+        var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(list, FleetJson.Default.FleetJobList));
+        return list with { Revision = Convert.ToHexStringLower(hash)[..16] };
+    }
+
+    public static string KindOf(PolicyFleetItem item) =>
+        item switch
+        {
+            { Command: not null } => "command",
+            { WholeMachine: true } => "machine",
+            { Image: not null } => "image",
+            { Database: not null } => "database",
+            _ => "files",
+        };
+
+    public static string NameOf(PolicyFleetItem item) => item.Name ?? KindOf(item);
+
+    /// <summary>Depends only on the two names, because the job's snapshots are retained under it.</summary>
+    public static string JobNameOf(Policy policy, PolicyFleetItem item) =>
+        PolicyNames.Of(policy.Name, $"{policy.Name}/{NameOf(item)}", FleetItemText.Key, NameOf(item), null);
+
+    /// <summary>Reads job keys as the fleet server will.</summary>
+    public static JobSpec? ReadSchedule(
+        ImmutableSortedDictionary<string, PropertyValue> keys,
+        out List<(string Property, string Message)> problems
+    ) =>
+        JobReading.Read(
+            new RoleName("fleet"),
+            new()
+            {
+                Name = new ResourceName("job"),
+                Type = JobRoles.ResourceType,
+                Properties = keys,
+            },
+            out problems
+        );
+
+    public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(PolicySchedule schedule) =>
+        schedule.Rules.SetItem("schedule", PropertyValue.Of(schedule.When));
+
+    private static FleetJob Compile(Policy policy, PolicyFleetItem item, IReadOnlyCollection<PolicyVault> vaults) =>
+        new(
+            JobNameOf(policy, item),
+            policy.Name,
+            item.Machines,
+            item.Label,
+            KindOf(item),
+            (item.Image ?? item.Data) is { } path ? [path] : item.Paths,
+            item.Exclude,
+            KeysOf(policy.Schedule),
+            policy.Retention,
+            (int?)policy.Rpo?.TotalSeconds,
+            policy.Suspended,
+            item.Command,
+            item.File ?? item.Database,
+            item.Database is null ? null : item.Engine ?? "postgresql",
+            policy.Verification.CheckWhen,
+            // A vault that was unregistered must not stop the backups. The policy's status reports it.
+            [
+                .. from name in policy.Vaults
+                join vault in vaults on name equals vault.Name
+                select new JobVault(vault.Location, vault.PasswordFile),
+            ]
+        );
+}

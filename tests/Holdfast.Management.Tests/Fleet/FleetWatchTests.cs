@@ -1,0 +1,153 @@
+using System.Text;
+using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Status;
+using Holdfast.Management.Alerts;
+using Holdfast.Management.Coverage;
+using Holdfast.Management.Fleet;
+using Holdfast.Management.Tests.Coverage;
+using static Holdfast.Management.Tests.Fleet.FleetSamples;
+
+namespace Holdfast.Management.Tests.Fleet;
+
+/// <summary>What alerts, coverage, metrics and the overview make of the fleet server's status.</summary>
+[Tier(Tier.Quick), Area(Area.Management)]
+public sealed class FleetWatchTests
+{
+    private static readonly FleetMachine Failed = Machine(
+        "a",
+        Job with
+        {
+            LastRun = Run(FleetRunState.Failed, "x\r\ny"),
+        }
+    );
+
+    [Fact]
+    public void Each_problem_of_a_machine_has_its_trigger()
+    {
+        var signals = Signals(
+            View(
+                Machine("well", Job),
+                Silent("quiet"),
+                Machine("late", Job with { RpoMet = false }),
+                Failed,
+                Machine("partial", Job with { LastRun = Run(FleetRunState.Incomplete) }),
+                Machine("full", Job) with
+                {
+                    Errors = ["The vault has reached its quota."],
+                },
+                Machine("retired", Job with { RpoMet = false }) with
+                {
+                    State = FleetMachineState.Revoked,
+                }
+            )
+        );
+
+        Assert.Equal(
+            [
+                (AlertTrigger.FleetMachineSilent, "fleet:quiet"),
+                (AlertTrigger.RpoBroken, "fleet:late"),
+                (AlertTrigger.JobFailed, "fleet:a"),
+                (AlertTrigger.JobFailed, "fleet:partial"),
+                (AlertTrigger.FleetVaultProblem, "fleet:full"),
+            ],
+            signals.Select(signal => (signal.Trigger, signal.Subject))
+        );
+        Assert.Equal("Job office-files: x  y", signals[2].Because);
+    }
+
+    [Fact]
+    public void Only_a_success_closes_the_alert_of_a_failed_run()
+    {
+        var open = Signals(View(Failed));
+
+        Assert.Equal(open, Signals(View(Machine("a", Job with { LastRun = Run(FleetRunState.Running) })), open));
+        Assert.Empty(Signals(View(Machine("a", Job)), open));
+    }
+
+    [Fact]
+    public void An_unreachable_server_is_an_alert_and_closes_none()
+    {
+        var signals = Signals(FleetView.Unknown("down"), Signals(View(Failed)));
+
+        Assert.Equal([AlertTrigger.FleetServerProblem, AlertTrigger.JobFailed], signals.Select(one => one.Trigger));
+        Assert.Empty(Signals(FleetView.None, signals));
+    }
+
+    [Fact]
+    public void A_thousand_machines_that_fall_silent_and_return_open_few_alerts()
+    {
+        var machines = Enumerable.Range(0, 1000).Select(number => Silent($"m{number}")).ToArray();
+        List<AlertSignal> open = [];
+        HashSet<string> opened = [];
+
+        foreach (var silent in (Range[])[0..1, 0..10, 0..11, 0.., 5.., 500.., 989.., 990.., 1000..])
+        {
+            open = Signals(View(machines[silent]), open);
+            opened.UnionWith(open.Select(signal => signal.Subject));
+            Assert.InRange(open.Count, 0, FleetSignals.MaxPerTrigger + 1);
+        }
+
+        Assert.Equal(2 * FleetSignals.MaxPerTrigger + 1, opened.Count);
+        Assert.Equal("1000 fleet machines are silent.", Assert.Single(Signals(View(machines))).Sentence);
+    }
+
+    [Fact]
+    public void A_machine_without_a_policy_or_a_recent_backup_of_each_job_is_a_gap()
+    {
+        var fleet = View(
+            Machine("well", Job),
+            Machine("unmatched"),
+            Machine("half", Job, Job with { LastBackup = null }),
+            Machine("late", Job with { RpoMet = false })
+        );
+
+        var report = Coverage(fleet);
+
+        Assert.Equal(
+            [null, CoverageGap.NoRestorePoint, CoverageGap.NoRestorePoint, CoverageGap.RpoMissed],
+            report.Items.Select(item => item.Gaps.SingleOrDefault()?.Kind)
+        );
+        Assert.Equal(new FleetSummary(true, 4, 1), fleet.Summarize());
+        Assert.Empty(CoverageSignals.Of(report, new HashSet<string>(), hasOwnTrigger: true));
+        Assert.Equal(
+            "This affects unmatched, half.",
+            Assert.Single(FleetCoverage.Signals(report, new HashSet<string>())).Because
+        );
+    }
+
+    [Fact]
+    public void The_command_for_an_unmatched_machine_holds_a_valid_policy()
+    {
+        var command = Coverage(View(Machine("pc") with { Os = "windows" })).Items[0].Gaps[0].Command;
+
+        Assert.Equal(@"C:\Users", Read(command.Split('\'')[1]).Fleet![0].Paths[0]);
+    }
+
+    [Fact]
+    public void An_unknown_fleet_is_never_healthy_and_keeps_its_acceptances()
+    {
+        var (fleet, text) = (FleetView.Unknown("down"), new StringBuilder());
+
+        FleetMetrics.Write(text, fleet);
+
+        Assert.Equal(1, Coverage(fleet).Summary.OpenGaps);
+        Assert.True(FleetCoverage.MayHide(Coverage(fleet), "fleet-machine:a"));
+        Assert.False(FleetCoverage.MayHide(Coverage(View()), "fleet-machine:a"));
+        Assert.False(fleet.Summarize()!.Reachable);
+        Assert.EndsWith("holdfast_fleet_server_up 0\n", text.ToString(), StringComparison.Ordinal);
+    }
+
+    private static FleetMachine Silent(string name) => Machine(name, Job) with { State = FleetMachineState.Silent };
+
+    private static List<AlertSignal> Signals(FleetView fleet, List<AlertSignal>? open = null) =>
+        [
+            .. new FleetSignals([], open ?? [], Now)
+                .Of(fleet)
+                .Where(one => one.Trigger != AlertTrigger.CertificateExpiring),
+        ];
+
+    private static CoverageReport Coverage(FleetView fleet) =>
+        FleetCoverage.Extend(new([], []), fleet, new(new CoverageWorld().Topology, [], [], [], Now));
+}
