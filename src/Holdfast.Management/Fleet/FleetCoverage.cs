@@ -115,7 +115,7 @@ internal static class FleetCoverage
 
     private static CoverageGap? GapOf(FleetMachine machine, FleetJobStatus? oldest, DateTimeOffset now)
     {
-        var run = $"holdfast fleet run {machine.Name}";
+        var run = $"holdfast fleet backup {machine.Name}";
         if (machine.State == FleetMachineState.Pending && oldest?.LastBackup is null)
             return new(CoverageGap.NoRestorePoint, "It has not enrolled yet.", $"holdfast fleet show {machine.Name}");
         if (oldest is null)

@@ -45,7 +45,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 Subject = "certificate:fleet-authority",
                 Sentence = $"The fleet server's CA expires at {Words.Time(server.AuthorityExpires)}.",
                 Because = "Machines cannot connect after that.",
-                Hint = "Replace it while they still can; see 'holdfast fleet --help'.",
+                Hint = "Run 'holdfast fleet authority replace' while they still can.",
                 Value = (server.AuthorityExpires - now).TotalSeconds,
             },
             .. Limited(fleet.Expected.Select(Silent), "are silent"),

@@ -35,6 +35,7 @@ export const sections: { title: string; pages: PageEntry[] }[] = [
       { to: '/coverage', text: 'Coverage', icon: icons.CoverageIcon, needs: 'GET /coverage' },
       { to: '/things', text: 'Protected items', icon: icons.ThingsIcon, needs: 'GET /things' },
       { to: '/policies', text: 'Policies', icon: icons.PoliciesIcon, needs: 'GET /policies' },
+      { to: '/fleet', text: 'Fleet', icon: icons.FleetIcon, needs: 'GET /fleet' },
       { to: '/jobs', text: 'Jobs', icon: icons.JobsIcon, needs: 'GET /jobs' },
       { to: '/schedules', text: 'Schedules', icon: icons.SchedulesIcon, needs: 'GET /schedulers' },
       { to: '/snapshots', text: 'Snapshots', icon: icons.SnapshotsIcon, needs: 'GET /snapshots' },

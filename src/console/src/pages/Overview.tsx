@@ -8,6 +8,7 @@ import { State } from '../parts/Badge';
 import { ConsoleLink, JobLink } from '../parts/ConsoleLink';
 import { overviewBadge, summarizeCoverage } from '../parts/coverage';
 import { outages, summarize } from '../parts/database/databaseText';
+import { summarizeFleet } from '../parts/fleet/fleetText';
 import { FirstRun } from '../parts/FirstRun';
 import { JobProgress } from '../parts/JobProgress';
 import { count, duration } from '../parts/format';
@@ -55,11 +56,12 @@ function Figures({ of, databases }: { of: OverviewData; databases: ReplicatedDat
   const { met = 0, broken = 0, unknown = 0, vaultUnreachable = 0 } = of.things;
   const { open, critical = 0, acknowledged = 0 } = of.alerts;
   return (
-    <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 ? 3 : 5 }} spacing="sm">
+    <SimpleGrid cols={{ base: 1, xs: 2, lg: databases.length > 0 || of.fleet ? 3 : 5 }} spacing="sm">
       <Figure title="Redundancy" tone={redundancy.ok ? 'ok' : 'bad'} value={redundancy.ok ? 'Healthy' : 'At risk'} text={redundancy.sentence} to="/cluster" />
       {databases.length > 0 && <Figure title="Databases" {...summarize(databases)} to="/databases" />}
       {of.coverage !== undefined && <Figure title="Coverage" {...summarizeCoverage(of.coverage)} to="/coverage" />}
       {of.things.met !== undefined && <Figure title="RPO compliance" tone={broken + vaultUnreachable > 0 ? 'bad' : unknown > 0 || met === 0 ? 'warn' : 'ok'} value={`${met} of ${met + broken + unknown}`} text={vaultUnreachable > 0 ? `${count(vaultUnreachable, 'item')} with an unreachable vault${broken > 0 ? `, ${broken} overdue` : ''}` : broken > 0 ? `${count(broken, 'item')} overdue` : unknown > 0 ? `${count(unknown, 'item')} unknown` : met === 0 ? 'No protected items yet.' : 'All items meet their RPO.'} to="/things" />}
+      {of.fleet && <Figure title="Fleet" {...summarizeFleet(of.fleet)} to="/fleet" />}
       {open !== undefined && <Figure title="Alerts" tone={critical > 0 ? 'bad' : open + acknowledged > 0 ? 'warn' : 'ok'} value={`${open} open`} text={open + acknowledged === 0 ? 'No active alerts.' : `${critical} critical, ${acknowledged} acknowledged`} to="/alerts" />}
       {of.jobs.running !== undefined && <Figure title="Jobs" {...summarizeJobs(of.jobs)} to="/jobs" />}
     </SimpleGrid>

@@ -21,7 +21,7 @@ export function Policies() {
         <DataTable<Policy> label="Policies" rows={policies.items} find={row => `${row.name} ${row.description ?? ''}`} error={policies.error} pending={policies.pending} rowKey={row => row.name} empty="No policies yet." columns={[
           { title: 'Policy', sort: row => row.name, cell: row => <><Link to={`/policies/${encodeURIComponent(row.name)}`}>{row.name}</Link>{row.description && <Text size="xs" c="dimmed">{row.description}</Text>}<PolicyReason of={statusOf(row.name)} size="xs" /></> },
           { title: 'Status', cell: row => <PolicyBadge of={statusOf(row.name)} />, look: 'tight' },
-          { title: 'Items', cell: row => some((row.things ?? []).map(thing => thing.name)) },
+          { title: 'Items', cell: row => some([...(row.things ?? []).map(thing => thing.name), ...(row.fleet ?? []).map(item => `fleet ${item.machines ?? `label ${item.label}`}`)]) },
           { title: 'Vaults', cell: row => (row.vaults ?? []).join(', ') },
           { title: 'Schedule', cell: row => <span className="mono">{row.schedule?.when}</span> },
           { title: 'RPO', sort: row => row.rpoSeconds, cell: row => duration(row.rpoSeconds), look: 'right' },

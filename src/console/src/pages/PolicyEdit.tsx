@@ -11,6 +11,8 @@ import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
 import { TextDiff } from '../parts/Diff';
 import { hasDraft, useDraft } from '../parts/drafts';
+import { suggestedFleetPolicy } from '../parts/fleet/fleetItems';
+import { count, some } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
@@ -30,16 +32,17 @@ export function PolicyEdit({ policy: name }: { policy?: string }) {
   const there = useGet(name ? '/policies/{name}' : null, { name: name ?? '' });
   const trail = [{ to: '/policies', text: 'Policies' }];
   const isFirst = usePlace().query.get('first') === 'true';
+  const machines = usePlace().query.get('fleet');
   const inventory = useGet('/inventory');
   const vaults = useList('/vaults');
   if (name ? !there.data : inventory.isPending || vaults.pending) return <PageFrame title={name ?? 'New policy'} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
-  const start = name && there.data ? there.data : suggestedPolicy(isFirst ? 'daily' : '', inventory.data?.account, vaults.items);
-  return <Editor key={name} name={name ?? null} start={start} back={isFirst ? '/' : '/policies'} />;
+  const start = name && there.data ? there.data : machines ? suggestedFleetPolicy(machines) : suggestedPolicy(isFirst ? 'daily' : '', inventory.data?.account, vaults.items);
+  return <Editor key={name} name={name ?? null} start={start} back={isFirst ? '/' : machines ? '/fleet' : '/policies'} />;
 }
 
 function Editor({ name, start, back }: { name: string | null; start: Policy; back: string }) {
   const can = useCan();
-  const key = `policy.${name ?? ' new'}`;
+  const key = `policy.${name ?? (start.fleet ? ' new fleet' : ' new')}`;
   const [drafted] = useState(() => hasDraft(key));
   const [policy, setPolicy, clear] = useDraft(key, start);
   const preview = usePreview(policy);
@@ -79,8 +82,8 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
           <ProblemNote error={apply.error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
             <Button variant="subtle" color="gray" onClick={leave}>Discard</Button>
-            <Button variant={name ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
-            {!name && !policy.suspended && <Button disabled={blocked} loading={apply.isPending} onClick={() => void submit(true)}>Apply and back up now</Button>}
+            <Button variant={name || !policy.things?.length ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
+            {!name && !policy.suspended && !!policy.things?.length && <Button disabled={blocked} loading={apply.isPending} onClick={() => void submit(true)}>Apply and back up now</Button>}
           </Group>
         </>
       )}
@@ -131,8 +134,9 @@ function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) =
             ]} />
           </div>
         )}
+        {answer?.fleet?.map(({ item, machines }) => <Text key={item} size="sm">Fleet item <b>{item}</b> matches {machines ? `${count(machines.length, 'machine')}${machines.length > 0 ? `: ${some(machines, 20)}` : ''}` : 'unknown machines'}.</Text>)}
         {answer?.diff && <TextDiff text={answer.diff} label="Differences" />}
-        {answer && answer.problems.length === 0 && answer.jobs.length === 0 && !answer.diff && <Text size="sm" c="dimmed">No changes.</Text>}
+        {answer && answer.problems.length === 0 && answer.jobs.length === 0 && !answer.diff && !answer.fleet && <Text size="sm" c="dimmed">No changes.</Text>}
       </Stack>
     </Panel>
   );

@@ -2,6 +2,7 @@ import { Button, Fieldset, Grid, Group, MultiSelect, NumberInput, Select, Simple
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
 import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
+import { FleetItemFields } from '../parts/fleet/FleetItemFields';
 import { FolderInput } from '../parts/FolderInput';
 import { ScheduleInput } from '../parts/ScheduleInput';
 import { useCluster } from '../parts/useCluster';
@@ -35,6 +36,8 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
     <ScheduleInput label={label} value={value ?? ''} zone={schedule.zone} onChange={next => set(path, next)} error={wrong(path)} {...more} />;
   const members = useCluster().data?.nodes.filter(node => node.kind !== 'witness').map(node => node.name) ?? [];
   const account = useGet(can('GET /inventory') ? '/inventory' : null).data?.account;
+  const hasFleetServer = useCluster().data?.roles.some(role => role.resources.some(resource => resource.type === 'fleet-server'));
+  const vaultHelp = { required: !policy.fleet?.length || !!policy.things?.length, description: policy.fleet?.length ? 'Fleet machines have their own vaults, which are copied to these.' : undefined };
   const defaultUser = account === undefined || account === 'root' ? 'nobody' : account;
   const user = policy.user || defaultUser;
   return (
@@ -49,9 +52,10 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
           <Group><Button variant="default" onClick={() => onChange({ ...policy, things: [...(policy.things ?? []), { kind: 'tree', name: '' }] })}>Add item</Button></Group>
         </Stack>
       </Fieldset>
+      {(hasFleetServer || !!policy.fleet?.length) && <FleetItemFields items={policy.fleet ?? []} problemOf={wrong} onChange={items => set('fleet', items.length > 0 ? items : null)} />}
       <Fieldset legend="Destination and schedule">
         <SimpleGrid cols={{ base: 1, sm: 2 }} style={{ alignItems: 'end' }}>
-          {vaults.length > 0 ? <MultiSelect label="Vaults" required data={vaults} value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} /> : <TagsInput label="Vaults" required value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} />}
+          {vaults.length > 0 ? <MultiSelect label="Vaults" {...vaultHelp} data={vaults} value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} /> : <TagsInput label="Vaults" {...vaultHelp} value={policy.vaults ?? []} onChange={value => set('vaults', value)} error={wrong('vaults')} />}
           {when('Schedule', 'schedule.when', schedule.when, { required: true })}
           {text('Time zone', 'schedule.zone', schedule.zone, { placeholder: 'UTC' })}
           <TagsInput label="Backup window" splitChars={[';']} placeholder="22:00-06:00" value={listOf(schedule.window)} onChange={value => set('schedule.window', value.length > 0 ? value : null)} error={wrong('schedule.window')} />

@@ -1,10 +1,12 @@
 import type { Policy } from '../api/management';
 import { labelsFrom } from '../parts/fieldLabels';
+import { words } from '../parts/format';
 
 const ofPolicy = labelsFrom({
   name: 'Name',
   description: 'Description',
   things: 'Protected items',
+  fleet: 'Fleet items',
   vaults: 'Vaults',
   user: 'Run as user',
   alertChannels: 'Alert channels',
@@ -44,6 +46,8 @@ const ofItem = labelsFrom({
 export function policyFieldLabel(field: string, policy: Pick<Policy, 'things'>): string | undefined {
   const [, rule] = /^retention\.keep\.(.+)$/.exec(field) ?? [];
   if (rule) return `Keep ${rule}`;
+  const [, position, key] = /^fleet\[(\d+)\](?:\.(\w+))?/.exec(field) ?? [];
+  if (position) return `${key ? `${words(key)} of fleet` : 'Fleet'} item ${Number(position) + 1}`;
   const [, index, inner] = /^things\[(\d+)\](?:\.(.+))?$/.exec(field) ?? [];
   if (index === undefined) return ofPolicy(field);
   const number = Number(index) + 1;

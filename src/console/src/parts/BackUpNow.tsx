@@ -31,6 +31,8 @@ export async function startBackups({ jobs }: PolicyPreview, problem = 'The polic
 export function BackUpNow({ policy, ...button }: { policy: Policy } & ButtonProps) {
   const can = useCan();
   const [busy, setBusy] = useState(false);
+  // Fleet machines are started on their own pages.
+  if (!policy.things?.length) return null;
   if (policy.suspended || !can('POST /jobs/{job}/run') || !can('POST /policies/{name}/preview')) return null;
   const start = () => {
     setBusy(true);

@@ -14,7 +14,7 @@ export function usePolicyStatus(): (policy: string | null) => PolicyStatusInfo |
 export const VaultUnreachable = () => <State of="unreachable" text="Vault unreachable" />;
 
 export const PolicyBadge = ({ of }: { of: PolicyStatusInfo | undefined }) =>
-  of?.status === 'unreachable' ? <VaultUnreachable /> : <State of={of?.status} />;
+  of?.status === 'unreachable' && !of.fleet ? <VaultUnreachable /> : <State of={of?.status} />;
 
 export function PolicyReason({ of, size }: { of: PolicyStatusInfo | undefined; size: 'xs' | 'sm' }) {
   if (!of?.reason) return null;

@@ -4,6 +4,7 @@ import { useCan } from '../api/features';
 import { useChange } from '../api/hooks';
 import type { RecoverySheet, Vault } from '../api/management';
 import { call } from '../api/world';
+import { download } from './saveFile';
 import { ProblemNote } from './ProblemNote';
 
 export const isSealed = (vault: Pick<Vault, 'passwordFile'>) => vault.passwordFile.startsWith('sealed:');
@@ -66,14 +67,6 @@ export function RecoverySheetDialog({ vault, onClose }: { vault: string; onClose
       </Stack>
     </Modal>
   );
-}
-
-function download(name: string, text: string) {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(link.href);
 }
 
 /** Shown only to administrators. */

@@ -36,3 +36,4 @@ export { default as CoverageIcon } from '@tabler/icons-react/dist/esm/icons/Icon
 export { default as ThingsIcon } from '@tabler/icons-react/dist/esm/icons/IconTarget.mjs';
 export { default as SyncIcon } from '@tabler/icons-react/dist/esm/icons/IconArrowsLeftRight.mjs';
 export { default as DatabasesIcon } from '@tabler/icons-react/dist/esm/icons/IconDatabaseCog.mjs';
+export { default as FleetIcon } from '@tabler/icons-react/dist/esm/icons/IconDevices.mjs';

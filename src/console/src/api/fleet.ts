@@ -1,0 +1,15 @@
+export type {
+  FleetEnrollment,
+  FleetFile,
+  FleetJobStatus,
+  FleetMachine,
+  FleetMachineSettingsInput as FleetSettings,
+  FleetRestoreCommands,
+  FleetRun,
+  FleetSnapshot,
+  FleetSummary,
+  PolicyFleetItemInput as FleetItem,
+} from '../../generated/api';
+
+/** What a change to the fleet makes stale. */
+export const touches = ['/fleet', '/coverage', '/overview', '/policy-status'];
