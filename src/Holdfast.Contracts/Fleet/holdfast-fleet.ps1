@@ -1,0 +1,484 @@
+<#
+.SYNOPSIS
+Backs this machine up to a Holdfast fleet server with restic. Run it as an administrator.
+
+.DESCRIPTION
+install [-AllowCommands] [-AllowRestores]   enroll, and on Windows add a scheduled task
+run                                         run the jobs that are due
+snapshots                                   list this machine's backups
+restore SNAPSHOT TARGET [PATH...]           restore into a directory
+uninstall                                   remove the task, the credentials and restic
+#>
+#Requires -Version 5.1
+[CmdletBinding(PositionalBinding = $false)]
+param(
+    [Parameter(Position = 0)] [string] $Action,
+    [Parameter(Position = 1, ValueFromRemainingArguments = $true)] [string[]] $Operands = @(),
+    [switch] $AllowCommands,
+    [switch] $AllowRestores
+)
+Set-StrictMode -Version 2
+$ErrorActionPreference = 'Stop'
+
+$Token = '@TOKEN@'
+$Authority = '@AUTHORITY@'
+$ResticSource = '@RESTIC@'
+$ResticSha256 = '@RESTIC_SHA256@'
+
+$Utf8 = New-Object Text.UTF8Encoding $false
+$Log = New-Object 'Collections.Generic.Queue[string]'
+$State = @{ Config = $null; Run = $null; Summary = $null; HasErrors = $false }
+
+#region Windows: the only calls that differ by system
+
+$OnWindows = [Environment]::OSVersion.Platform -eq 'Win32NT'
+$TaskName = 'Holdfast Fleet'
+$Directory = if ($env:HOLDFAST_FLEET) { $env:HOLDFAST_FLEET }
+    elseif ($OnWindows) { Join-Path $env:ProgramW6432 'Holdfast Fleet' }
+    else { '/opt/holdfast-fleet' }
+$Restic = Join-Path $Directory $(if ($OnWindows) { 'restic.exe' } else { 'restic' })
+$Os = if ($OnWindows) { 'windows' } else { 'linux' }
+$SnapshotOptions = @(if ($OnWindows) { '--use-fs-snapshot' })
+
+function Protect-Path([string] $Path) {
+    if (-not $OnWindows) { & chmod 700 $Path }
+    elseif ($Path -eq $Directory) {
+        # SYSTEM and Administrators. The files in the directory inherit this.
+        & icacls.exe $Path /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' | Out-Null
+    }
+    if ($LASTEXITCODE) { throw "Cannot restrict access to $Path." }
+}
+
+function Register-Schedule([string] $Script) {
+    if (-not $OnWindows) { return "Run this every five minutes: pwsh $Script run" }
+    $shell = Join-Path $env:SystemRoot 'System32\WindowsPowerShell\v1.0\powershell.exe'
+    $task = @{
+        TaskName = $TaskName
+        Action = New-ScheduledTaskAction -Execute $shell `
+            -Argument "-NoProfile -NonInteractive -ExecutionPolicy Bypass -File `"$Script`" run"
+        Trigger = New-ScheduledTaskTrigger -Once -At (Get-Date).AddMinutes(1) `
+            -RepetitionInterval (New-TimeSpan -Minutes 5)
+        Principal = New-ScheduledTaskPrincipal -UserId 'S-1-5-18' -LogonType ServiceAccount -RunLevel Highest
+        Settings = New-ScheduledTaskSettingsSet -MultipleInstances IgnoreNew -StartWhenAvailable `
+            -AllowStartIfOnBatteries -DontStopIfGoingOnBatteries -ExecutionTimeLimit ([TimeSpan]::Zero)
+    }
+    Register-ScheduledTask @task -Force | Out-Null
+}
+
+function Unregister-Schedule {
+    if ($OnWindows) { Get-ScheduledTask | Where-Object TaskName -EQ $TaskName | Unregister-ScheduledTask -Confirm:$false }
+}
+
+# The command goes into a file, because cmd.exe does not unquote its arguments as other programs do.
+function Get-ShellCommand([string] $Command) {
+    if (-not $OnWindows) { return '/bin/sh', '-c', '--', $Command }
+    Write-File 'command.cmd' "@echo off`r`nchcp 65001 >nul`r`n$Command`r`nexit /b %errorlevel%`r`n"
+    $env:ComSpec, '/d', '/c', (Get-Path 'command.cmd')
+}
+
+function Stop-Child([Diagnostics.Process] $Process) {
+    if ($OnWindows) { & taskkill.exe /pid $Process.Id /t /f | Out-Null }
+    else { & /bin/sh -c "kill $($Process.Id)" }
+}
+
+#endregion
+
+# An installed script belongs to the directory that it is in.
+if (Test-Path -LiteralPath (Join-Path $PSScriptRoot 'credential')) {
+    $Directory = $PSScriptRoot
+    $Restic = Join-Path $Directory (Split-Path -Leaf $Restic)
+}
+
+function Get-Path([string] $Name) { Join-Path $Directory $Name }
+
+function Test-File([string] $Name) { [IO.File]::Exists((Get-Path $Name)) }
+
+function Read-File([string] $Name) { [IO.File]::ReadAllText((Get-Path $Name)) }
+
+function Write-File([string] $Name, [string] $Text) {
+    $path = Get-Path $Name
+    $bytes = $Utf8.GetBytes($Text)
+    $stream = [IO.File]::Create("$path.new")
+    try {
+        $stream.Write($bytes, 0, $bytes.Length)
+        $stream.Flush($true)
+    }
+    finally { $stream.Dispose() }
+    if (Test-File $Name) { [IO.File]::Replace("$path.new", $path, [NullString]::Value) }
+    else { [IO.File]::Move("$path.new", $path) }
+}
+
+function Get-List([string] $Lines, [string] $Key) {
+    foreach ($line in $Lines -split '\r?\n') {
+        if ($line.StartsWith("$Key ", [StringComparison]::Ordinal)) { $line.Substring($Key.Length + 1) }
+    }
+}
+
+function Get-Value([string] $Lines, [string] $Key) { "$(Get-List $Lines $Key | Select-Object -First 1)" }
+
+function Get-Setting([string] $Key) { (Get-Value $State.Config $Key).Trim() }
+
+function Get-Allowed { Get-List $State.Config 'allow' | ForEach-Object { $_.Trim() } }
+
+function Get-Sha256([string] $Name) { (Get-FileHash -LiteralPath (Get-Path $Name) -Algorithm SHA256).Hash.ToLower() }
+
+function Import-Config {
+    if (-not (Test-File 'config')) { throw "Cannot read $(Get-Path 'config'). Run this as an administrator, after 'install'." }
+    $State.Config = Read-File 'config'
+    if ((Get-Setting 'format') -ne '1') { throw "$(Get-Path 'config') does not have the line 'format 1'." }
+}
+
+# Returns nothing if another process has the lock.
+function Lock-Directory {
+    try { [IO.File]::Open((Get-Path 'lock'), 'OpenOrCreate', 'ReadWrite', 'None') }
+    catch [IO.IOException] { if (-not (Test-File 'lock')) { throw } }
+}
+
+# Compiled, because certificates are checked on a thread that cannot run a script block.
+$PinSource = @'
+using System;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+
+public static class HoldfastPin
+{
+    public static RemoteCertificateValidationCallback To(string[] authorities)
+    {
+        return (sender, certificate, sent, errors) =>
+        {
+            if ((errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0) return false;
+            var chain = new X509Chain();
+            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+            chain.ChainPolicy.VerificationFlags = X509VerificationFlags.AllowUnknownCertificateAuthority;
+            foreach (var authority in authorities)
+                chain.ChainPolicy.ExtraStore.Add(new X509Certificate2(Convert.FromBase64String(authority)));
+            if (!chain.Build(new X509Certificate2(certificate))) return false;
+            var root = chain.ChainElements[chain.ChainElements.Count - 1].Certificate;
+            return Array.IndexOf(authorities, Convert.ToBase64String(root.RawData)) >= 0;
+        };
+    }
+}
+'@
+
+# Returns Status, Body and Problem. Status is 0 without a trusted connection.
+function Send-Request([string] $Path, $Body) {
+    if (-not ('HoldfastPin' -as [type])) { Add-Type $PinSource -IgnoreWarnings -WarningAction SilentlyContinue }
+    $url = Get-Setting 'url'
+    $authorities = [regex]::Matches((Read-File 'ca.pem'), '(?s)BEGIN CERTIFICATE-+(.*?)-+END') |
+        ForEach-Object { $_.Groups[1].Value -replace '\s' }
+    $request = [Net.WebRequest]::CreateHttp($url + $Path)
+    $request.ServerCertificateValidationCallback = [HoldfastPin]::To(@($authorities))
+    $request.AllowAutoRedirect = $false
+    $request.Timeout = 120000
+    if (Get-Setting 'machine') {
+        $login = $Utf8.GetBytes("$(Get-Setting 'machine'):$(Read-File 'credential')")
+        $request.Headers['Authorization'] = "Basic $([Convert]::ToBase64String($login))"
+    }
+    try {
+        if ($null -ne $Body) {
+            $bytes = $Utf8.GetBytes($Body)
+            $request.Method = 'POST'
+            $request.ContentType = 'text/plain'
+            $stream = $request.GetRequestStream()
+            $stream.Write($bytes, 0, $bytes.Length)
+            $stream.Dispose()
+        }
+        $response = $request.GetResponse()
+    }
+    catch [Net.WebException] {
+        $failure = $_.Exception
+        while ($failure -isnot [Net.WebException]) { $failure = $failure.InnerException }
+        $response = $failure.Response
+        if (-not $response) { return @{ Status = 0; Body = ''; Problem = "No trusted connection to ${url}: $($failure.Message)" } }
+    }
+    try {
+        $status = [int] $response.StatusCode
+        $text = (New-Object IO.StreamReader $response.GetResponseStream(), $Utf8).ReadToEnd()
+    }
+    finally { $response.Dispose() }
+    $problem = if ($status -ge 300) { "$url answered ${status}: $((Get-Value $text 'message') -replace '\p{Cc}')" }
+    @{ Status = $status; Body = $text; Problem = $problem }
+}
+
+function Get-ResticVersion { ("$(& $Restic version)" -split ' ')[1] }
+
+function Get-Description {
+    $lines = "hostname $([Net.Dns]::GetHostName())", "os $Os", 'client restic', "version $(Get-ResticVersion)"
+    ($lines + @(Get-Allowed | ForEach-Object { "allow $_" }) -join "`n") + "`n"
+}
+
+function Install-Restic {
+    $download = Get-Path 'download'
+    if ($ResticSource -match '^https?://') { (New-Object Net.WebClient).DownloadFile($ResticSource, $download) }
+    else { [IO.File]::WriteAllBytes($download, [IO.File]::ReadAllBytes($ResticSource)) }
+    $found = Get-Sha256 'download'
+    if ($found -ne $ResticSha256) { throw "$ResticSource has the SHA-256 hash $found, not $ResticSha256." }
+    if ($ResticSource -like '*.zip') {
+        Add-Type -AssemblyName System.IO.Compression.FileSystem
+        $archive = [IO.Compression.ZipFile]::OpenRead($download)
+        try {
+            $entries = @($archive.Entries | Where-Object Name -Like 'restic*')
+            if ($entries.Count -ne 1) { throw "$ResticSource does not contain exactly one restic program." }
+            [IO.Compression.ZipFileExtensions]::ExtractToFile($entries[0], $Restic, $true)
+        }
+        finally { $archive.Dispose() }
+    }
+    else { [IO.File]::Copy($download, $Restic, $true) }
+    [IO.File]::Delete($download)
+    Protect-Path $Restic
+    if ((Get-ResticVersion) -notmatch '^(0\.(1[7-9]|[2-9]\d)\.|[1-9])') { throw "$ResticSource is not restic 0.17 or later." }
+}
+
+function Install-Client {
+    if (Test-File 'config') { throw "This machine is already enrolled. Run 'uninstall' first." }
+    $created = [IO.Directory]::CreateDirectory($Directory)
+    # The credential outlasts a failed attempt, so that a lost response does not waste the token.
+    if (-not (Test-File 'credential')) {
+        if ($created.GetFileSystemInfos().Count) { throw "$Directory is not empty." }
+        Protect-Path $Directory
+        $random = New-Object byte[] 32
+        [Security.Cryptography.RandomNumberGenerator]::Create().GetBytes($random)
+        Write-File 'credential' (-join ($random | ForEach-Object { $_.ToString('x2') }))
+    }
+    Install-Restic
+    Write-File 'holdfast-fleet.ps1' ([IO.File]::ReadAllText($PSCommandPath))
+    Write-File 'ca.pem' "$Authority`n"
+    $parts = $Token -split ','
+    $State.Config = "format 1`nurl $($parts[1])`n"
+    if ($AllowCommands) { $State.Config += "allow commands`n" }
+    if ($AllowRestores) { $State.Config += "allow restores`n" }
+    $answer = Send-Request '/v1/enroll' "secret $($parts[3])`ncredential $(Read-File 'credential')`n$(Get-Description)"
+    if ($answer.Problem) { throw $answer.Problem }
+    foreach ($key in 'machine', 'vault', 'password') { $State.Config += "$key $(Get-Value $answer.Body $key)`n" }
+    Write-File 'config' $State.Config
+    "Enrolled as $(Get-Setting 'machine')."
+    Register-Schedule (Get-Path 'holdfast-fleet.ps1')
+}
+
+# Windows PowerShell passes quotes in arguments on unescaped, so the command line is built here.
+function Get-StartInfo([string[]] $Command) {
+    $start = New-Object Diagnostics.ProcessStartInfo $Command[0]
+    $start.UseShellExecute = $false
+    $start.Arguments = ($Command | Select-Object -Skip 1 | ForEach-Object {
+            if ($_ -match '^[\w/-]+\z') { $_ } else { '"' + ($_ -replace '(\\*)"', '$1$1\"' -replace '(\\+)\z', '$1$1') + '"' }
+        }) -join ' '
+    $start
+}
+
+function Get-ResticStartInfo([string[]] $Arguments) {
+    $common = $Restic, "--cacert=$(Get-Path 'ca.pem')", "--cache-dir=$(Get-Path 'cache')", '--retry-lock=30m'
+    $start = Get-StartInfo ($common + $Arguments)
+    $variables = $start.EnvironmentVariables
+    foreach ($name in 'REPOSITORY_FILE', 'PASSWORD_FILE', 'PASSWORD_COMMAND') { $variables.Remove("RESTIC_$name") }
+    $variables['RESTIC_REPOSITORY'] = "rest:$(Get-Setting 'url')$(Get-Setting 'vault')"
+    $variables['RESTIC_PASSWORD'] = Get-Setting 'password'
+    $variables['RESTIC_REST_USERNAME'] = Get-Setting 'machine'
+    $variables['RESTIC_REST_PASSWORD'] = Read-File 'credential'
+    $start
+}
+
+function Invoke-Restic([string[]] $Arguments) {
+    Import-Config
+    $process = [Diagnostics.Process]::Start((Get-ResticStartInfo $Arguments))
+    $process.WaitForExit()
+    exit $process.ExitCode
+}
+
+# restic takes patterns, and a path must match only itself.
+function Get-IncludeOption([string[]] $Paths) {
+    foreach ($path in $Paths) { '--include=' + ($path -replace '[[*?]', '[$0]') }
+}
+
+function Add-Log([string] $Line) {
+    $Log.Enqueue($Line)
+    if ($Log.Count -gt 1000) { [void] $Log.Dequeue() }
+}
+
+# Runs a step of a job, reports its progress, and stops it when the server says so. Returns its exit code.
+function Invoke-Step([Diagnostics.ProcessStartInfo] $Start, [switch] $Uncancellable) {
+    $Start.RedirectStandardOutput = $Start.RedirectStandardError = $true
+    $Start.StandardOutputEncoding = $Start.StandardErrorEncoding = $Utf8
+    $Start.EnvironmentVariables['RESTIC_PROGRESS_FPS'] = '0.2'
+    $process = [Diagnostics.Process]::Start($Start)
+    $readers = $process.StandardOutput, $process.StandardError
+    $reads = $readers[0].ReadLineAsync(), $readers[1].ReadLineAsync()
+    $clock = [Diagnostics.Stopwatch]::StartNew()
+    $status, $due, $cancelled = '', 2, $false
+    while ($true) {
+        $exited = $process.HasExited
+        $open = [Threading.Tasks.Task[]] @($reads | Where-Object { $_ })
+        if (-not $open.Count) { if ($process.WaitForExit(1000)) { break } }
+        # A service that a hook started may keep the pipes open.
+        elseif ([Threading.Tasks.Task]::WaitAny($open, 1000) -lt 0 -and $exited) { break }
+        foreach ($index in 0, 1) {
+            if (-not $reads[$index] -or -not $reads[$index].IsCompleted) { continue }
+            $line = $reads[$index].Result
+            $reads[$index] = if ($null -ne $line) { $readers[$index].ReadLineAsync() }
+            if ($line -like '{"message_type":"status"*') { $status = $line }
+            elseif ($line -like '{"message_type":"summary"*') { $State.Summary = $line }
+            elseif ($line) { Add-Log $line }
+            if ($line -like '{"message_type":"error"*') { $State.HasErrors = $true }
+        }
+        if ($cancelled -or $clock.Elapsed.TotalSeconds -lt $due) { continue }
+        $answer = Send-Request "/v1/runs/$($State.Run)/progress" $status
+        $due = $clock.Elapsed.TotalSeconds + 10
+        if ($Uncancellable -or (Get-Value $answer.Body 'cancel') -ne 'yes') { continue }
+        $cancelled = $true
+        Add-Log 'The server cancelled the job.'
+        Stop-Child $process
+    }
+    if ($cancelled) { 130 } else { $process.ExitCode }
+}
+
+# Every value from the server follows "=" or "--", so that restic cannot take it for an option.
+function Invoke-Backup([string] $Job) {
+    $arguments = 'backup', '--json'
+    foreach ($key in 'host', 'tag', 'exclude') { $arguments += @(Get-List $Job $key | ForEach-Object { "--$key=$_" }) }
+    $arguments += @(Get-List $Job 'bandwidth-kib' | ForEach-Object { "--limit-upload=$_" })
+    if ((Get-Value $Job 'kind') -eq 'command') {
+        $arguments += "--stdin-filename=$(Get-Value $Job 'name')", '--stdin-from-command', '--'
+        $arguments += Get-ShellCommand (Get-Value $Job 'command')
+    }
+    else {
+        $arguments += $SnapshotOptions + '--' + @(Get-List $Job 'path')
+        foreach ($path in Get-List $Job 'path') {
+            if ([IO.Directory]::Exists($path) -or [IO.File]::Exists($path)) { continue }
+            Add-Log "$path does not exist."
+            $State.HasErrors = $true
+        }
+    }
+    $code = Invoke-Step (Get-ResticStartInfo $arguments)
+    # restic exits with 0 although it skipped a missing path or could not create a shadow copy.
+    if ($code -eq 0 -and $State.HasErrors) { 3 } else { $code }
+}
+
+function Invoke-BackupWithHook([string] $Job) {
+    $before, $after, $code = (Get-Value $Job 'pre-command'), (Get-Value $Job 'post-command'), 0
+    try {
+        if ($before) { $code = Invoke-Step (Get-StartInfo (Get-ShellCommand $before)) }
+        if ($code -eq 0) { $code = Invoke-Backup $Job }
+        elseif ($code -ne 130) { throw "The pre-command failed with exit code $code." }
+    }
+    catch {
+        Add-Log "$_"
+        $code = 1
+    }
+    if (-not $after) { return $code }
+    $start = Get-StartInfo (Get-ShellCommand $after)
+    $start.EnvironmentVariables['HOLDFAST_RESULT'] = if ($code -eq 0) { 'ok' } else { 'failed' }
+    $hook = Invoke-Step $start -Uncancellable
+    if ($hook -ne 0) { Add-Log "The post-command failed with exit code $hook." }
+    if ($hook -ne 0 -and $code -eq 0) { 1 } else { $code }
+}
+
+function Invoke-Restore([string] $Job) {
+    $arguments = 'restore', '--json', "--target=$(Get-Value $Job 'target')"
+    $arguments += @(Get-IncludeOption @(Get-List $Job 'path')) + '--' + (Get-Value $Job 'snapshot')
+    $code = Invoke-Step (Get-ResticStartInfo $arguments)
+    if ($code -eq 0 -and $State.Summary -notlike '*"total_files"*') { throw 'Nothing in the snapshot matches the paths.' }
+    $code
+}
+
+function Invoke-Job([string] $Job) {
+    $kind = Get-Value $Job 'kind'
+    $needs = if ($kind -eq 'restore') { 'restores' }
+        elseif ($kind -eq 'command' -or (Get-Value $Job 'pre-command') -or (Get-Value $Job 'post-command')) { 'commands' }
+    if ($needs -and @(Get-Allowed) -notcontains $needs) {
+        Add-Log "This machine does not allow $needs. To allow them, add the line 'allow $needs' to $(Get-Path 'config')."
+        return 77
+    }
+    try {
+        if ($kind -eq 'restore') { Invoke-Restore $Job }
+        elseif ($kind -in 'files', 'command') { Invoke-BackupWithHook $Job }
+        else { throw "restic cannot run a job of kind '$kind'." }
+    }
+    catch {
+        Add-Log "$_"
+        1
+    }
+}
+
+# A poll would end the run as interrupted, so nothing else happens until the server has the result.
+function Send-Result {
+    if (-not (Test-File 'result')) { return }
+    $result = Read-File 'result'
+    $path = "/v1/runs/$(Get-Value $result 'run')/result?exit=$(Get-Value $result 'exit')"
+    $answer = Send-Request $path ($result -split "`n", 3)[2]
+    if ($answer.Status -in 400, 404, 409, 413) { Write-Warning "A result was rejected. $($answer.Problem)" }
+    elseif ($answer.Problem) { throw "$($answer.Problem) The result is kept for the next run." }
+    [IO.File]::Delete((Get-Path 'result'))
+}
+
+function Request-Job {
+    $answer = Send-Request '/v1/poll' (Get-Description)
+    if ($answer.Problem) { throw $answer.Problem }
+    if ((Get-Value $answer.Body 'ca-sha256') -ne (Get-Sha256 'ca.pem')) {
+        $authorities = Send-Request '/v1/ca' $null
+        if ($authorities.Body -like '*END CERTIFICATE*') { Write-File 'ca.pem' $authorities.Body }
+        else { Write-Warning "The server's new CA could not be fetched. $($authorities.Problem)" }
+    }
+    $answer.Body
+}
+
+function Invoke-DueJob {
+    Import-Config
+    $lock = Lock-Directory
+    if (-not $lock) { return 'Another run is in progress.' }
+    $failed = $false
+    try {
+        while ($true) {
+            Send-Result
+            $job = Request-Job
+            $State.Run, $State.Summary, $State.HasErrors = (Get-Value $job 'run'), $null, $false
+            if (-not $State.Run) { break }
+            if ($State.Run -notmatch '^[A-Za-z0-9_-]+$') { throw 'The server sent an invalid run ID.' }
+            $Log.Clear()
+            $code = Invoke-Job $job
+            # A character takes up to three bytes, and the server accepts 256 KiB.
+            $output = (@($Log) + $State.Summary) -join "`n"
+            Write-File 'result' "run $($State.Run)`nexit $code`n$($output.Substring([Math]::Max(0, $output.Length - 80000)))`n"
+            "Run $($State.Run) ($(Get-Value $job 'kind')) ended with exit code $code."
+            if ($code -ne 0) { $failed = $true }
+        }
+    }
+    catch {
+        Write-File 'errors.log' "$(Get-Date -Format s) $_`n"
+        throw
+    }
+    finally { $lock.Dispose() }
+    if ($failed) { throw 'A job did not complete. Its log is in the console.' }
+}
+
+function Uninstall-Client {
+    if (-not (Test-File 'credential')) { throw "Nothing is installed in $Directory, or you are not an administrator." }
+    $lock = Lock-Directory
+    if (-not $lock) { throw 'A job is running. Try again when it has ended.' }
+    try { Unregister-Schedule } finally { $lock.Dispose() }
+    if ([IO.Directory]::Exists((Get-Path 'cache'))) { Remove-Item -LiteralPath (Get-Path 'cache') -Recurse -Force }
+    $names = 'config', 'ca.pem', 'download', 'holdfast-fleet.ps1', 'command.cmd', 'result', 'errors.log', 'lock', 'credential'
+    foreach ($path in @($Restic) + @($names | ForEach-Object { Get-Path $_; Get-Path "$_.new" })) { [IO.File]::Delete($path) }
+    try { [IO.Directory]::Delete($Directory) } catch [IO.IOException] { Write-Warning "$Directory was kept: $_" }
+    'Uninstalled. The backups stay on the server. Revoke this machine there: holdfast fleet revoke NAME'
+}
+
+try {
+    # Older versions of .NET Framework do not offer TLS 1.2 by default.
+    if ($PSVersionTable.PSVersion.Major -lt 6) { [Net.ServicePointManager]::SecurityProtocol = 'Tls12' }
+    if ($Operands -and $Action -ne 'restore') { throw "Unknown argument '$($Operands[0])'." }
+    switch ($Action) {
+        'install' { Install-Client }
+        'run' { Invoke-DueJob }
+        'snapshots' { Invoke-Restic 'snapshots' }
+        'restore' {
+            if ($Operands.Count -lt 2 -or $Operands -contains '') { throw 'Usage: restore SNAPSHOT TARGET [PATH...]' }
+            $includes = @(Get-IncludeOption @($Operands | Select-Object -Skip 2))
+            Invoke-Restic (@('restore', "--target=$($Operands[1])") + $includes + '--' + $Operands[0])
+        }
+        'uninstall' { Uninstall-Client }
+        default { throw 'Give one of: install, run, snapshots, restore, uninstall.' }
+    }
+}
+catch {
+    [Console]::Error.WriteLine("error: $_")
+    exit 1
+}
