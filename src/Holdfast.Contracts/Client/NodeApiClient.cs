@@ -75,6 +75,14 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
     public Task<byte[]> DownloadAsync(Contract<Stream> contract, CancellationToken cancellationToken) =>
         AskAsync(contract.ToRequest(), (content, stop) => content.ReadAsByteArrayAsync(stop), cancellationToken);
 
+    /// <summary>Copies a file of any size to a stream, without a time limit.</summary>
+    public async Task DownloadAsync(Contract<Stream> contract, Stream destination, CancellationToken cancellationToken)
+    {
+        using var response = await SendAsync(contract.ToRequest(), cancellationToken);
+        await using var content = await response.Content.ReadAsStreamAsync(cancellationToken);
+        await content.CopyToAsync(destination, cancellationToken);
+    }
+
     /// <summary>Lines of an NDJSON stream as they arrive; ends when the agent ends it.</summary>
     public IAsyncEnumerable<T> FollowAsync<T>(Contract<IAsyncEnumerable<T>> contract, CancellationToken cancellationToken) =>
         StreamAsync(contract.ToRequest(), ClientJson.ForReading<T>(), cancellationToken);

@@ -9,6 +9,15 @@ public static partial class FleetScripts
     private const string ShellScript = "holdfast-fleet.sh";
     private const string PowerShellScript = "holdfast-fleet.ps1";
 
+    /// <summary>Returns the file name of a client's script; null if it has none.</summary>
+    public static string? ScriptName(string client) =>
+        client switch
+        {
+            "shell" => ShellScript,
+            "powershell" => PowerShellScript,
+            _ => null,
+        };
+
     /// <summary>Returns what enrolls a machine.</summary>
     /// <param name="client">holdfast, powershell or shell.</param>
     /// <param name="restic">For a script: the absolute path or URL of restic on the machine.</param>
@@ -68,14 +77,16 @@ public static partial class FleetScripts
             throw Invalid("restore", "The snapshot must be an ID of 8 to 64 hexadecimal digits.");
         var isWindows = client != "holdfast" && os == "windows";
         if (request.Target is null || !(isWindows ? WindowsPath() : UnixPath()).IsMatch(request.Target))
-            throw Invalid("restore", $"The target must be an absolute path, such as {(isWindows ? @"C:\" : "/")}restored.");
+            throw Invalid(
+                "restore",
+                $"The target must be an absolute path, such as {(isWindows ? @"C:\" : "/")}restored."
+            );
         if (paths.Any(path => path is null || !UnixPath().IsMatch(path)))
             throw Invalid("restore", "Each path must begin with / and have no control characters.");
 
         string[] operands = [request.Snapshot, request.Target, .. paths];
         var (script, command) =
-            client == "holdfast"
-                ? (null, Shell(["sudo", "holdfast", "fleet", "restore", .. operands]))
+            client == "holdfast" ? (null, Shell(["sudo", "holdfast", "fleet", "restore", .. operands]))
             : isWindows
                 ? (
                     "powershell",

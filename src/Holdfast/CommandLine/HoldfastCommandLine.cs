@@ -15,6 +15,7 @@ using Holdfast.Cli.Declarations;
 using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Cli.Disks;
 using Holdfast.Cli.Events;
+using Holdfast.Cli.Fleet;
 using Holdfast.Cli.History;
 using Holdfast.Cli.Iscsi;
 using Holdfast.Cli.Jobs;
@@ -67,6 +68,7 @@ internal static class HoldfastCommandLine
             CalendarCommands.Create(),
             PolicyCommands.Create(),
             CoverageCommands.Create(),
+            FleetCommands.Create(),
             WorkerCommand.Create(),
             HelperCommand.Create(),
             ConfigCommands.Create(),

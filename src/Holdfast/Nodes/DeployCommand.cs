@@ -87,6 +87,8 @@ internal static class DeployCommand
                     Client: run.Get(client),
                     Witness: run.Get(witness)
                 );
+                if (request.Client)
+                    run.Report.Warn(JoinCommand.ClientWarning);
                 return RunAsync(
                     run,
                     SshTarget.Parse(run.Get(host), run.Get(port)),

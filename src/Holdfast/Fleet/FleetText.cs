@@ -1,0 +1,159 @@
+using System.Globalization;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Formatting;
+
+namespace Holdfast.Cli.Fleet;
+
+/// <summary>The fleet for people. Everything passes <see cref="Escape"/>, because machines choose much of the text.</summary>
+internal static class FleetText
+{
+    /// <summary>Makes visible what could move the cursor, forge a line, reverse text or pass for a style.</summary>
+    public static string Escape(string text) =>
+        string.Concat(
+            text.Select(c =>
+                char.IsControl(c) ? ControlCharacters.Escape(c)
+                : c is >= '\uFDD0' and <= '\uFDEF' || char.GetUnicodeCategory(c) == UnicodeCategory.Format
+                    ? $"\\u{(int)c:x4}"
+                : c.ToString()
+            )
+        );
+
+    public static void WriteList(FleetStatus fleet, Report report)
+    {
+        if (fleet.Machines.Count == 0)
+        {
+            report.Line(
+                fleet.Server is null
+                    ? "The cluster has no fleet server. Add a resource of type fleet-server to a role."
+                    : "No fleet machines yet. Add one: holdfast fleet add NAME"
+            );
+            return;
+        }
+
+        Table(
+            report,
+            ["MACHINE", "STATE", "LAST BACKUP", "RPO", "SIZE", "VERSION", "LAST CONTACT", "ERRORS"],
+            fleet.Machines.Select(machine =>
+                new[]
+                {
+                    machine.Name,
+                    Phrases.Word(machine.State),
+                    Instant(machine.Jobs.Max(job => job.LastBackup)),
+                    Rpo(machine.Jobs.Min(job => job.RpoMet)),
+                    SizeText.Format(machine.VaultBytes),
+                    $"{machine.Client} {machine.Version}".Trim(),
+                    Instant(machine.LastContact),
+                    string.Join(' ', machine.Errors),
+                }
+            )
+        );
+    }
+
+    public static void WriteMachine(FleetMachineDetail detail, Report report)
+    {
+        var machine = detail.Machine;
+        Field("Machine", machine.Name);
+        Field("State", Phrases.Word(machine.State));
+        Field("Labels", string.Join(", ", machine.Settings.Labels ?? []));
+        Field("Host name", machine.Hostname);
+        Field("System", machine.Os);
+        Field("Client", $"{machine.Client} {machine.Version}".Trim());
+        Field("Enrolled", Instant(machine.Enrolled));
+        Field("Last contact", Instant(machine.LastContact));
+        Field(
+            "Silent after",
+            machine.Settings.SilentAfterSeconds is { } limit ? Durations.Format(TimeSpan.FromSeconds(limit)) : "default"
+        );
+        Field("Vault size", SizeText.Format(machine.VaultBytes));
+        Field("Quota", machine.Settings.QuotaBytes is { } quota ? SizeText.Format(quota) : "default");
+        foreach (var error in machine.Errors)
+            Field("Error", error);
+
+        report.Line();
+        if (machine.Jobs.Count == 0)
+            report.Line("No policy applies to this machine.");
+        Table(
+            report,
+            ["JOB", "POLICY", "LAST BACKUP", "RPO", "NEXT DUE"],
+            machine.Jobs.Select(job =>
+                new[] { job.Job, job.Policy, Instant(job.LastBackup), Rpo(job.RpoMet), Instant(job.NextDue) }
+            )
+        );
+        if (detail.Runs.Count > 0)
+            report.Line();
+        Table(
+            report,
+            ["RUN", "JOB", "STARTED", "STATE", "SNAPSHOT", "REASON"],
+            detail.Runs.Select(run =>
+                new[] { run.Id, run.Job, Instant(run.Started), State(run), Short(run.Snapshot), run.Reason }
+            )
+        );
+
+        void Field(string name, string? value) => report.Line($"{name + ":", -14}{Escape(Phrases.OrNothing(value))}");
+    }
+
+    public static void WriteSnapshots(FleetSnapshotList list, Report report)
+    {
+        if (list.Snapshots.Count == 0)
+            report.Line("No snapshots yet.");
+        Table(
+            report,
+            ["ID", "ARRIVED", "JOB", "STATE", "PATHS"],
+            list.Snapshots.Select(snapshot =>
+                new[]
+                {
+                    Short(snapshot.Id),
+                    Instant(snapshot.Arrived),
+                    snapshot.Job,
+                    snapshot.State is { } state ? Phrases.Word(state) : "unreported",
+                    string.Join(", ", snapshot.Paths),
+                }
+            )
+        );
+    }
+
+    public static void WriteFiles(FleetFileList list, Report report)
+    {
+        report.Line($"{Escape(list.DisplayPath)}:");
+        foreach (var file in list.Files)
+            report.Line(
+                Escape($"{file.Type, -8} {SizeText.Format(file.Size), 11}  {Instant(file.Modified), -20}  {file.Path}")
+            );
+        if (list.Truncated)
+            report.Warn("The directory has more entries than are listed.");
+    }
+
+    public static void WriteLog(FleetLog log, Report report)
+    {
+        foreach (var line in log.Text.TrimEnd('\n').Split('\n'))
+            report.Line(Escape(line.TrimEnd('\r')));
+    }
+
+    private static void Table(Report report, string[] headings, IEnumerable<string?[]> rows)
+    {
+        var (table, isEmpty) = (new TextTable(headings), true);
+        foreach (var row in rows)
+        {
+            table.Row([.. row.Select(cell => Escape(Phrases.OrNothing(cell)))]);
+            isEmpty = false;
+        }
+
+        if (!isEmpty)
+            table.Write(report.Out, report.Palette, report.Width);
+    }
+
+    private static string State(FleetRun run) =>
+        run is { State: FleetRunState.Running, BytesDone: { } done }
+            ? $"running, {SizeText.Format(done)} of {SizeText.Format(run.BytesTotal)}"
+            : Phrases.Word(run.State);
+
+    private static string Instant(DateTimeOffset? time) => time is { } known ? Phrases.Instant(known) : Phrases.Nothing;
+
+    private static string? Short(string? id) => id is { Length: > 8 } ? id[..8] : id;
+
+    private static string? Rpo(bool? isMet) =>
+        isMet is null ? null
+        : isMet.Value ? "met"
+        : "missed";
+}

@@ -1,0 +1,138 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Holdfast.Contracts.Fleet;
+
+namespace Holdfast.Cli.Fleet.Machines;
+
+/// <summary>A machine's requests to the fleet server, whose CA is pinned.</summary>
+internal sealed class FleetConnection : IDisposable
+{
+    private const int LargestResponse = 4 << 20;
+
+    private readonly string _url;
+    private readonly HttpClient _http;
+
+    private FleetConnection(string url, SslClientAuthenticationOptions tls)
+    {
+        _url = url;
+        _http = new(
+            new SocketsHttpHandler
+            {
+                AllowAutoRedirect = false,
+                UseCookies = false,
+                SslOptions = tls,
+            }
+        )
+        {
+            Timeout = TimeSpan.FromMinutes(2),
+            MaxResponseContentBufferSize = LargestResponse,
+        };
+    }
+
+    /// <param name="authorities">The only CAs to trust, as PEM.</param>
+    /// <param name="login">NAME:CREDENTIAL; null before the enrollment.</param>
+    public static FleetConnection Open(string url, string authorities, string? login)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(Certificates(authorities));
+        var connection = new FleetConnection(url, new() { CertificateChainPolicy = policy });
+        if (login is not null)
+        {
+            var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes(login));
+            connection._http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", encoded);
+        }
+
+        return connection;
+    }
+
+    /// <summary>Fetches the CA that a token names, as PEM.</summary>
+    /// <exception cref="HoldfastException"><c>fleet.untrusted</c>, <c>fleet.unreachable</c>.</exception>
+    public static async Task<string> FetchAuthorityAsync(
+        FleetEnrollmentToken token,
+        CancellationToken cancellationToken
+    )
+    {
+#pragma warning disable CA5359 // This request carries no secret, and the fingerprint authenticates its response.
+        using var unverified = new FleetConnection(
+            token.Url,
+            new() { RemoteCertificateValidationCallback = (_, _, _, _) => true }
+        );
+#pragma warning restore CA5359
+        var pinned = Certificates(await unverified.SendAsync("/v1/ca", null, cancellationToken))
+            .FirstOrDefault(ca => Convert.ToHexStringLower(SHA256.HashData(ca.RawData)) == token.AuthoritySha256);
+        return pinned is not null
+            ? pinned.ExportCertificatePem() + "\n"
+            : throw new HoldfastException(
+                ErrorKind.Forbidden,
+                "fleet.untrusted",
+                $"{token.Url} does not have the CA that the token names.",
+                "Check that this address reaches the fleet server, and create another token."
+            );
+    }
+
+    /// <summary>Sends a POST, or without a body a GET, and returns the response.</summary>
+    /// <exception cref="HoldfastException"><c>fleet.unreachable</c>, or the server's refusal.</exception>
+    public async Task<string> SendAsync(string path, string? body, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, _url + path);
+        request.Content = body is null ? null : new StringContent(body);
+        try
+        {
+            using var response = await _http.SendAsync(request, cancellationToken);
+            var text = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken));
+            return response.IsSuccessStatusCode ? text : throw Refusal(response.StatusCode, new(text));
+        }
+        catch (Exception error)
+            when (error is HttpRequestException or OperationCanceledException
+                && !cancellationToken.IsCancellationRequested
+            )
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "fleet.unreachable",
+                $"No trusted connection to the fleet server {_url}: {error.GetBaseException().Message}",
+                inner: error
+            );
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static X509Certificate2Collection Certificates(string pem)
+    {
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPem(pem);
+        }
+        catch (CryptographicException)
+        {
+            // Nothing is trusted, and the connection reports that.
+        }
+
+        return certificates;
+    }
+
+    private HoldfastException Refusal(HttpStatusCode status, KeyValueLines answer) =>
+        new(
+            (int)status switch
+            {
+                400 or 413 => ErrorKind.Invalid,
+                401 or 403 => ErrorKind.Forbidden,
+                404 => ErrorKind.NotFound,
+                409 => ErrorKind.Conflict,
+                _ => ErrorKind.Unavailable,
+            },
+            answer["code"] ?? "fleet.refused",
+            $"The fleet server {_url} answered {(int)status}: {answer["message"] ?? status.ToString()}"
+        );
+}

@@ -1,0 +1,53 @@
+using System.Net;
+using Holdfast.Cli.Machine;
+using Holdfast.Contracts.Fleet;
+
+namespace Holdfast.Cli.Fleet.Machines;
+
+/// <summary>Exchanges an enrollment token for a machine's configuration.</summary>
+internal static class MachineEnrollment
+{
+    private static readonly Lazy<string> Version = new(() => VersionReport.Of(_ => null).Version);
+
+    /// <exception cref="HoldfastException"><c>fleet.enrolled</c>, or an error of the connection.</exception>
+    public static async Task<MachineConfig> EnrollAsync(
+        MachineDirectory directory,
+        FleetEnrollmentToken token,
+        IReadOnlyList<string> allowed,
+        CancellationToken cancellationToken
+    )
+    {
+        if (directory.Has(MachineDirectory.Config))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.enrolled",
+                $"This machine is already enrolled as {directory.ReadConfig()}.",
+                "To enroll it again, first run: holdfast fleet leave"
+            );
+        }
+
+        var authority = await FleetConnection.FetchAuthorityAsync(token, cancellationToken);
+        // Saved first, so that a lost response does not waste the token.
+        var credential = directory.EnsureCredential();
+        directory.Write(MachineDirectory.Authorities, authority);
+        using var connection = FleetConnection.Open(token.Url, authority, login: null);
+        var request = $"secret {token.Secret}\ncredential {credential}\n{Describe(allowed)}";
+        var answer = new KeyValueLines(await connection.SendAsync("/v1/enroll", request, cancellationToken));
+        var text = new MachineConfig(
+            token.Url,
+            answer["machine"] ?? "",
+            answer["vault"] ?? "",
+            answer["password"] ?? "",
+            allowed
+        ).Format();
+        var config = MachineConfig.Parse(text, "The server's response");
+        directory.Write(MachineDirectory.Config, text);
+        return config;
+    }
+
+    /// <summary>Returns the body of a poll.</summary>
+    public static string Describe(IEnumerable<string> allowed) =>
+        $"hostname {Dns.GetHostName()}\nos linux\nclient holdfast\nversion {Version.Value}\n"
+        + string.Concat(allowed.Select(what => $"allow {what}\n"));
+}

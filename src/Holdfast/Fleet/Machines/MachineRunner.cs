@@ -1,0 +1,180 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Cli.CommandLine;
+
+namespace Holdfast.Cli.Fleet.Machines;
+
+/// <summary>Polls the fleet server, runs the jobs that it hands out, and reports them.</summary>
+internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
+{
+    private static readonly TimeSpan FirstProgress = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LastReportLimit = TimeSpan.FromSeconds(5);
+
+    private TimeSpan _pollInterval = TimeSpan.FromMinutes(1);
+
+    private TimeProvider Time => run.Surroundings.Time;
+
+    /// <summary>Polls until cancelled. An error is logged once, and again only when it changes.</summary>
+    public async Task RunContinuouslyAsync(CancellationToken cancellationToken)
+    {
+        directory.ReadConfig();
+        string? lastError = null;
+        while (true)
+        {
+            try
+            {
+                await RunDueJobsAsync(cancellationToken);
+                if (lastError is not null)
+                    run.Report.Info("Polling works again.");
+                lastError = null;
+            }
+            catch (HoldfastException error) when (error.Code != "fleet.not-enrolled")
+            {
+                if (error.Message != lastError)
+                    ErrorReport.Write(error, run.Surroundings.Error, run.Json);
+                lastError = error.Message;
+            }
+
+            // The jitter spreads machines that started together.
+            await Task.Delay(_pollInterval * (0.9 + (Random.Shared.NextDouble() / 5)), Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Runs jobs until none is due, and returns their exit codes.</summary>
+    /// <exception cref="HoldfastException"><c>fleet.busy</c>, or an error of the configuration or connection.</exception>
+    public async Task<List<int>> RunDueJobsAsync(CancellationToken cancellationToken)
+    {
+        var config = directory.ReadConfig();
+        using var held = directory.TryLock()
+            ?? throw new HoldfastException(ErrorKind.Conflict, "fleet.busy", "Another run is in progress.");
+        List<int> exits = [];
+        while (true)
+        {
+            using var connection = FleetConnection.Open(
+                config.Url,
+                directory.Read(MachineDirectory.Authorities),
+                $"{config.Machine}:{directory.Read(MachineDirectory.Credential)}"
+            );
+            await ReportAsync(connection, cancellationToken);
+            var job = await PollAsync(connection, config, cancellationToken);
+            if (job["run"] is not { } id)
+                return exits;
+
+            exits.Add(await RunAsync(connection, id, new(job, directory, config), cancellationToken));
+            run.Report.Info($"Run {id} ({job["kind"]}) ended with exit code {exits[^1]}.");
+            if (cancellationToken.IsCancellationRequested)
+            {
+                using var limit = new CancellationTokenSource(LastReportLimit, Time);
+                await ReportAsync(connection, limit.Token);
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+
+            config = directory.ReadConfig();
+        }
+    }
+
+    private async Task<KeyValueLines> PollAsync(
+        FleetConnection connection,
+        MachineConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var request = MachineEnrollment.Describe(config.Allowed);
+        var answer = new KeyValueLines(await connection.SendAsync("/v1/poll", request, cancellationToken));
+        if (int.TryParse(answer["poll-seconds"], CultureInfo.InvariantCulture, out var seconds))
+            _pollInterval = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600));
+        if (answer["ca-sha256"] == Sha256(directory.Read(MachineDirectory.Authorities)))
+            return answer;
+
+        try
+        {
+            var authorities = await connection.SendAsync("/v1/ca", null, cancellationToken);
+            if (answer["ca-sha256"] == Sha256(authorities))
+                directory.Write(MachineDirectory.Authorities, authorities);
+        }
+        catch (HoldfastException error)
+        {
+            run.Report.Warn($"The server's new CA could not be fetched. {error.Message}");
+        }
+
+        return answer;
+    }
+
+    private async Task<int> RunAsync(
+        FleetConnection connection,
+        string id,
+        MachineJob job,
+        CancellationToken cancellationToken
+    )
+    {
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var ended = new CancellationTokenSource();
+        var reporting = ReportProgressAsync(connection, id, job.Output, cancel, ended.Token);
+        var exit = await Task.Run(() => job.RunAsync(run.Surroundings, cancel.Token), CancellationToken.None);
+        await ended.CancelAsync();
+        await reporting;
+        directory.Write(MachineDirectory.Result, $"run {id}\nexit {exit}\n{job.Output}");
+        return exit;
+    }
+
+    private async Task ReportProgressAsync(
+        FleetConnection connection,
+        string id,
+        JobOutput output,
+        CancellationTokenSource job,
+        CancellationToken ended
+    )
+    {
+        for (var pause = FirstProgress; !ended.IsCancellationRequested; pause = ProgressInterval)
+        {
+            try
+            {
+                await Task.Delay(pause, Time, ended);
+                var answer = new KeyValueLines(
+                    await connection.SendAsync($"{RunPath(id)}/progress", output.Status, ended)
+                );
+                if (answer["cancel"] != "yes" || job.IsCancellationRequested)
+                    continue;
+                output.WriteLine("The server cancelled the job.");
+                await job.CancelAsync();
+            }
+            catch (Exception error)
+                when (error is HoldfastException or OperationCanceledException or HttpRequestException)
+            {
+                // The job outlasts a failover of the server, and reports its own errors.
+            }
+        }
+    }
+
+    // A poll would end the run as interrupted, so nothing else happens until the server has the result.
+    private async Task ReportAsync(FleetConnection connection, CancellationToken cancellationToken)
+    {
+        if (!directory.Has(MachineDirectory.Result))
+            return;
+
+        try
+        {
+            if (
+                directory.Read(MachineDirectory.Result).Split('\n', 3)
+                is [['r', 'u', 'n', ' ', .. var id], ['e', 'x', 'i', 't', ' ', .. var exit], var log]
+            )
+                await connection.SendAsync($"{RunPath(id)}/result?exit={exit}", log, cancellationToken);
+            else
+                run.Report.Warn($"{directory[MachineDirectory.Result]} was damaged, so its run counts as interrupted.");
+        }
+        catch (HoldfastException error)
+            when (error.Kind is ErrorKind.Invalid or ErrorKind.NotFound or ErrorKind.Conflict)
+        {
+            run.Report.Warn($"A result was rejected. {error.Message}");
+        }
+
+        File.Delete(directory[MachineDirectory.Result]);
+    }
+
+    private static string RunPath(string id) => $"/v1/runs/{Uri.EscapeDataString(id)}";
+
+    private static string Sha256(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+}
