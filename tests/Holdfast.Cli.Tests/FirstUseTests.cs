@@ -35,6 +35,7 @@ public sealed class FirstUseTests
     }
 
     [Fact]
+    [Slow]
     public async Task Waiting_for_a_job_reports_that_it_completed()
     {
         var output = await ProductShell.RunAsync(

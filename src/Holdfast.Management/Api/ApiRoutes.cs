@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Holdfast.Management.Api;
 
 /// <summary>Routes requests to operations: who it is, whether they may, whether the change is theirs, and only then what they want.</summary>
-internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotency idempotency, WebSocketGuard webSockets)
+internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotency idempotency, ConnectionGuard connections)
 {
     public const string Base = "/api/v1";
     public const string SessionCookie = "holdfast-session";
@@ -61,7 +61,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
             if (operation.Changes && person.Session is { } session && !IsSame(http.Request.Headers[CsrfHeader].ToString(), session.Csrf))
                 throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"The {CsrfHeader} header is missing or invalid.", "Set it to the csrf value returned by GET /api/v1/session.");
             await RequestFilter.ValidateAsync(http, operation);
-            await (operation.Contract.IsWebSocket ? webSockets.HandleAsync(http, operation, person, () => Find(http)) : idempotency.HandleAsync(http, operation, person));
+            await (operation is { Changes: false, StreamAnswer: not null, Level: > AccessLevel.None } ? connections.HandleAsync(http, operation, person, () => Find(http)) : idempotency.HandleAsync(http, operation, person));
         }
         catch (BadHttpRequestException broken) when (!http.Response.HasStarted)
         {

@@ -85,7 +85,7 @@ internal static partial class OpenApi
         if (operation.Contract.IsWebSocket)
         {
             described["responses"]!.AsObject().Remove("200");
-            described["responses"]!["101"] = new JsonObject { ["description"] = $"A WebSocket with binary messages. A session must offer the subprotocols binary and {WebSocketGuard.CsrfPrefix}VALUE, with its csrf value." };
+            described["responses"]!["101"] = new JsonObject { ["description"] = $"A WebSocket with binary messages. A session must offer the subprotocols binary and {ConnectionGuard.CsrfPrefix}VALUE, with its csrf value." };
         }
 
         if (operation.StreamAnswer == "text/event-stream") described["x-events"] = DescribeEvents(schemas);

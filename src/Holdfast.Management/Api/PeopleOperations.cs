@@ -28,7 +28,8 @@ internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, Local
         UserApi.Delete.HandledBy(async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"User {NodeApi.Part(http, "name")} deleted and signed out.";
+            var tokens = desk.Tokens().Where(token => token.By == NodeApi.Part(http, "name")).Select(token => token.Name).ToList();
+            return $"User {NodeApi.Part(http, "name")} deleted and signed out.{(tokens.Count > 0 ? $" Their API tokens stay valid until you revoke them: {string.Join(", ", tokens)}." : "")}";
         }),
         SecondFactorApi.Enroll.HandledBy((http, nobody, asked) => signIn.EnrollAsync(asked, nobody.Address, http.RequestAborted)),
         SecondFactorApi.GetPolicy.HandledBy((_, _) => Task.FromResult(new SecondFactorPolicy(store.Current.SignIn.RequireSecondFactor))),

@@ -118,7 +118,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
-        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new WebSocketGuard(time));
+        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time));
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, history, options);
         _loops =
         [

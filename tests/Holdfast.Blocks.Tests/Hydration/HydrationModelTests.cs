@@ -6,6 +6,7 @@ public sealed class HydrationModelTests
     private const int Names = 20;
 
     [RootFact]
+    [Slow]
     public async Task Random_changes_give_the_same_files_as_in_a_plain_directory_despite_kills()
     {
         for (var seed = 1; seed <= (Tier.IsLong ? 5 : 1); seed++)

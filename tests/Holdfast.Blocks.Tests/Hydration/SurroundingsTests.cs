@@ -10,6 +10,7 @@ public sealed class SurroundingsTests
     private static readonly string[] Stop = ["recovery", "stop", "shop"];
 
     [RootFact]
+    [Slow]
     public async Task A_stop_is_refused_for_a_container_a_bind_mount_and_a_mount_that_no_process_shows()
     {
         using var lab = await InstantLab.BackedUpAsync(100_000);

@@ -11,6 +11,7 @@ namespace Holdfast.Blocks.Tests.Recoveries;
 public sealed class RecoveryCommandTests
 {
     [Fact]
+    [Slow]
     public async Task Changes_of_a_disk_are_discarded_only_with_confirmation()
     {
         using var workspace = await Workspace.CreateAsync();

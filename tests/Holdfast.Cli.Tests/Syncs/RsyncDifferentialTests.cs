@@ -26,6 +26,7 @@ public sealed class RsyncDifferentialTests
     ];
 
     [Fact]
+    [Slow]
     public async Task Both_programs_copy_and_delete_the_same_paths()
     {
         for (var seed = 1; seed <= (Tier.IsLong ? 600 : 30); seed++)

@@ -41,6 +41,7 @@ public sealed class SyncSshTests
         """;
 
     [RootFact]
+    [Slow]
     public Task Folders_are_pushed_relayed_restored_and_pulled_through_a_confined_key() =>
         RunAsync(
             """

@@ -87,15 +87,16 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
     }
 
     [Fact]
-    public async Task A_scheduled_restore_is_approved_once_in_any_encoding()
+    public async Task A_scheduled_restore_is_approved_once_and_shown_whole_in_any_encoding()
     {
         await RequireAsync("acts=snapshot.restore");
-        var yaml = RestoreJob("refresh", "schedule: continuous 1s");
-        await AskAsync(
+        var yaml = new string('#', 40_000) + "\n" + RestoreJob("refresh", "schedule: continuous 1s");
+        var utf16 = await AskAsync(
             HttpMethod.Post,
             "apply",
             new ByteArrayContent([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(yaml)])
         );
+        Assert.Equal(yaml, (await _second.GetAsync($"approvals/{utf16.GetProperty("id")}")).GetProperty("body").GetString());
 
         Assert.Equal("done", await ApproveAsync(await AskAsync(HttpMethod.Post, "apply", new StringContent(yaml))));
 

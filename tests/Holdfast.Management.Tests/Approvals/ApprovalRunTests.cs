@@ -44,6 +44,10 @@ public sealed class ApprovalRunTests
         Assert.Empty(_done);
     }
 
+    [Fact]
+    public async Task A_request_that_a_release_stored_without_a_stamp_is_still_carried_out() =>
+        Assert.Equal((200, "Set."), await RunAsync(Approved() with { Stamp = null }));
+
     [Theory]
     [InlineData(false, AccessLevel.Admin)]
     [InlineData(true, AccessLevel.Admin)]

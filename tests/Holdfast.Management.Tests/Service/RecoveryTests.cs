@@ -135,6 +135,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     }
 
     [Fact]
+    [Slow]
     public async Task A_request_that_cannot_work_declares_no_role()
     {
         await using var vault = await KnownVault.CreateAsync(dev, "plain");

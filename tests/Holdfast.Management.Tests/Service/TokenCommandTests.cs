@@ -28,6 +28,31 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
     }
 
     [Fact]
+    public async Task Revoking_a_token_ends_its_event_stream()
+    {
+        using var client = dev.ClientOf((await dev.RunAsync(0, ["token", "create", "follower"])).Split('\n')[0]);
+        await using var stream = await client.Http.GetStreamAsync("api/v1/stream");
+
+        await dev.RunAsync(0, ["token", "revoke", "follower"]);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null).WaitAsync(Wait.Limit));
+    }
+
+    [Fact]
+    public async Task Deleting_a_user_names_the_tokens_that_stay_valid()
+    {
+        await dev.Admin.PutAsync("people/leaver", new { level = "admin", password = DevService.AdminPassword });
+        using var leaver = new ApiClient(dev.Address);
+        await leaver.SignInAsync("leaver", DevService.AdminPassword);
+        using var script = dev.ClientOf((await leaver.PostAsync("tokens", new { name = "left", level = "viewer" })).Field("token"));
+
+        using var response = await dev.Admin.SendAsync(HttpMethod.Delete, "people/leaver");
+
+        Assert.Contains("stay valid until you revoke them: left.", await response.Content.ReadAsStringAsync());
+        await script.GetAsync("session");
+    }
+
+    [Fact]
     public async Task A_token_without_an_expiry_lasts_90_days()
     {
         var made = await dev.Admin.PostAsync("tokens", new { name = "default", level = "viewer" });

@@ -6,18 +6,18 @@ using Microsoft.Net.Http.Headers;
 
 namespace Holdfast.Management.Api;
 
-/// <summary>Guards the operations that open a WebSocket, which give lasting control although they are GET requests.</summary>
-internal sealed class WebSocketGuard(TimeProvider time)
+/// <summary>Guards WebSockets and streams, which give lasting access although they are GET requests.</summary>
+internal sealed class ConnectionGuard(TimeProvider time)
 {
     /// <summary>A page cannot set headers on a WebSocket, so it offers its CSRF token as a subprotocol.</summary>
     public const string CsrfPrefix = "csrf.";
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
-    /// <param name="authenticate">Finds the caller again. The WebSocket ends when the caller has lost the access.</param>
+    /// <param name="authenticate">Finds the caller again. The connection ends when the caller has lost the access.</param>
     public async Task HandleAsync(HttpContext http, Operation operation, Person person, Func<Person?> authenticate)
     {
-        if (person.Session is { } session && !Offers(http, CsrfPrefix + session.Csrf))
+        if (operation.Contract.IsWebSocket && person.Session is { } session && !Offers(http, CsrfPrefix + session.Csrf))
             throw new HoldfastException(
                 ErrorKind.Forbidden,
                 "session.csrf",
