@@ -5,6 +5,7 @@ using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Deployment;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
@@ -33,6 +34,7 @@ public static class ContractJson
             yield return DatabaseJson.Default;
             yield return DisasterRecoveryJson.Default;
             yield return CoverageJson.Default;
+            yield return KeysJson.Default;
         }
     }
 

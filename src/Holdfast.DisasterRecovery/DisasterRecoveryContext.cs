@@ -2,6 +2,7 @@ using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
@@ -44,6 +45,9 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>Gets or sets the time of <c>--as-of</c>. It applies to planning; steps use the plan's snapshots.</summary>
     public DateTimeOffset? AsOf { get; set; }
+
+    /// <summary>Gets or sets the private keys that open sealed manifests and machine backups.</summary>
+    public RecoveryKeyRing RecoveryKeys { get; set; } = new();
 
     public ManifestCatalog Manifests => field ??= new(Vault, SnapshotsAsync);
 
@@ -96,12 +100,12 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>The newest manifest of the chosen cluster, or of the only cluster in the vault.</summary>
     /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
-    public async Task<ClusterManifest> RequireManifestAsync(CancellationToken cancellationToken) =>
+    public async Task<StoredManifest> RequireManifestAsync(CancellationToken cancellationToken) =>
         await FindManifestAsync(ClusterChoice, cancellationToken) ?? throw Manifests.NotFound(ClusterChoice);
 
     /// <summary>A cluster's newest manifest. It ignores <see cref="AsOf"/>, because it gives access to the running cluster.</summary>
     /// <param name="cluster">A name or ID; null for the only cluster in the vault.</param>
-    public async Task<ClusterManifest?> FindManifestAsync(string? cluster, CancellationToken cancellationToken) =>
+    public async Task<StoredManifest?> FindManifestAsync(string? cluster, CancellationToken cancellationToken) =>
         await SelectManifestAsync(cluster, asOf: null, cancellationToken) is { } snapshot
             ? await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken)
             : null;
@@ -117,7 +121,7 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>The chosen cluster's manifest at <see cref="AsOf"/>.</summary>
     /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
-    public async Task<(Snapshot Snapshot, ClusterManifest Manifest)> RequireManifestAsOfAsync(
+    public async Task<(Snapshot Snapshot, StoredManifest Manifest)> RequireManifestAsOfAsync(
         CancellationToken cancellationToken
     )
     {
@@ -138,7 +142,7 @@ internal sealed class DisasterRecoveryContext : IDisposable
         if ((await FindLocalLayoutAsync(cancellationToken))?.Id == clusterId)
             return LocalAgent!;
         var manifest = await FindManifestAsync(clusterId, cancellationToken) ?? throw Manifests.NotFound(clusterId);
-        return _remotes[clusterId] = new RemoteClusterClient(manifest, Time);
+        return _remotes[clusterId] = new RemoteClusterClient(manifest.Open(RecoveryKeys), Time);
     }
 
     public void Dispose()

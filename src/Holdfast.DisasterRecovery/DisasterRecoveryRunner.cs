@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 
 namespace Holdfast.DisasterRecovery;
 
@@ -22,8 +23,14 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
     )
     {
         ValidateOptions(scenario.Info, options);
+        RecoveryKeyOption.Load(context, options);
         if (!options.ContainsKey(DrillOption) && journals.ReadCurrent() is { } journal)
-            return Resumes(journal, scenario, options) ? journal.PlanToResume() : throw Unfinished(journal);
+        {
+            if (!Resumes(journal, scenario, options))
+                throw Unfinished(journal);
+            RecoveryKeyOption.RequireFor(journal.Plan, context.RecoveryKeys);
+            return journal.PlanToResume();
+        }
 
         var plan = await scenario.PlanAsync(context, options, cancellationToken);
         var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId, one => one.Id);
@@ -126,6 +133,8 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         CancellationToken cancellationToken
     )
     {
+        if (File.Exists(journal.Options.GetValueOrDefault(RecoveryKeyOption.Name)))
+            RecoveryKeyOption.Load(context, journal.Options);
         List<string> state = [await scenario.CancelAsync(context, journal.Plan, cancellationToken)];
         await CloseAsync(journal, state.Add, cancellationToken);
         return string.Join(' ', [.. state, journal.UndoHint()]).Trim();
@@ -193,8 +202,11 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
             || cluster == journal.Plan.Cluster
             || cluster == journal.Plan.ClusterId
         )
-        && journal.Options.Count == options.Count
-        && !journal.Options.Except(options).Any();
+        && ChoicesIn(journal.Options).SetEquals(ChoicesIn(options));
+
+    // The key may be in another file each time.
+    private static HashSet<KeyValuePair<string, string>> ChoicesIn(IReadOnlyDictionary<string, string> options) =>
+        [.. options.Where(option => option.Key != RecoveryKeyOption.Name)];
 
     private async Task<DisasterRecoveryJournal> DrillAsync(
         IDisasterScenario scenario,

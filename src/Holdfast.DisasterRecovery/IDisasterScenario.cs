@@ -28,7 +28,7 @@ internal interface IDisasterScenario
 
     /// <summary>This scenario's section of a cluster's runbook, as lines of Markdown without a heading.</summary>
     /// <param name="snapshots">Those that the cluster's selector accepts, newest first.</param>
-    IEnumerable<string> RunbookSection(ClusterManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault);
+    IEnumerable<string> RunbookSection(StoredManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault);
 }
 
 /// <summary>A step of a recovery. It must be idempotent: after an interruption, it runs again from its start.</summary>

@@ -1,5 +1,6 @@
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Snapshots;
 
@@ -10,7 +11,7 @@ namespace Holdfast.DisasterRecovery;
 internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, string Markdown)
 {
     public static Runbook Of(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault,
         IEnumerable<IDisasterScenario> scenarios,
@@ -35,11 +36,12 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
             "## What you need",
             "",
             $"- The vault `{vault.Location}`, or a copy of it, and any login for its server.",
-            "- The vault's password. It is not in this document, and it gives root access to the cluster.",
+            .. RunbookKeys.Needs(manifest),
             "- Root access to a machine with Holdfast that can reach the vault and the nodes.",
             "",
             "Each command shows its plan and waits for confirmation. `holdfast recover status` shows an",
             "unfinished recovery.",
+            .. RunbookKeys.Section(eligible),
             "",
             "## Nodes",
             "",

@@ -1,13 +1,18 @@
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery;
 
-/// <summary>Adds what all scenarios share: <c>--as-of</c>, each snapshot's consistency, and skipped manifests.</summary>
+/// <summary>Adds what all scenarios share: <c>--as-of</c>, recovery keys, each snapshot's consistency, and skipped manifests.</summary>
 internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScenario
 {
-    public ScenarioInfo Info { get; } = inner.Info with { Options = [.. inner.Info.Options, AsOfOption.Definition] };
+    public ScenarioInfo Info { get; } =
+        inner.Info with
+        {
+            Options = [.. inner.Info.Options, AsOfOption.Definition, RecoveryKeyOption.Definition],
+        };
 
     public IReadOnlyList<string> Examples => inner.Examples;
 
@@ -20,7 +25,10 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
         context.AsOf = AsOfOption.Parse(options.GetValueOrDefault(AsOfOption.Name), context.Time);
         if (context.AsOf is not null && options.GetValueOrDefault("snapshot") is not (null or "latest"))
             throw ScenarioErrors.InvalidOption(AsOfOption.Name, "cannot be combined with --snapshot ID.");
-        var plan = await inner.PlanAsync(context, options, cancellationToken);
+        var plan = RecoveryKeyOption.AddTo(
+            await inner.PlanAsync(context, options, cancellationToken),
+            context.RecoveryKeys
+        );
 
         // A repaired snapshot shares its original's lasting ID and consistency.
         var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId);
@@ -51,7 +59,7 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
     ) => inner.CancelAsync(context, plan, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) => inner.RunbookSection(manifest, snapshots, vault);

@@ -145,11 +145,15 @@ internal sealed class DisasterRecoveryFeature(
         return message;
     }
 
-    private async Task<ClusterKeys> GetKeysAsync(HttpContext http) =>
-        node.Local.Keys is { } keys
+    private async Task<ClusterKeys> GetKeysAsync(HttpContext http)
+    {
+        var recoveryKey = await RecoveryKeyFeature.ReadAsync(node.Local, http.RequestAborted);
+        RecoveryKeyRules.RequireSealing(recoveryKey.Fingerprint, http.Query("recoveryKey"));
+        return node.Local.Keys is { } keys
             ? new(
                 (await membership.ClusterKeys.CurrentAsync(http.RequestAborted)).Key,
                 keys.Authorities().ExportCertificatePems()
             )
             : new(node.Local.SealingKey, null);
+    }
 }

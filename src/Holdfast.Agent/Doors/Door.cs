@@ -79,12 +79,16 @@ internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplic
     // Without a certificate (one machine alone) nothing but this machine may be spoken to in the clear.
     private void Secure(ListenOptions listen)
     {
-        if (local.Keys is not { } keys) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses.");
+        if (!local.ConsoleCertificates.HasAny) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses. Set one with 'holdfast cluster certificate set'.");
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            OnConnection = _ => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = keys.DoorCertificate() }), // Each time: it may have been renewed.
+            OnConnection = hello => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = local.ConsoleCertificates.For(HostOf(hello)) }), // Each time: it may have been renewed.
         });
     }
+
+    // A client that connects to an IP address sends no name.
+    private static string HostOf(TlsHandshakeCallbackContext hello) =>
+        hello.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : AddressOf((hello.Connection.LocalEndPoint as IPEndPoint)?.Address);
 
     private static Task HealthAsync(HttpContext http, bool well, string sentence)
     {

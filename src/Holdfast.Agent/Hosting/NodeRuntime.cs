@@ -77,6 +77,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
             new VmBackupFeature(node, _roles, peers), new VmFeature(node, _roles, peers),
             new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
+            new RecoveryKeyFeature(node, operations), new ConsoleCertificateFeature(node, operations, membership.Secrets, peers),
         ];
         _routes = new(MapEndpoints);
     }

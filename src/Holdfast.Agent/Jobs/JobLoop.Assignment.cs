@@ -31,7 +31,7 @@ internal sealed partial class JobLoop
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),
         Attached = AttachedHere, Logins = logins,
-        Shared = IsMachineBackup(resource) && _desk.Feed.Current is { } all ? Volumes.SharedVolumes.All(all.View) : [], StateDirectory = IsMachineBackup(resource) ? _desk.Files.StateDirectory : null,
+        Shared = IsMachineBackup(resource) && _desk.Feed.Current is { } all ? Volumes.SharedVolumes.All(all.View) : [], StateDirectory = _desk.Files.StateDirectory,
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],
         Properties = _desk.Feed.Current is { } known ? DatabaseJobs.PropertiesOn(known.View, resource, _resource.Node) : resource.Properties,
     });

@@ -44,6 +44,7 @@ internal sealed class LocalNode : IAsyncDisposable
             Store = SqliteClusterStore.Open(options.StateDirectory);
         }
 
+        ConsoleCertificates = new(TrustFolder(options), Keys);
         Registry = new ClusterRegistry(Traces.IsOn ? new TracedStore(Store) : Store);
         RetryingRegistry = new ClusterRegistry(new RetryingStore(Registry.Store, TimeProvider.System));
         Feed = new ClusterFeed(Store, NodeClock.Instance, TimeProvider.System);
@@ -55,6 +56,8 @@ internal sealed class LocalNode : IAsyncDisposable
 
     /// <summary>Gets this node's keys; null with the embedded store, which speaks to nobody.</summary>
     public NodeKeys? Keys { get; }
+
+    public ConsoleCertificates ConsoleCertificates { get; }
 
     public EtcdOptions? EtcdOptions { get; }
 

@@ -16,6 +16,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
@@ -207,6 +208,10 @@ internal sealed class PeerClient : IPeers, IDisposable
     /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>
     public Task<DiskFacts> InspectDiskAsync(NodeRecord node, InspectDiskRequest request, CancellationToken cancellationToken) =>
         SendAsync(_http, Address(node, "v1/peer/inspect-disk"), request, DisasterRecoveryJson.Default.InspectDiskRequest, DisasterRecoveryJson.Default.DiskFacts, cancellationToken);
+
+    /// <summary>Asks the nodes that are up which certificate they present for the console.</summary>
+    public async Task<IEnumerable<ServedCertificate>> ConsoleCertificatesAsync(CancellationToken cancellationToken) =>
+        (await AskAllAsync("v1/peer/console-certificate", KeysJson.Default.ServedCertificate, EventsLimit, cancellationToken)).Select(answer => answer.Answer);
 
     /// <summary>Has a node look at something on it.</summary>
     /// <exception cref="HoldfastException">Code <c>node.unreachable</c>, or the problem that it answered with.</exception>

@@ -26,10 +26,10 @@ internal sealed class NodeKeys(string directory)
 
     public string KeyFile => Path.Combine(directory, "node.key");
 
-    /// <summary>Gets the list of revoked certificates; etcd reads it anew at every handshake.</summary>
+    /// <summary>Gets this node's own certificate for the console, which takes precedence over the cluster's.</summary>
     public string DoorFile => Path.Combine(directory, "door.pem");
 
-    /// <summary>The certificates that the authority took back.</summary>
+    /// <summary>Gets the list of revoked certificates; etcd reads it anew at every handshake.</summary>
     public string RevocationFile => Path.Combine(directory, "revoked.crl");
 
     /// <summary>Gets the address of the shared database, when the store is one.</summary>

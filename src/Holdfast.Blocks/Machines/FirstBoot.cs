@@ -33,12 +33,14 @@ public sealed class FirstBoot
 
         """;
 
-    private readonly bool _keepsIdentity;
     private readonly string _attempt;
     private readonly Dictionary<string, byte[]> _files;
 
     private FirstBoot(bool keepsIdentity, string attempt, Dictionary<string, byte[]> files) =>
-        (_keepsIdentity, _attempt, _files) = (keepsIdentity, attempt, files);
+        (KeepsIdentity, _attempt, _files) = (keepsIdentity, attempt, files);
+
+    /// <summary>Gets whether the node needs the keys in its backup.</summary>
+    public bool KeepsIdentity { get; }
 
     /// <summary>The node creates a new store from a configuration backup, and is its only voter.</summary>
     /// <param name="tokens">The other restored nodes, each with the token that it will <see cref="Join"/> with.</param>
@@ -74,7 +76,7 @@ public sealed class FirstBoot
     /// <param name="root">Where the restored root file system is mounted.</param>
     internal void Install(string root, MachineNode node)
     {
-        if (!_keepsIdentity)
+        if (!KeepsIdentity)
             MoveAside(root, State);
         else if (node.EtcdDirectory is { } etcd)
             MoveAside(root, etcd);

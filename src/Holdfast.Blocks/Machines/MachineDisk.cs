@@ -196,6 +196,7 @@ public sealed class MachineDisk(MachineSnapshot machine, TimeProvider time)
             };
             result = await MachineSnapshot.RestoreAsync(_restore, request, cancellationToken);
             await GuestFiles.WriteAsync(mount.Path, machine, boot, uuid, cancellationToken);
+            machine.RestoreNodeState(mount.Path);
             if (RetiresStaleState)
                 await StaleState.RetireAsync(machine, mount.Path, cancellationToken);
             FirstBoot?.Install(mount.Path, machine.Description.Node!);

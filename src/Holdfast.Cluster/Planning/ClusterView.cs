@@ -57,6 +57,9 @@ public sealed record ClusterView
     /// <summary>Gets the revision of each replicated database's credentials, by key. Members reload them when it changes.</summary>
     public ImmutableDictionary<string, long> DatabaseSecrets { get; init; } = ImmutableDictionary<string, long>.Empty;
 
+    /// <summary>Gets the revisions of the records that every node copies into a file, by key.</summary>
+    public ImmutableDictionary<string, long> NodeFiles { get; init; } = ImmutableDictionary<string, long>.Empty;
+
     /// <summary>Gets the build that each node runs, as it said when it last had a lease.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<NodeBuild>> Builds { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeBuild>>.Empty;
 

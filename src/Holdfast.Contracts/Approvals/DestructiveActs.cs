@@ -153,6 +153,12 @@ public static class DestructiveActs
         GuardsItself = true,
     };
 
+    /// <summary>Changes who can open new manifests and machine backups.</summary>
+    public static readonly DestructiveAct RecoveryKeyChange = new(
+        "recovery-key.change",
+        "Set, replace or remove the recovery key"
+    );
+
     /// <summary>Gets every act that a contract names, by name. Lazy, because the contracts read the fields above.</summary>
     public static IReadOnlyList<DestructiveAct> All =>
         field ??= [

@@ -4,6 +4,13 @@ namespace Holdfast.Contracts.Coverage;
 /// <param name="Warnings">What could not be observed, and therefore does not count.</param>
 public sealed record CoverageReport(IReadOnlyList<CoverageItem> Items, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Gets advice that is no gap, such as on backups that no recovery key protects.</summary>
+    public IReadOnlyList<string> Notices
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
     public CoverageSummary Summary =>
         new(
             Items.Count,

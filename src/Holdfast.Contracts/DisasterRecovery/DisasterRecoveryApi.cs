@@ -17,6 +17,7 @@ public static class DisasterRecoveryApi
         new(Node, "/cluster-keys", "Returns the cluster key and the CA certificates.", Admin)
         {
             Servers = ApiServers.NodeSocket,
+            Query = [("recoveryKey", "The fingerprint of the recovery key that the caller seals them to.")],
         };
 
     public static Contract<RestoreQuorumRequest, Done> RestoreQuorum =>

@@ -4,6 +4,7 @@ using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Linux.Processes;
 
@@ -116,6 +117,9 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
             appliance.Node,
             RecoveryControl.In(AgentSocket.DefaultRunDirectory).SocketDirectory,
         ];
+
+        // Through a pipe, so that the private keys are in no file, argument or variable.
+        var keys = context.RecoveryKeys.ExportUsed();
         var spec = new ProcessSpec("unshare", arguments)
         {
             InheritEnvironment = false,
@@ -124,6 +128,7 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
                 ["PATH"] = ProcessSpec.SystemPath,
                 ["HOLDFAST_RUN"] = AgentSocket.DefaultRunDirectory,
                 ["HOLDFAST_STATE"] = Path.Join(appliance.Directory, "state"),
+                [RecoveryKeyOption.Variable] = keys.Length > 0 ? "/dev/stdin" : null,
             },
         };
         string? lastLine = null;
@@ -131,6 +136,7 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
         var output = child.ReadLinesAsync(Show);
         try
         {
+            SendKeys();
             await child.WaitForExitAsync(cancellationToken);
         }
         finally
@@ -140,6 +146,19 @@ internal sealed class Drill(RecoveryPlan plan, Appliance appliance)
         }
 
         return lastLine;
+
+        void SendKeys()
+        {
+            try
+            {
+                using var input = child.StandardInput;
+                input.Write(keys);
+            }
+            catch (IOException)
+            {
+                // The child has ended already, and its last line says why.
+            }
+        }
 
         void Show(string line)
         {

@@ -1,12 +1,13 @@
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Store;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.DisasterRecovery.Manifests;
 
-/// <summary>Everything about a cluster that a recovery needs. It contains secrets, so it is stored only in a vault.</summary>
+/// <summary>Everything about a cluster that a recovery needs. It contains secrets, and is stored as it is (version 1) only without a recovery key.</summary>
 /// <param name="Configuration">The file that <c>holdfast cluster backup</c> writes.</param>
 /// <param name="ClientCertificate">A PEM certificate and key with admin access; null for a single-node cluster.</param>
 internal sealed record ClusterManifest(
@@ -15,7 +16,7 @@ internal sealed record ClusterManifest(
     ClusterKeys Keys,
     byte[] Configuration,
     string? ClientCertificate
-)
+) : StoredManifest(Created, Layout)
 {
     public const int CurrentVersion = 1;
 
@@ -35,5 +36,5 @@ internal sealed record ClusterManifest(
             )
         );
 
-    public override string ToString() => $"manifest of {Layout.Name}";
+    public override ClusterManifest Open(RecoveryKeyRing keys) => this;
 }

@@ -1,9 +1,11 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -17,6 +19,8 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
     private static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(3650);
     private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(3 * 365);
 
+    private string Label => $"recovery-{vault.Config.Id[..8]}";
+
     /// <summary>Stores the manifest's data and returns the snapshot, which the caller saves.</summary>
     public async Task<Snapshot> RunAsync(
         IReadOnlyList<Snapshot> snapshots,
@@ -27,12 +31,23 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
         var begun = time.GetUtcNow();
         var layout = await agent.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
         var previous = await ReadPreviousAsync(snapshots, layout, cancellationToken);
-        var keys = await agent.CallAsync(DisasterRecoveryApi.GetKeys, cancellationToken);
+        var recoveryKey = await FindRecoveryKeyAsync(layout, cancellationToken);
+
+        // The agent refuses both requests unless this is its recovery key.
+        var getKeys = DisasterRecoveryApi.GetKeys.With("recoveryKey", recoveryKey?.Fingerprint);
+        var keys = await agent.CallAsync(getKeys, cancellationToken);
 
         // Before the configuration is read, so that it contains the certificate's grant.
-        var certificate = keys.Authorities is null ? null : await EnsureCertificateAsync(previous, cancellationToken);
+        var certificate =
+            keys.Authorities is not null && recoveryKey is null
+                ? await EnsureCertificateAsync(previous, cancellationToken)
+                : null;
+        var sealedCertificate =
+            keys.Authorities is not null && recoveryKey is not null
+                ? await EnsureCertificateAsync(previous, recoveryKey, keys.ClusterKey, cancellationToken)
+                : null;
         var configuration = await agent.DownloadAsync(ClusterApi.Backup, cancellationToken);
-        var keysAfter = await agent.CallAsync(DisasterRecoveryApi.GetKeys, cancellationToken);
+        var keysAfter = await agent.CallAsync(getKeys, cancellationToken);
         if (!keys.ClusterKey.SequenceEqual(keysAfter.ClusterKey))
             throw new HoldfastException(
                 ErrorKind.Unavailable,
@@ -44,7 +59,10 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
         List<LayoutVolume> volumes = [];
         foreach (var volume in layout.Volumes)
             volumes.Add(volume with { Disk = await InspectAsync(volume, previous, cancellationToken) });
-        var manifest = new ClusterManifest(begun, layout with { Volumes = volumes }, keys, configuration, certificate);
+        layout = layout with { Volumes = volumes };
+        StoredManifest manifest = recoveryKey is null
+            ? new ClusterManifest(begun, layout, keys, configuration, certificate)
+            : SealedManifest.Seal(begun, layout, new(keys, configuration), sealedCertificate, recoveryKey);
         return await ManifestStore.WriteAsync(
             vault,
             manifest,
@@ -54,7 +72,7 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
         );
     }
 
-    private async Task<ClusterManifest?> ReadPreviousAsync(
+    private async Task<StoredManifest?> ReadPreviousAsync(
         IReadOnlyList<Snapshot> snapshots,
         ClusterLayout layout,
         CancellationToken cancellationToken
@@ -73,22 +91,48 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
         }
     }
 
-    /// <summary>The private key exists only in the vault, so each manifest takes it over from the previous one.</summary>
-    private async Task<string> EnsureCertificateAsync(ClusterManifest? previous, CancellationToken cancellationToken)
-    {
-        if (previous?.ClientCertificate is { } known)
-        {
-            using var certificate = X509Certificate2.CreateFromPem(known);
-            var subject = $"certificate:{certificate.GetCertHashString(HashAlgorithmName.SHA256)}";
-            var grants = await agent.CallAsync(AccessApi.List, cancellationToken);
-            if (
-                certificate.NotAfter - time.GetUtcNow() > RenewBefore
-                && grants.Any(grant => grant.Subject == subject && grant.Level == AccessLevel.Admin)
-            )
-                return known;
-        }
+    // An agent of an earlier release does not know the operation, and its cluster has no key.
+    private async Task<RecoveryKey?> FindRecoveryKeyAsync(ClusterLayout layout, CancellationToken cancellationToken) =>
+        layout.RecordFormat >= RecoveryKeyApi.SinceFormat
+        && await agent.CallAsync(RecoveryKeyApi.Get, cancellationToken) is { PublicKey: { } pem }
+            ? RecoveryKey.ParsePublic(pem, "The cluster's recovery key")
+            : null;
 
-        var label = $"recovery-{vault.Config.Id[..8]}";
+    /// <summary>The private key exists only in the vault, so each manifest takes it over from the previous one.</summary>
+    private async Task<string> EnsureCertificateAsync(StoredManifest? previous, CancellationToken cancellationToken) =>
+        previous is ClusterManifest { ClientCertificate: { } known } && await IsUsableAsync(known, cancellationToken)
+            ? known
+            : await CreateCertificateAsync(Label, cancellationToken);
+
+    /// <summary>An unsealed manifest's certificate is never taken over, because the vault's password reveals its key.</summary>
+    private async Task<SealedCertificate> EnsureCertificateAsync(
+        StoredManifest? previous,
+        RecoveryKey key,
+        byte[] clusterKey,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            previous is SealedManifest { Certificate: { } known }
+            && known.IsAuthentic(key, clusterKey)
+            && await IsUsableAsync(known.PublicPem, cancellationToken)
+        )
+            return known;
+        var pem = await CreateCertificateAsync($"{Label}-sealed-{key.Fingerprint[..8]}", cancellationToken);
+        return SealedCertificate.Seal(pem, key, clusterKey);
+    }
+
+    private async Task<bool> IsUsableAsync(string pem, CancellationToken cancellationToken)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        var subject = $"certificate:{certificate.GetCertHashString(HashAlgorithmName.SHA256)}";
+        var grants = await agent.CallAsync(AccessApi.List, cancellationToken);
+        return certificate.NotAfter - time.GetUtcNow() > RenewBefore
+            && grants.Any(grant => grant.Subject == subject && grant.Level == AccessLevel.Admin);
+    }
+
+    private async Task<string> CreateCertificateAsync(string label, CancellationToken cancellationToken)
+    {
         var (pem, fingerprint) = ClientCertificate.Create(label, CertificateLifetime, time.GetUtcNow());
         await agent.CallAsync(
             AccessApi.Grant,
@@ -101,7 +145,7 @@ internal sealed class ManifestBackup(NodeApiClient agent, VaultRepository vault,
     /// <summary>A manifest that is taken after a volume was damaged must still say what the volume was.</summary>
     private async Task<DiskFacts?> InspectAsync(
         LayoutVolume volume,
-        ClusterManifest? previous,
+        StoredManifest? previous,
         CancellationToken cancellationToken
     )
     {

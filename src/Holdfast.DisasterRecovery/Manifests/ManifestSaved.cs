@@ -1,3 +1,4 @@
 namespace Holdfast.DisasterRecovery.Manifests;
 
-internal sealed record ManifestSaved(string Snapshot);
+/// <param name="RecoveryKey">The fingerprint of the key that it is sealed to; null for none.</param>
+internal sealed record ManifestSaved(string Snapshot, string? RecoveryKey);

@@ -40,7 +40,7 @@ internal static class ManifestStore
     }
 
     /// <exception cref="HoldfastException">Code <c>manifest.unreadable</c>, or what the vault says.</exception>
-    public static async Task<ClusterManifest> ReadAsync(
+    public static async Task<StoredManifest> ReadAsync(
         IBlobSource vault,
         Snapshot snapshot,
         CancellationToken cancellationToken
@@ -53,11 +53,11 @@ internal static class ManifestStore
             content.Write(await vault.LoadAsync(BlobKind.Data, blob, cancellationToken));
         try
         {
-            var manifest = VersionedJson.Read(
-                content.ToArray(),
-                ClusterManifest.CurrentVersion,
-                DisasterDocumentJson.Default.ClusterManifest
-            );
+            var (json, types) = (content.ToArray(), DisasterDocumentJson.Default);
+            StoredManifest manifest =
+                VersionedJson.VersionOf(json) <= ClusterManifest.CurrentVersion
+                    ? JsonSerializer.Deserialize(json, types.ClusterManifest)!
+                    : VersionedJson.Read(json, SealedManifest.CurrentVersion, types.SealedManifest);
 
             // Any client of the vault can add a manifest, and these names become paths on the appliance.
             var names = manifest
@@ -81,7 +81,7 @@ internal static class ManifestStore
     /// <summary>Stores a manifest's data and returns the snapshot, which the caller saves.</summary>
     public static async Task<Snapshot> WriteAsync(
         VaultRepository vault,
-        ClusterManifest manifest,
+        StoredManifest manifest,
         string host,
         TimeProvider time,
         CancellationToken cancellationToken
@@ -89,7 +89,7 @@ internal static class ManifestStore
     {
         var path = PathOf(manifest.Layout);
         using var content = new MemoryStream(
-            JsonSerializer.SerializeToUtf8Bytes(manifest, DisasterDocumentJson.Default.ClusterManifest)
+            JsonSerializer.SerializeToUtf8Bytes(manifest, manifest.GetType(), DisasterDocumentJson.Default)
         );
         var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
             content,
@@ -107,6 +107,7 @@ internal static class ManifestStore
                 Type = SnapshotType.Full,
                 Consistency = SnapshotConsistency.Application,
                 Cluster = manifest.Layout.Id,
+                RecoveryKey = (manifest as SealedManifest)?.RecoveryKey,
                 UsedBytes = content.Length,
                 DeltaBytes = result.Counts.AddedBytes,
             },

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Protection.Machines;
 using Holdfast.Vault.Snapshots;
 
@@ -97,6 +98,14 @@ internal static class MachineBackups
                 ),
             token
         );
+
+    /// <summary>Opens the snapshot that a plan has fixed, with the node's secrets.</summary>
+    /// <exception cref="HoldfastException"><c>recovery-key.*</c>.</exception>
+    public static async Task<MachineSnapshot> UnsealAsync(
+        DisasterRecoveryContext context,
+        RecoverySnapshot planned,
+        CancellationToken token
+    ) => await SealedNodeState.UnsealAsync(await OpenAsync(context, planned, token), context.RecoveryKeys, token);
 
     public static RecoverySnapshot Describe(Snapshot snapshot) =>
         new(

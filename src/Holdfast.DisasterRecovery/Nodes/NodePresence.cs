@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Linux.Network;
 using Holdfast.Protection.Machines;
 
@@ -16,6 +17,9 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
     /// <summary>Gets the voters in the cluster's newest manifest.</summary>
     public IReadOnlyList<string> RecordedVoters { get; init; } = [];
 
+    /// <summary>Gets the sentence about the recovery key without which the cluster could not be asked.</summary>
+    public string? KeyProblem { get; init; }
+
     private IEnumerable<string> Voters =>
         Nodes?.Where(one => one is { Voter: true, Intent: not NodeIntent.Evicted }).Select(one => one.Name)
         ?? RecordedVoters;
@@ -28,8 +32,10 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
     {
         var recorded = (await context.FindManifestAsync(node.ClusterId, token))?.Layout.Nodes ?? [];
         var probe = await TcpProbe.ConnectAsync(node.Address, node.ApiPort, ConnectLimit, context.Time, token);
-        return new(node, probe == SocketError.Success, await ListNodesAsync(context, node, token))
+        var (nodes, keyProblem) = await ListNodesAsync(context, node, token);
+        return new(node, probe == SocketError.Success, nodes)
         {
+            KeyProblem = keyProblem,
             RecordedVoters = [.. recorded.Where(one => one.Voter).Select(one => one.Name)],
         };
     }
@@ -54,6 +60,8 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
     {
         yield return (Nodes is null ? $"Cluster {Node.Cluster} could not be asked whether {Node.Name} is down. " : "")
             + "Make sure that the original machine is off and never starts from its old disks again.";
+        if (KeyProblem is not null)
+            yield return KeyProblem;
         if (Voters.Count() == 2 && Voters.Contains(Node.Name))
         {
             yield return $"Node {Node.Name} is one of two voters, so the cluster has no quorum to admit it. Run 'holdfast cluster recover' on "
@@ -61,7 +69,7 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
         }
     }
 
-    private static async Task<IReadOnlyList<NodeStatus>?> ListNodesAsync(
+    private static async Task<(IReadOnlyList<NodeStatus>? Nodes, string? KeyProblem)> ListNodesAsync(
         DisasterRecoveryContext context,
         MachineNode node,
         CancellationToken token
@@ -69,11 +77,11 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
     {
         try
         {
-            return await (await context.ConnectAsync(node.ClusterId, token)).CallAsync(NodesApi.List, token);
+            return (await (await context.ConnectAsync(node.ClusterId, token)).CallAsync(NodesApi.List, token), null);
         }
-        catch (HoldfastException)
+        catch (HoldfastException error)
         {
-            return null;
+            return (null, RecoveryKeyRing.IsLacking(error) ? $"{error.Message} It gives access to the cluster." : null);
         }
     }
 }

@@ -3,6 +3,7 @@ using Holdfast.Blocks.Exports;
 using Holdfast.Blocks.Machines;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Machines;
@@ -76,6 +77,8 @@ internal sealed class NodeScenario : IDisasterScenario
         List<string> blockers = [.. presence?.Blockers() ?? []];
         if (await MachineBackups.FindDamageAsync(context, machine.Snapshot, cancellationToken) is { } damage)
             blockers.Add($"{damage} Choose another with --snapshot.");
+        else
+            await SealedNodeState.UnsealAsync(machine, context.RecoveryKeys, cancellationToken);
         var plan = new RecoveryPlan
         {
             Scenario = Info.Name,
@@ -139,7 +142,7 @@ internal sealed class NodeScenario : IDisasterScenario
         );
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     )
@@ -333,7 +336,7 @@ internal sealed class NodeScenario : IDisasterScenario
         IReadOnlyList<DiskMapping> Disks
     )> RequireDisksAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken token)
     {
-        var machine = await MachineBackups.OpenAsync(context, plan.Snapshots[0], token);
+        var machine = await MachineBackups.UnsealAsync(context, plan.Snapshots[0], token);
         var check = await ReadCheckAsync(context, machine, token);
         (plan with { Blockers = [.. check.MachineProblems()] }).RequireUnblocked();
         var disks = BareMetalCheck.ParseDisks(plan.Parameters["disks"], check.Layout!);
@@ -378,7 +381,7 @@ internal sealed class NodeScenario : IDisasterScenario
         CancellationToken token
     )
     {
-        var machine = await MachineBackups.OpenAsync(context, plan.Snapshots[0], token);
+        var machine = await MachineBackups.UnsealAsync(context, plan.Snapshots[0], token);
         var disk = new MachineDisk(machine, context.Time)
         {
             RetiresStaleState = true,

@@ -24,7 +24,9 @@ internal sealed class GuestMachines : IGuestMachines
         CancellationToken stop
     )
     {
-        var machine = await MachineBackups.OpenAsync(context, guest.Snapshot, stop);
+        var machine = firstBoot.KeepsIdentity
+            ? await MachineBackups.UnsealAsync(context, guest.Snapshot, stop)
+            : await MachineBackups.OpenAsync(context, guest.Snapshot, stop);
         StandInFiles.Access(guest.Directory, () =>
         {
             ApplianceSecrets.CreateDirectory(Path.GetDirectoryName(guest.Directory)!);

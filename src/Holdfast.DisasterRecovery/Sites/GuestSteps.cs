@@ -27,7 +27,7 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
         DisasterRecoveryContext context,
         CancellationToken cancellationToken
     ) =>
-        await context.FindManifestAsync(plan.ClusterId, cancellationToken)
+        (await context.FindManifestAsync(plan.ClusterId, cancellationToken))?.Open(context.RecoveryKeys)
         ?? throw ManifestStore.NotFound(plan.ClusterId);
 
     public ScenarioStep Boot(

@@ -32,7 +32,7 @@ internal sealed class NodesScenario : IDisasterScenario
     )
     {
         var chosen = GuestOptions.Read(options);
-        var manifest = await context.RequireManifestAsync(cancellationToken);
+        var manifest = (await context.RequireManifestAsync(cancellationToken)).Open(context.RecoveryKeys);
         return NodesPlanner.Plan(
             await GuestSurvey.ReadAsync(context, manifest, chosen, isDrill: false, cancellationToken)
         );
@@ -59,7 +59,7 @@ internal sealed class NodesScenario : IDisasterScenario
     ) => new GuestSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) =>

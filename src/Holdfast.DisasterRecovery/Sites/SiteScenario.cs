@@ -6,7 +6,9 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery.Drills;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Nodes;
 using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Vault.Snapshots;
 
@@ -44,10 +46,34 @@ internal sealed class SiteScenario : IDisasterScenario
         CancellationToken cancellationToken
     )
     {
+        try
+        {
+            return await PlanSiteAsync(context, options, cancellationToken);
+        }
+        catch (HoldfastException error)
+            when (RecoveryKeyRing.IsLacking(error) && options.ContainsKey(DisasterRecoveryRunner.DrillOption))
+        {
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"The drill did not run, so the configuration, the nodes, the volumes and the roles are not verified. {error.Message}",
+                error.Hint,
+                error
+            );
+        }
+    }
+
+    private static async Task<RecoveryPlan> PlanSiteAsync(
+        DisasterRecoveryContext context,
+        IReadOnlyDictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
+    {
         var (chosen, isDrill) = (GuestOptions.Read(options), options.ContainsKey(DisasterRecoveryRunner.DrillOption));
         if (isDrill && chosen.Bridges.Count > 0)
             throw ScenarioErrors.InvalidOption("bridges", "does not apply to a drill, which has its own network.");
-        var (snapshot, manifest) = await context.RequireManifestAsOfAsync(cancellationToken);
+        var (snapshot, stored) = await context.RequireManifestAsOfAsync(cancellationToken);
+        var manifest = stored.Open(context.RecoveryKeys);
         var real = await GuestSurvey.ReadAsync(context, manifest, chosen, isDrill, cancellationToken);
         var facts = isDrill ? DrillPlanner.Isolate(real) : real;
 
@@ -67,6 +93,11 @@ internal sealed class SiteScenario : IDisasterScenario
             manifest.Configuration.Length
         );
         var plan = SitePlanner.Plan(facts, configuration, storage);
+
+        // Only the first voter keeps its identity. Its backup may have another key than the manifest.
+        var seed = facts.Chosen.FirstOrDefault(one => one.Node.Name == plan.Parameters[SitePlanner.SeedParameter]);
+        if (seed?.Backup is { Problem: null, Machine.RecoveryKey: not null } backup)
+            await MachineBackups.UnsealAsync(context, backup.Snapshot, cancellationToken);
         var omitted = SitePlanner.NewerVolumes(
             facts.Cluster,
             snapshot.Time,
@@ -90,7 +121,7 @@ internal sealed class SiteScenario : IDisasterScenario
         + " Any volumes are still served; see 'holdfast recovery list'. To start again, discard the nodes first.";
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) =>

@@ -71,7 +71,7 @@ internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = nu
     {
         var snapshot = (await context.SnapshotsAsync(stop)).FirstOrDefault(one => one.LastingId == ManifestId)
             ?? throw ManifestStore.NotFound(plan.ClusterId);
-        return await ManifestStore.ReadAsync(context.Vault, snapshot, stop);
+        return (await ManifestStore.ReadAsync(context.Vault, snapshot, stop)).Open(context.RecoveryKeys);
     }
 
     private async Task StartClusterAsync(DisasterRecoveryContext context, CancellationToken cancellationToken) =>

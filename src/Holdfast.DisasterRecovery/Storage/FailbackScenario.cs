@@ -123,7 +123,7 @@ internal sealed class FailbackScenario : IDisasterScenario
             : new FailbackSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) =>

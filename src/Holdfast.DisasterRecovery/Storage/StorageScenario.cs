@@ -100,7 +100,7 @@ internal sealed class StorageScenario : IDisasterScenario
     ) => new StorageSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) =>

@@ -101,7 +101,7 @@ internal sealed class VolumeScenario : IDisasterScenario
     ) => new VolumeSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     )

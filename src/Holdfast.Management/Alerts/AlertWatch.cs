@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Compliance;
@@ -62,6 +63,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
             await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
             _looked = time.GetTimestamp();
+            await TellOfConsoleAsync(now, cancellationToken);
         }
 
         var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
@@ -93,6 +95,19 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         foreach (var source in alerts.State.Alerts.Values.Where(alert => alert.Holds).Select(alert => alert.Source).OfType<string>().Distinct().ToList())
         {
             if (((string[])[MachineSignals.Prefix, CertificateSignals.Prefix]).FirstOrDefault(source.StartsWith) is { } prefix && !nodes.Contains(source[prefix.Length..])) await TellAsync(source, [], cancellationToken);
+        }
+    }
+
+    private async Task TellOfConsoleAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var status = await agent.CallAsync(ConsoleCertificateApi.Get.With("nodes", false), cancellationToken);
+            await TellAsync(CertificateSignals.ConsoleSource, CertificateSignals.OfConsole(status.Certificate, now), cancellationToken);
+        }
+        catch (HoldfastException unknown) when (unknown.Kind != ErrorKind.Conflict || unknown.Code is "secret.sealed" or "trust.no-key")
+        {
+            Log.NotLooked(logger, unknown.Message); // Its alert stays as it is, and the others are still evaluated.
         }
     }
 

@@ -67,7 +67,10 @@ internal sealed class CoverageRules
                 select $"The snapshots of vault {vault.Name} do not count until you repair it and job {check.Name} passes. "
                     + $"Its last result: {check.FailedCheck!.Reason}",
             ]
-        );
+        )
+        {
+            Notices = [.. SealingNotices.Of(input)],
+        };
     }
 
     private CoverageItem Evaluate(DataItem item)

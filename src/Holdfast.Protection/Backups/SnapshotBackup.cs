@@ -35,7 +35,7 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
         if (machine is not null)
         {
             Machine = machine.Description;
-            var filter = request.Trees.Filter with { Excludes = new([.. machine.Excludes, .. request.Trees.Filter.Excludes.Texts]) };
+            var filter = request.Trees.Filter with { Excludes = new([.. machine.Excludes, .. request.Trees.Filter.Excludes.Texts, .. machine.SecretExcludes]) };
             request = request with { Trees = request.Trees with { Sources = machine.Sources, Filter = filter, OnIssue = machine.WithOwnPaths(request.Trees.OnIssue) }, Facts = machine.Label(request.Facts) };
         }
 
@@ -73,6 +73,7 @@ public sealed class SnapshotBackup(VaultRepository vault, TimeProvider time)
         var findings = request.Stream is not null && result.Counts.ProcessedBytes == 0 && !request.AllowEmpty
             ? [new SourceFinding(paths[0], "is empty: the input had no data", IsMissed: true)]
             : await SourceAudit.RunAsync(vault, result, earlier, request.AllowEmpty, cancellationToken);
+        if (machine is not null) findings = [.. findings.Where(finding => !machine.Explains(finding))];
         foreach (var finding in findings) request.OnFinding?.Invoke(finding);
         snapshot = SourceAudit.Mark(snapshot, result, findings);
         if (request.SkipIfUnchanged && parent is not null && UnchangedSnapshot.CanBeOmitted(snapshot, parent)) result = result with { IsSkipped = true };

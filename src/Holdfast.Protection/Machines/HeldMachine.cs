@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Machines.Rear;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
@@ -22,6 +23,9 @@ public sealed record MachineOptions(
 )
 {
     public TreeSource Source { get; init; }
+
+    /// <summary>Gets what seals the node's secrets; null to back them up as ordinary files.</summary>
+    public NodeStateSealer? Sealer { get; init; }
 }
 
 /// <summary>The local volumes and the description of this machine, ready to be backed up as trees.</summary>
@@ -45,8 +49,13 @@ public sealed class HeldMachine : IAsyncDisposable
     /// <summary>Gets the patterns that every machine backup excludes.</summary>
     public IReadOnlyList<string> Excludes { get; }
 
+    /// <summary>Gets the patterns of what a recovery key protects. They come last, so that no <c>!</c> pattern lifts them.</summary>
+    public IEnumerable<string> SecretExcludes => Secrets?.PatternsBelow(new("/")) ?? [];
+
     /// <summary>Gets the sources. The root is last, so that its mount points do not take the place of their volumes.</summary>
     public IReadOnlyList<BackupSource> Sources => field ??= ListSources();
+
+    private NodeSecrets? Secrets { get; init; }
 
     private static string Metadata => Path.Join(WorkDirectory, "metadata");
 
@@ -109,7 +118,9 @@ public sealed class HeldMachine : IAsyncDisposable
             };
             var file = Path.Join(Metadata, MachineSnapshot.DescriptionFile);
             await File.WriteAllBytesAsync(file, machine.ToJson(), cancellationToken);
-            return new(held, trees, machine, [.. Disposable, .. ExcludedPaths(options).Select(OtherVolumes.PatternOf)]);
+            var secrets = await SealAsync(options, machine.Node, trees, filter, cancellationToken);
+            string[] excludes = [.. Disposable, .. ExcludedPaths(options).Select(OtherVolumes.PatternOf)];
+            return new(held, trees, machine, excludes) { Secrets = secrets };
         }
         catch
         {
@@ -124,6 +135,7 @@ public sealed class HeldMachine : IAsyncDisposable
         facts with
         {
             IsMachine = true,
+            RecoveryKey = Description.RecoveryKey,
             Cluster = Description.Node?.ClusterId ?? facts.Cluster,
             Node = Description.Node?.Name ?? facts.Node,
             LiveVolumes =
@@ -131,6 +143,9 @@ public sealed class HeldMachine : IAsyncDisposable
                 .. Description.Volumes.Where(one => one.HeldBy == SnapshotKind.None).Select(one => one.MountPoint),
             ],
         };
+
+    /// <summary>Whether a finding is about a volume that is empty only because the recovery key protects its files.</summary>
+    public bool Explains(SourceFinding finding) => Secrets?.Fills(finding.Path) == true;
 
     public async ValueTask DisposeAsync()
     {
@@ -160,6 +175,31 @@ public sealed class HeldMachine : IAsyncDisposable
                 "Limit the pattern to a directory, such as /srv/**/*.json."
             );
         }
+    }
+
+    /// <returns>The files that the sealed archive replaces; null without a recovery key.</returns>
+    private static async Task<NodeSecrets?> SealAsync(
+        MachineOptions options,
+        MachineNode? node,
+        HeldTrees trees,
+        SourceFilter filter,
+        CancellationToken cancellationToken
+    )
+    {
+        if (options.Sealer is not { } sealer)
+            return null;
+        var secrets = new NodeSecrets(options.StateDirectory);
+        var content = sealer.Seal(NodeStateArchive.Create(secrets.ListNeeded(node), trees.Sources, filter));
+        var recorded = $"{MachineSnapshot.MetadataDirectory}/{MachineSnapshot.SealedStateFile}";
+        if (filter.LeavesOut(recorded) || content.Length > filter.LargerThan)
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "machine.description-excluded",
+                $"An exclude option matches {recorded} ({content.Length} bytes), which a recovery needs.",
+                "Limit the pattern to a directory, or raise the size limit."
+            );
+        await File.WriteAllBytesAsync(Path.Join(Metadata, MachineSnapshot.SealedStateFile), content, cancellationToken);
+        return secrets;
     }
 
     // The vault and the swap files.

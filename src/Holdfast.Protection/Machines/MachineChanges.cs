@@ -3,6 +3,15 @@ namespace Holdfast.Protection.Machines;
 /// <summary>Says how a machine differs from its original once it is on one plain ext4 disk with BIOS boot. Pure.</summary>
 public static class MachineChanges
 {
+    /// <summary>What differs in an export or a started VM, which never unseal the node's secrets.</summary>
+    public static IEnumerable<string> OnCopy(MachineDescription machine) =>
+        machine.RecoveryKey is null
+            ? OnSingleDisk(machine)
+            : OnSingleDisk(machine)
+                .Append(
+                    "The node's keys are sealed, so this copy is in no cluster. 'holdfast recover node' restores them."
+                );
+
     /// <summary>The mount points of the volumes that were on an encrypted device.</summary>
     public static IReadOnlyList<string> EncryptedVolumes(MachineDescription machine) =>
         VolumesOn(machine, device => device.Type == "crypt" || device.FileSystem == "crypto_LUKS");

@@ -7,7 +7,11 @@ namespace Holdfast.Protection.Machines;
 /// <summary><c>machine.json</c>: what a recovery must know about a machine, besides its files.</summary>
 public sealed record MachineDescription
 {
-    public const int NewestVersion = 1;
+    /// <summary>The version of a backup with a <see cref="RecoveryKey"/>. An earlier release would restore a node without keys.</summary>
+    public const int NewestVersion = 2;
+
+    /// <summary>The version of every other backup, so that earlier releases and their recovery media can restore it.</summary>
+    public const int UnsealedVersion = 1;
 
     public required int Version { get; init; }
 
@@ -25,6 +29,9 @@ public sealed record MachineDescription
 
     /// <summary>Gets the machine's place in a cluster; null if it has none.</summary>
     public MachineNode? Node { get; init; }
+
+    /// <summary>Gets the fingerprint of the recovery key that the node's secrets are sealed to; null if they are plain files.</summary>
+    public string? RecoveryKey { get; init; }
 
     public required IReadOnlyList<MachineDevice> Devices { get; init; }
 

@@ -74,7 +74,8 @@ public static class MachineProbe
         var (volumes, excluded) = selection.Select(mounts);
         return new()
         {
-            Version = MachineDescription.NewestVersion,
+            Version = options.Sealer is null ? MachineDescription.UnsealedVersion : MachineDescription.NewestVersion,
+            RecoveryKey = options.Sealer?.RecoveryKey,
             Hostname = HostName.Current,
             Architecture = Architecture,
             Uefi = IsUefi,

@@ -18,6 +18,7 @@ public sealed class MachineSnapshot
 
     internal const string DescriptionFile = "machine.json";
     internal const string LayoutDirectory = "rear";
+    internal const string SealedStateFile = "node-state.sealed";
 
     private MachineSnapshot(VaultRepository vault, Snapshot snapshot, MachineDescription description) =>
         (Vault, Snapshot, Description) = (vault, snapshot, description);
@@ -27,6 +28,11 @@ public sealed class MachineSnapshot
     public Snapshot Snapshot { get; }
 
     public MachineDescription Description { get; }
+
+    /// <summary>Gets whether the node's secrets are sealed and were not opened, so that a restored node would lack them.</summary>
+    public bool IsSealed => Description.RecoveryKey is not null && NodeState is null;
+
+    private byte[]? NodeState { get; init; }
 
     /// <summary>Gets the selection of the machine's own files.</summary>
     public static RestoreSelection Files { get; } = new() { Excludes = new PatternList([MetadataDirectory]) };
@@ -51,6 +57,23 @@ public sealed class MachineSnapshot
         var json = await ReadAsync(vault, snapshot, $"{MetadataDirectory}/{DescriptionFile}", cancellationToken)
             ?? throw Damaged("it has no machine.json");
         return new(vault, snapshot, MachineDescription.Parse(json));
+    }
+
+    /// <summary>Reads the node's secrets as they were sealed to <see cref="MachineDescription.RecoveryKey"/>.</summary>
+    /// <exception cref="HoldfastException"><c>machine.damaged</c>.</exception>
+    public async Task<byte[]> ReadSealedStateAsync(CancellationToken cancellationToken) =>
+        await ReadAsync(Vault, Snapshot, $"{MetadataDirectory}/{SealedStateFile}", cancellationToken)
+        ?? throw Damaged($"it has no {SealedStateFile}");
+
+    /// <summary>Returns this backup with the decrypted content of <see cref="ReadSealedStateAsync"/>.</summary>
+    public MachineSnapshot WithNodeState(byte[] archive) => new(Vault, Snapshot, Description) { NodeState = archive };
+
+    /// <summary>Adds the node's secrets to its restored files, if they were sealed and are opened.</summary>
+    /// <param name="root">Where the restored root file system is mounted.</param>
+    public void RestoreNodeState(string root)
+    {
+        if (NodeState is { } archive)
+            NodeStateArchive.Extract(archive, root);
     }
 
     /// <summary>Reads a small file. Null if the snapshot has no regular file there.</summary>

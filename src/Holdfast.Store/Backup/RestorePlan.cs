@@ -38,7 +38,7 @@ public static class RestorePlan
     private static readonly string[] Restored = [RegistryKeys.Roles, RegistryKeys.Secrets, RegistryKeys.Jobs, RegistryKeys.Calendars, RegistryKeys.Vaults, RegistryKeys.Management, RegistryKeys.SettingsPrefix];
 
     /// <summary>What belongs to one founding of the cluster and never to another; and what only ever goes forward: whom it was taken from must not get it back.</summary>
-    private static readonly string[] OfTheFounding = [RegistryKeys.Settings, RegistryKeys.Revoked, RegistryKeys.ClusterKey, RegistryKeys.Planner, RegistryKeys.Authority, RegistryKeys.AuthorityKey, RegistryKeys.NextAuthorityKey];
+    private static readonly string[] OfTheFounding = [RegistryKeys.Settings, RegistryKeys.Revoked, RegistryKeys.ClusterKey, RegistryKeys.Planner, RegistryKeys.Authority, RegistryKeys.AuthorityKey, RegistryKeys.NextAuthorityKey, RegistryKeys.ConsoleCertificate];
 
     /// <summary>Documents of the management service that speak of a moment: who is signed in, which alerts are open, what waits for a second person.</summary>
     private static readonly string[] OfTheMoment = [RegistryKeys.Management + "sessions", RegistryKeys.Management + "alert-state", RegistryKeys.Management + "approval-",
@@ -47,7 +47,7 @@ public static class RestorePlan
         RegistryKeys.FenceOptions]; // These belong to node records, which are not restored.
 
     /// <summary>Who may do what. It goes to another cluster, which has nobody yet; in its own, whom it was taken from must not get it back.</summary>
-    private static readonly string[] OfPeople = [RegistryKeys.Access, RegistryKeys.Management + "people"];
+    private static readonly string[] OfPeople = [RegistryKeys.Access, RegistryKeys.RecoveryKey, RegistryKeys.Management + "people"];
 
     /// <summary>Whether restoring touches a record.</summary>
     /// <param name="intoAnother">Whether it goes into another cluster than the backup is of.</param>
@@ -70,6 +70,7 @@ public static class RestorePlan
         foreach (var (key, value) in wanted.Where(record => Covers(record.Key, intoAnother)))
         {
             if (!present.Records.TryGetValue(key, out var now)) steps.Add(new(key, RestoreAction.Create, 0, value));
+            else if (key == RegistryKeys.RecoveryKey) continue; // The backup's key may be the one that was lost.
             else if (WithRestarts(value, now) is var next && !now.Value.Span.SequenceEqual(next.Span)) steps.Add(new(key, RestoreAction.Change, now.Revision, next));
         }
 

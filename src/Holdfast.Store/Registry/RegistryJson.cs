@@ -39,6 +39,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(RevocationRecord))]
 [JsonSerializable(typeof(AccessRecord))]
 [JsonSerializable(typeof(ClusterKeyRecord))]
+[JsonSerializable(typeof(RecoveryKeyRecord))]
 [JsonSerializable(typeof(AuthorityRecord))]
 [JsonSerializable(typeof(NodeTrust))]
 [JsonSerializable(typeof(AuditRecord))]

@@ -94,6 +94,15 @@ public static class RegistryKeys
     /// <summary>The cluster key since it was last rotated, sealed to each node.</summary>
     public const string ClusterKey = "settings/cluster-key";
 
+    /// <summary>The public key to which backups seal the cluster's secrets.</summary>
+    public const string RecoveryKey = "settings/recovery-key";
+
+    /// <summary>The name that the site's own certificate for the console is sealed under.</summary>
+    public const string ConsoleCertificateName = "console-certificate";
+
+    /// <summary>That certificate with its key, sealed.</summary>
+    public const string ConsoleCertificate = Secrets + ConsoleCertificateName;
+
     /// <summary>Who may do what.</summary>
     public const string Access = "settings/access";
 

@@ -129,6 +129,7 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
+            _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.SetItem(key, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
             _ when key.StartsWith(RegistryKeys.DatabaseSecrets, StringComparison.Ordinal) => view with { DatabaseSecrets = view.DatabaseSecrets.SetItem(key, revision) },
             _ => view, // Tokens and secrets are read when they are needed, never planned on.
@@ -155,6 +156,7 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
             RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
+            _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.Remove(key) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },
             _ when prefix != RegistryKeys.Calendars && !RoleName.IsValid(name) => view, // No name that anything was known by.
             RegistryKeys.Nodes or RegistryKeys.Leases or RegistryKeys.Healths or RegistryKeys.Builds or RegistryKeys.Trusts or RegistryKeys.Schedulers when !EntityName.IsValid(name) => view,

@@ -55,6 +55,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets whether a recovery saved it before erasing a disk. Such a snapshot is only used when named by ID.</summary>
     public bool IsSafetyCopy { get; init; }
 
+    /// <summary>Gets the fingerprint of the recovery key to which a manifest or machine backup seals the cluster's secrets.</summary>
+    public string? RecoveryKey { get; init; }
+
     /// <summary>Gets whether something that should be in it could not be read.</summary>
     public bool IsIncomplete { get; init; }
 
@@ -109,7 +112,7 @@ public sealed record SnapshotFacts
         var type = SnapshotType.Unknown;
         long? delta = null;
         long? used = null;
-        string? node = null, cluster = null;
+        string? node = null, cluster = null, recoveryKey = null;
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
@@ -127,6 +130,7 @@ public sealed record SnapshotFacts
                 case "type" when value == "incremental": type = SnapshotType.Incremental; break;
                 case "consistency" when ConsistencyNames.Parse(value) is { } level: consistency = level; break;
                 case "cluster" when value.Length > 0: cluster = value; break;
+                case "recovery-key" when value.Length > 0: recoveryKey = value; break;
                 case "safety-copy" when value == "yes": safetyCopy = true; break;
                 case "incomplete" when value == "yes": incomplete = true; break;
                 case "delta" when TryBytes(value, out var bytes): delta = bytes; break;
@@ -153,7 +157,7 @@ public sealed record SnapshotFacts
         {
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
-            Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices,
+            Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
         };
     }
 
@@ -163,6 +167,7 @@ public sealed record SnapshotFacts
         if (Type != SnapshotType.Unknown) yield return Fact("type", Type == SnapshotType.Full ? "full" : "incremental");
         if (Consistency != SnapshotConsistency.Unknown) yield return Fact("consistency", Consistency.ToName());
         if (Cluster is { } cluster) yield return Fact("cluster", cluster);
+        if (RecoveryKey is { } key) yield return Fact("recovery-key", key);
         if (IsSafetyCopy) yield return Fact("safety-copy", "yes");
         if (IsIncomplete) yield return Fact("incomplete", "yes");
         if (DeltaBytes is { } delta) yield return Fact("delta", delta.ToString(CultureInfo.InvariantCulture));

@@ -17,6 +17,11 @@ internal static class MachineTexts
                     .UnmountedDevices()
                     .Select(device => $"Excluded {device.Path} ({device.FileSystem}): not mounted")
             )
+            .Concat(
+                machine.RecoveryKey is { } key
+                    ? [$"Node keys and configuration: sealed to recovery key {key}. Spare store copies are excluded."]
+                    : []
+            )
             .Select(NameText.ForPeople);
 
     private static string HowRead(SnapshotKind kind) =>

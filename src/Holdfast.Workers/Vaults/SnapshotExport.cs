@@ -33,7 +33,7 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         var machine = snapshot.Facts.IsMachine
             ? await MachineSnapshot.OpenAsync(vault, snapshot, cancellationToken)
             : null;
-        foreach (var change in machine is null ? [] : MachineChanges.OnSingleDisk(machine.Description))
+        foreach (var change in machine is null ? [] : MachineChanges.OnCopy(machine.Description))
             report.Warn(NameText.ForPeople(change));
         var disk = machine is null ? null : new MachineDisk(machine, time) { OnIssue = report.Issue };
         var result = await report.WhileAsync(

@@ -48,6 +48,7 @@ internal static class VaultLines
         {
             Consistency = snapshot.Facts.Consistency.ToName(),
             Cluster = snapshot.Facts.Cluster,
+            RecoveryKey = snapshot.Facts.RecoveryKey,
             SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,
             DatabaseBackup = DatabaseFacts.Of(snapshot) is { } database ? DatabaseFacts.TypeText(database.Type) : null,

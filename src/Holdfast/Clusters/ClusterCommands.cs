@@ -19,6 +19,7 @@ internal static class ClusterCommands
         ProfileCommand.Create(),
         UpgradeCommands.ForCluster(),
         AuthorityCommands.Create(),
+        CertificateCommands.Create(),
         BackupCommand.Create(),
         RestoreCommand.Create(),
         RecoverCommand.Create(),

@@ -82,6 +82,8 @@ internal static class CoverageText
             );
         if (open.Count > 0)
             report.Line("To accept a gap instead: holdfast coverage accept ITEM --reason TEXT");
+        foreach (var notice in coverage.Notices)
+            report.Line(report.Name($"Note: {notice}"));
         report.WarnAll(coverage.Warnings);
     }
 }

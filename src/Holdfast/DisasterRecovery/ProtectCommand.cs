@@ -14,7 +14,7 @@ internal static class ProtectCommand
         var access = new VaultAccess();
         var verb = new Verb(
             "protect",
-            "Store this cluster's manifest in a vault. It holds the configuration, keys and volume map, so the vault's password then gives root access to the cluster.",
+            "Store this cluster's manifest in a vault. It holds the configuration, keys and volume map, so without a recovery key the vault's password gives root access to the cluster.",
             "holdfast recover protect --vault /srv/vault --password-file /etc/holdfast/vault.password"
         );
         return access
@@ -29,8 +29,18 @@ internal static class ProtectCommand
                     var backup = new ManifestBackup(run.Agent, vault, run.Surroundings.Time, run.Report.Warn);
                     var snapshot = await backup.RunAsync(snapshots, host: null, stop);
                     var saved = await new SnapshotRecorder().WriteAsync(vault, locked.Lock, snapshot, stop);
-                    run.Report.Result(new ManifestSaved(saved.Id), DisasterDocumentJson.Default.ManifestSaved, _ =>
-                        run.Report.Info($"The cluster manifest is saved as snapshot {saved.ShortId}.")
+                    run.Report.Result(
+                        new ManifestSaved(saved.Id, saved.Facts.RecoveryKey),
+                        DisasterDocumentJson.Default.ManifestSaved,
+                        _ =>
+                            run.Report.Info(
+                                $"The cluster manifest is saved as snapshot {saved.ShortId}. "
+                                    + (
+                                        saved.Facts.RecoveryKey is { } key
+                                            ? $"It is sealed to recovery key {key}."
+                                            : "The vault's password gives root access to the cluster; see 'holdfast recover key'."
+                                    )
+                            )
                     );
                 }
             );

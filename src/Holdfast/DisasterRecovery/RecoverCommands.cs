@@ -19,6 +19,7 @@ internal static class RecoverCommands
         foreach (var scenario in DisasterScenarios.All)
             group.Add(new ScenarioCommand(scenario).Create());
         group.Add(ProtectCommand.Create());
+        group.Add(RecoveryKeyCommands.Create());
         group.Add(RunbookCommand.Create());
         group.Add(MediaCommands.Media());
         group.Add(MediaCommands.CopyDisk());

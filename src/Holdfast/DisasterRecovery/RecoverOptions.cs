@@ -3,17 +3,25 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.DisasterRecovery.Keys;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
 /// <summary>The options that the commands of <c>holdfast recover</c> share, and the context that follows from them.</summary>
-internal sealed class RecoverOptions
+/// <param name="takesKey">Whether the command can need a recovery key.</param>
+internal sealed class RecoverOptions(bool takesKey = true)
 {
     private readonly VaultAccess _access = new();
     private readonly Option<string?> _cluster = Arguments.Text(
         "--cluster",
         "The cluster's name or ID, if the vault holds manifests of several.",
         "NAME"
+    );
+
+    private readonly Option<string?> _keyFile = Arguments.Text(
+        $"--{RecoveryKeyOption.Name}",
+        $"The file with the private recovery keys, if the snapshots are sealed. The default is ${RecoveryKeyOption.Variable}.",
+        "FILE"
     );
 
     public static Option<string?> JournalDirectory() =>
@@ -29,8 +37,13 @@ internal sealed class RecoverOptions
     public Verb AddTo(Verb verb)
     {
         verb.Add(_cluster);
+        if (takesKey)
+            verb.Add(_keyFile);
         return _access.AddTo(verb);
     }
+
+    public string? KeyFile(Invocation run) =>
+        takesKey ? run.Get(_keyFile) ?? run.Variable(RecoveryKeyOption.Variable) : null;
 
     public void DefaultToVaultOf(DisasterRecoveryJournal journal) =>
         _access.Fallback = new(journal.VaultName ?? journal.Vault, "the recovery's journal");
@@ -43,6 +56,7 @@ internal sealed class RecoverOptions
         Appliance? drill = null
     )
     {
+        var keys = KeyFile(run) is { } file ? RecoveryKeyRing.Read(file) : new();
         var selected = await _access.SelectAsync(run, cancellationToken);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
         using var context = new DisasterRecoveryContext
@@ -52,6 +66,7 @@ internal sealed class RecoverOptions
             VaultName = selected.Name,
             PasswordFile = selected.Password?.Reference,
             LocalAgent = File.Exists(run.Socket.Path) ? run.Agent : null,
+            RecoveryKeys = keys,
             DrillAppliance = drill,
             ClusterChoice = run.Get(_cluster),
             Time = run.Surroundings.Time,

@@ -9,7 +9,7 @@ internal static class RunbookCommand
 {
     public static Verb Create()
     {
-        var shared = new RecoverOptions();
+        var shared = new RecoverOptions(takesKey: false);
         var asOf = Arguments.Text($"--{AsOfOption.Name}", AsOfOption.Definition.Description, "TIME");
         var verb = new Verb(
             "runbook",

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
@@ -18,7 +19,7 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
     {
         var verb = new Verb(scenario.Info.Name, scenario.Info.Description, [.. scenario.Examples]);
         foreach (var option in scenario.Info.Options)
-            _readers[option.Name] = Add(verb, option);
+            _readers[option.Name] = option.Name == RecoveryKeyOption.Name ? LastingKeyFile : Add(verb, option);
         verb.Add(_dryRun);
         verb.Add(_yes);
         verb.Add(_journal);
@@ -53,6 +54,12 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
             foreach (var line in PlanText.Lines(plan, run.Surroundings.Time.GetUtcNow()))
                 run.Report.Line(line);
         });
+
+    // The journal keeps the path, so that the console and the printed command can resume with it.
+    private string? LastingKeyFile(Invocation run) =>
+        _shared.KeyFile(run) is { } file && Path.GetFullPath(file) is var path && RecoveryKeyOption.IsLasting(path)
+            ? path
+            : null;
 
     private async Task RunAsync(Invocation run, DisasterRecoveryContext context, CancellationToken cancellationToken)
     {

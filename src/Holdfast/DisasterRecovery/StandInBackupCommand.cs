@@ -1,6 +1,5 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Recoveries;
-using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Storage;
 
@@ -47,15 +46,13 @@ internal static class StandInBackupCommand
     {
         var standIn = StandInFiles.List(await context.RequireApplianceAsync(stop)).Find(one => one.Recovery == recovery)
             ?? throw ScenarioErrors.InvalidOption(recovery, "is not a volume that this appliance serves.");
-        var cluster = await context.ConnectAsync(standIn.ClusterId, stop);
-        var layout = await cluster.CallAsync(DisasterRecoveryApi.GetLayout, stop);
-        if (layout.Volumes.All(volume => volume.Device != standIn.Url))
+        if (await StandInUse.IsAbandonedAsync(context, standIn, stop))
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "recover.volume-abandoned",
                 $"The appliance's copy of {standIn.Volume.Id} was not backed up, because no role uses it any more.",
-                $"Delete the job {standIn.BackupJob}, and back the volume up in cluster {layout.Name}."
+                $"Delete the job {standIn.BackupJob}, and back the volume up in its cluster."
             );
         }
     }

@@ -158,7 +158,7 @@ internal sealed class RecoveryDisks : IAsyncDisposable
     )
     {
         var machine = await MachineSnapshot.OpenAsync(session.Source.Vault, snapshot, cancellationToken);
-        foreach (var change in MachineChanges.OnSingleDisk(machine.Description))
+        foreach (var change in MachineChanges.OnCopy(machine.Description))
             run.Report.Warn(NameText.ForPeople(change));
     }
 }

@@ -1,5 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Keys;
+using Holdfast.Protection.Backups;
 using Holdfast.Protection.Machines;
 
 namespace Holdfast.Cli.Vaults;
@@ -15,7 +17,7 @@ internal static class MachineBackupStep
     )
     {
         MachineProbe.RequireRoot("A machine backup");
-        var state = Path.GetFullPath(run.Variable("HOLDFAST_STATE") ?? NodePaths.DefaultState);
+        var state = StateDirectory(run);
         IReadOnlyList<SharedVolumeInfo> shared = [];
         try
         {
@@ -32,6 +34,24 @@ internal static class MachineBackupStep
             state,
             vaultLocation,
             warn
-        );
+        )
+        {
+            Sealer = SealedNodeState.FindSealer(state),
+        };
     }
+
+    /// <summary>Keeps a node's secrets out of a backup of files, if its cluster has a recovery key.</summary>
+    public static SnapshotRequest WithoutNodeSecrets(Invocation run, SnapshotRequest request, Action<string> warn)
+    {
+        var (trees, filter) = (request.Trees, request.Trees.Filter);
+        return SealedNodeState.ExcludesFor(StateDirectory(run), trees.Sources, warn) is { Count: > 0 } patterns
+            ? request with
+            {
+                Trees = trees with { Filter = filter with { Excludes = new([.. filter.Excludes.Texts, .. patterns]) } },
+            }
+            : request;
+    }
+
+    public static string StateDirectory(Invocation run) =>
+        Path.GetFullPath(run.Variable("HOLDFAST_STATE") ?? NodePaths.DefaultState);
 }

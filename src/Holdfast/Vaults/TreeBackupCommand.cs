@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Snapshots;
@@ -32,12 +33,13 @@ internal static class TreeBackupCommand
             if (options.IsImage(run))
             {
                 var image = options.ReadImage(run, Warn);
+                SealedNodeState.WarnOfImage(MachineBackupStep.StateDirectory(run), image.Path, Warn);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 await ImageBackupStep.RunAsync(run, vault.Repository, image, display, cancellationToken);
                 return;
             }
 
-            var request = options.Read(run, display.Issue, Warn, cancellationToken);
+            var request = MachineBackupStep.WithoutNodeSecrets(run, options.Read(run, display.Issue, Warn, cancellationToken), Warn);
             if (run.Report.Verbosity > 1) request = request with { Trees = request.Trees with { OnItem = item => display.Item(item.Status.ToString().ToLowerInvariant(), item.Path, item.Size) } };
             await using var input = request.Stream;
             using var scan = new EarlyScan(request.Trees, run.Surroundings.Time);

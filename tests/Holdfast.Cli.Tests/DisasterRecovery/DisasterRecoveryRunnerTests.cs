@@ -1,6 +1,8 @@
+using Holdfast.Agent.Trust;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
@@ -75,6 +77,22 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
         Assert.Empty(await SnapshotPins.ListAsync(_vault, default));
         Assert.Null(Journals.ReadCurrent());
         Assert.True(Journals.ReadPast("id")!.IsComplete);
+    }
+
+    [Fact]
+    public async Task A_recovery_resumes_only_with_the_keys_of_its_plan_from_any_file()
+    {
+        var key = RecoveryKey.Generate();
+        await FailAtSecondStepAsync();
+        var (journal, ring) = (Journals.ReadCurrent()!, new RecoveryKeyRing(key));
+        ring.Require(key.Fingerprint, "The manifest");
+        Journals.Save(journal with { Plan = RecoveryKeyOption.AddTo(journal.Plan, ring) });
+        await File.WriteAllTextAsync(_scratch["key"], key.ExportPrivateKey());
+
+        await RefusedAsync("recovery-key.missing", RunAsync(Options));
+        Assert.Equal(["one:a", "two:a"], _scenario.Ran);
+        await RefusedAsync("recover.option", RunAsync(new(Options) { [RecoveryKeyOption.Name] = "/dev/stdin" }));
+        Assert.True((await RunAsync(new(Options) { [RecoveryKeyOption.Name] = _scratch["key"] })).IsComplete);
     }
 
     [Fact]
@@ -428,7 +446,11 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
                 "test",
                 "",
                 "",
-                [new("volume", "Volume", "", "VOLUME") { Required = true }, new("drill", "Drill", "", null)]
+                [
+                    new("volume", "Volume", "", "VOLUME") { Required = true },
+                    new("drill", "Drill", "", null),
+                    RecoveryKeyOption.Definition,
+                ]
             );
 
         public IReadOnlyList<string> Examples => [];
@@ -464,7 +486,7 @@ public sealed class DisasterRecoveryRunnerTests : IAsyncLifetime
         ) => Task.FromResult("");
 
         public IEnumerable<string> RunbookSection(
-            ClusterManifest manifest,
+            StoredManifest manifest,
             IReadOnlyList<Snapshot> snapshots,
             RunbookVault vault
         ) => [];

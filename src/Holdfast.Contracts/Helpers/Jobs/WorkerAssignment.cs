@@ -62,7 +62,7 @@ public sealed record WorkerAssignment
     /// <summary>Gets the cluster's VM roles. Only a backup of files is told.</summary>
     public ImmutableArray<VirtualMachines.AssignedVm> VirtualMachines { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    /// <summary>Gets the agent's state directory. Only a machine backup is told.</summary>
+    /// <summary>Gets the agent's state directory.</summary>
     public string? StateDirectory { get; init; }
 
     /// <summary>Gets the logins for the servers of its vaults, by the vaults. This line is the one way to a worker that nobody else can see: no record has it, and no argument.</summary>

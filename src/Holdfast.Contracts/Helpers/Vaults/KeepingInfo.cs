@@ -19,6 +19,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets true if a recovery saved it before erasing a disk; otherwise null.</summary>
     public bool? SafetyCopy { get; init; }
 
+    /// <summary>Gets the fingerprint of the recovery key that its secrets are sealed to; null for none.</summary>
+    public string? RecoveryKey { get; init; }
+
     /// <summary>Gets true if a repair wrote it; otherwise null.</summary>
     public bool? Repaired { get; init; }
 

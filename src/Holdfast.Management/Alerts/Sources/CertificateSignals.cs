@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Compliance;
 
@@ -11,6 +12,13 @@ public static class CertificateSignals
     /// <summary>How the names of these sources begin.</summary>
     public const string Prefix = "certificates/";
 
+    /// <summary>The source of the console certificate, which is the same on every node.</summary>
+    public const string ConsoleSource = "console-certificate";
+
+    /// <summary>The site's own console certificate, if the cluster has one.</summary>
+    public static ImmutableArray<AlertSignal> OfConsole(ConsoleCertificateInfo? certificate, DateTimeOffset now) =>
+        certificate is null ? [] : [Signal("", new("console", certificate.Expires), now)];
+
     /// <summary>All certificates on a node. Rules compare the time that is left; here is none too long to be said.</summary>
     /// <param name="withAuthority">Whether the cluster's authority, which is the same on every node, is told by this one.</param>
     public static ImmutableArray<AlertSignal> Of(string node, IEnumerable<CertificateInfo> certificates, bool withAuthority, DateTimeOffset now) =>
@@ -21,15 +29,16 @@ public static class CertificateSignals
         var (what, because, hint) = certificate.Kind switch
         {
             "authority" => ("The cluster's CA certificate", "All node certificates depend on it, and it is not renewed automatically.", "Replace it without downtime: holdfast cluster authority replace"),
+            "console" => ("The cluster's console certificate", "It was issued outside the cluster and is not renewed automatically.", "Replace it with 'holdfast cluster certificate set'. No restart is needed."),
             "door" => ($"The console certificate of node {node}", "It was installed manually as door.pem and is not renewed automatically.", $"Replace door.pem on {node}. No restart is needed."),
             _ => ($"The certificate of node {node}", certificate.Trouble is { } trouble ? $"Automatic renewal failed: {trouble.TrimEnd('.')}." : "It was not renewed. A node that holds its lease renews its certificate when a third of the lifetime remains.",
                 $"Start {node} and run 'holdfast node renew-certificate {node}'. If that fails, run 'holdfast doctor' on the node."),
         };
-        var left = certificate.Expires - now;
+        var (left, isShared) = (certificate.Expires - now, certificate.Kind is "authority" or "console");
         return new AlertSignal
         {
-            Trigger = AlertTrigger.CertificateExpiring, Subject = certificate.Kind == "authority" ? "certificate:authority" : $"certificate:{node}/{certificate.Kind}",
-            Related = certificate.Kind == "authority" ? ["cluster"] : [$"node:{node}"], Value = left.TotalSeconds,
+            Trigger = AlertTrigger.CertificateExpiring, Subject = isShared ? $"certificate:{certificate.Kind}" : $"certificate:{node}/{certificate.Kind}",
+            Related = isShared ? ["cluster"] : [$"node:{node}"], Value = left.TotalSeconds,
             Sentence = left > TimeSpan.Zero ? $"{what} expires in {Words.Span(left)}, at {Words.Time(certificate.Expires)}." : $"{what} expired at {Words.Time(certificate.Expires)}.", Because = because, Hint = hint,
         };
     }

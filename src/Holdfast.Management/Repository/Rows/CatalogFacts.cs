@@ -15,6 +15,8 @@ public sealed record CatalogFacts
 
     public string? Cluster { get; init; }
 
+    public string? RecoveryKey { get; init; }
+
     public bool SafetyCopy { get; init; }
 
     public bool Repaired { get; init; }
@@ -45,6 +47,7 @@ public sealed record CatalogFacts
             {
                 Consistency = line.Consistency,
                 Cluster = line.Cluster,
+                RecoveryKey = line.RecoveryKey,
                 SafetyCopy = line.SafetyCopy == true,
                 Repaired = line.Repaired == true,
                 Incomplete = line.Incomplete,

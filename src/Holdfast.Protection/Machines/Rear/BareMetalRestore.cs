@@ -57,6 +57,8 @@ public sealed partial class BareMetalRestore(MachineSnapshot machine, TimeProvid
         CancellationToken cancellationToken
     )
     {
+        if (machine.IsSealed)
+            throw new InvalidOperationException("The node's secrets must be unsealed before its disks are erased.");
         var work = Directory.CreateTempSubdirectory("holdfast-rear-");
         List<string> protectedDevices = [];
         var initrd = new InitrdOutcome();
@@ -178,6 +180,7 @@ public sealed partial class BareMetalRestore(MachineSnapshot machine, TimeProvid
             && adapted != fstab
         )
             await File.WriteAllTextAsync(RestoredPath.Of(Root, Fstab.Path), adapted, cancellationToken);
+        machine.RestoreNodeState(Root);
         await StaleState.RetireAsync(machine, Root, cancellationToken);
     }
 }

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Machines;
@@ -106,8 +107,18 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         if (machine is not null)
             (paths, excludes) = (
                 [.. machine.Sources.Select(source => source.Path).Order(StringComparer.Ordinal)],
-                [.. machine.Excludes, .. excludes]
+                [.. machine.Excludes, .. excludes, .. machine.SecretExcludes]
             );
+        else
+            excludes =
+            [
+                .. excludes,
+                .. SealedNodeState.ExcludesFor(
+                    StateOf(assignment),
+                    paths.Select(path => new BackupSource(path)),
+                    talk.Log
+                ),
+            ];
         var chain = snapshots.Where(new SnapshotFilter { Hosts = [host] }.Matches).ToList();
         // Each path since the snapshot that it was in last: a volume that is put in or out is no reason to read the others again.
         var last = FullBackups.IsDue(
@@ -200,7 +211,9 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         foreach (var database in result.Databases.Where(database => database.Problem is null))
             talk.Log(database.Describe());
         var missing = Protected(job, assignment.Job).Paths.Except(paths).ToList();
-        var audited = await SourceAudit.RunAsync(vault, result, chain, job.AllowEmpty, working);
+        var audited = (await SourceAudit.RunAsync(vault, result, chain, job.AllowEmpty, working))
+            .Where(finding => machine?.Explains(finding) != true)
+            .ToList();
         List<SourceFinding> findings = [.. missing.Select(PathParts.Clean).Select(SourceFinding.Missing), .. audited];
         foreach (var finding in findings)
             talk.Log($"warning: {finding}");
@@ -248,8 +261,9 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
     )
     {
         SharedDisk[] shared = [.. assignment.Shared.Select(disk => new SharedDisk(disk.Id, disk.Folder, disk.Device))];
-        var options = new MachineOptions(shared, assignment.StateDirectory ?? NodePaths.DefaultState, vault, talk.Log)
+        var options = new MachineOptions(shared, StateOf(assignment), vault, talk.Log)
         {
+            Sealer = SealedNodeState.FindSealer(StateOf(assignment)),
             Source = SourceOf(job),
         };
         var machine = await HeldMachine.TakeAsync(
@@ -263,8 +277,11 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
         return machine;
     }
 
+    private static string StateOf(WorkerAssignment assignment) => assignment.StateDirectory ?? NodePaths.DefaultState;
+
     private static string NotesOn(MachineDescription? machine, Snapshot snapshot) =>
         (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
+        + (machine?.RecoveryKey is { } key ? $"; node keys sealed to recovery key {key}" : "")
         + (machine?.LayoutProblem is { } problem ? $"; no bare-metal recovery: {problem}" : "");
 
     private static string? ReasonOf(Snapshot snapshot, BackupResult result) =>
@@ -272,7 +289,7 @@ internal sealed class BackupWorker(TimeProvider time) : Worker<BackupJob>(Backup
             ? $"{first.Message} {first.Hint} Snapshot {snapshot.ShortId} has the other files and is marked incomplete [{first.Code}]"
             : null;
 
-    private static string ReasonOf(Snapshot snapshot, List<string> missing, IReadOnlyList<SourceFinding> findings)
+    private static string ReasonOf(Snapshot snapshot, List<string> missing, List<SourceFinding> findings)
     {
         var name = $"snapshot {snapshot.ShortId}";
         if (missing.Count > 0)

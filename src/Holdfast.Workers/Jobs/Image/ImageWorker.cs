@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Snapshots;
@@ -30,6 +31,7 @@ internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob
     private async Task<WorkerMessage.Result> BackUpAsync(ImageJob job, WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, WorkerTalk talk)
     {
         var (path, begun, meter) = (job.Path, time.GetTimestamp(), new ImageMeter(job.Path, time));
+        if (assignment.StateDirectory is { } state) SealedNodeState.WarnOfImage(state, path, talk.Log);
         var request = new VolumeSnapshotRequest
         {
             Path = path, Host = job.Host, Job = assignment.Job, Run = assignment.Run, Recorder = assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfImage(assignment.Attached, path)), ReadAll = FullBackups.IsDue(job.Settings, assignment.Due, LastFull(snapshots, job), talk.Log), Progress = meter, OnWarning = talk.Log,

@@ -40,7 +40,7 @@ internal sealed class ManifestWorker(TimeProvider time) : Worker<ManifestJob>(Ma
                 .RecorderTo(talk, job.Tags, ([], SnapshotRest.Unknown))
                 .WriteAsync(vault, opened.Lock, snapshot, working);
             var result = report.Completed(
-                $"cluster manifest, snapshot {saved.ShortId}.",
+                $"cluster manifest, snapshot {saved.ShortId}{(saved.Facts.RecoveryKey is { } key ? $", sealed to recovery key {key}" : "")}.",
                 ("bytes", saved.Facts.UsedBytes ?? 0),
                 ("snapshotUnixSeconds", saved.Time.ToUnixTimeSeconds())
             );

@@ -52,7 +52,7 @@ internal sealed class PlannedScenario(RecoveryPlan planned, FakeCluster cluster,
         };
 
     public IEnumerable<string> RunbookSection(
-        ClusterManifest manifest,
+        StoredManifest manifest,
         IReadOnlyList<Snapshot> snapshots,
         RunbookVault vault
     ) => [];
