@@ -28,6 +28,14 @@ public sealed class SiteTests(ITestOutputHelper log)
         );
 
     [RootFact]
+    public async Task With_a_recovery_key_the_vault_has_no_key_and_a_drill_a_node_and_the_site_recover() =>
+        Assert.Contains(
+            "owners=1\n",
+            await RunAsync(["--containers", "search_vault", "run_drill", "replace_node", "lose_site"], isSealed: true),
+            StringComparison.Ordinal
+        );
+
+    [RootFact]
     public async Task The_recovery_of_a_node_is_not_complete_while_the_cluster_is_stopped() =>
         Assert.Equal("", await RunAsync(["--containers", "lose_node_of_stopped_cluster"]));
 
@@ -55,11 +63,14 @@ public sealed class SiteTests(ITestOutputHelper log)
     public async Task A_drill_starts_the_database_beside_production() =>
         Assert.Equal("", await RunAsync(["run_drill"], "a"));
 
-    private async Task<string> RunAsync(string[] arguments, string nodes = "a b")
+    private async Task<string> RunAsync(string[] arguments, string nodes = "a b", bool isSealed = false)
     {
         var program = Path.GetFullPath(Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") ?? "dist/holdfast");
         var script = Path.Join(Path.GetDirectoryName(program), "../tests/Holdfast.Lab/Sites/run");
-        var result = await ProcessRunner.RunAsync(new("env", [$"NODES={nodes}", script, .. arguments]), default);
+        var result = await ProcessRunner.RunAsync(
+            new("env", [$"NODES={nodes}", $"SEALED={(isSealed ? "1" : "")}", script, .. arguments]),
+            default
+        );
         log.WriteLine(result.Errors);
         Assert.Equal(0, result.ExitCode);
         return result.Output;

@@ -199,6 +199,15 @@ create_cluster() {
 
 join_token() { cli a cluster token --json | sed -n 's/.*"token": *"\([^"]*\)".*/\1/p'; }
 
+# The recoveries get the key from the environment. The nodes never see its private half.
+set_recovery_key() {
+  local node
+  export HOLDFAST_RECOVERY_KEY_FILE=$SITE/recovery.key
+  holdfast recover key create "$HOLDFAST_RECOVERY_KEY_FILE"
+  cli a recover key set "$HOLDFAST_RECOVERY_KEY_FILE" --saved
+  for node in "${nodes[@]}"; do eventually on "$node" 'test -s /var/lib/holdfast/recovery-key.pub'; done
+}
+
 # The backup must see a physical network interface and a guest's kernel arguments.
 back_up_machines() {
   local node
@@ -280,6 +289,7 @@ create_site() {
   start_appliance >/dev/null
   create_disks
   create_cluster
+  if [[ ${SEALED:-} ]]; then set_recovery_key; fi
   back_up_machines >/dev/null
   start_service
 }

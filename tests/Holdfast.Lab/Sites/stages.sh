@@ -57,6 +57,19 @@ run_drill() {
   check_service "${1:-backed-up,later}"
 }
 
+# Needs SEALED. It reads every file of every snapshot with the password alone.
+search_vault() {
+  local node id restic=(restic --no-cache --no-lock --repo "${vault[1]}" --password-file "${vault[3]}")
+  say "Searching the vault for the nodes' keys…"
+  for node in "${nodes[@]}"; do
+    on "$node" 'cd /var/lib/holdfast/trust; cat cluster.key; echo; sed -n 3p node.key'
+  done >"$SITE/secrets"
+  echo recovery-key.pub >>"$SITE/secrets" # Shows that the search reaches the state directory.
+  expect recovery-key.pub "$(for id in $("${restic[@]}" list snapshots); do "${restic[@]}" dump "$id" /; done |
+    grep -aoFf "$SITE/secrets" | sort -u)"
+  HOLDFAST_RECOVERY_KEY_FILE='' refused 'roles are not verified' recover site --drill --yes
+}
+
 start_witness() {
   local folders=(--state "$SITE/w")
   mkdir "$SITE/w" /run/w
@@ -78,7 +91,7 @@ replace_node() {
   recover node b --file "$SITE/replaced.raw" --yes
   boot_new_disk b "$SITE/replaced.raw"
   eventually is_voter b
-  on b 'test -d /var/lib/holdfast/etcd.before-recovery/member'
+  [[ ${SEALED:-} ]] || on b 'test -d /var/lib/holdfast/etcd.before-recovery/member'
   eventually cli a node evict w --yes
   power_off w
   move_service b
