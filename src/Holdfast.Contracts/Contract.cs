@@ -24,17 +24,6 @@ public abstract record Contract
         );
     }
 
-    //TMP{
-    private protected static Effect Tmp(AccessLevel l) =>
-        l switch
-        {
-            AccessLevel.None => Effect.SignsIn,
-            AccessLevel.Viewer => Effect.Reads,
-            AccessLevel.Operator => Effect.Controls,
-            _ => Effect.Configures,
-        };
-
-    //TMP}
     public string Method { get; }
 
     /// <summary>Gets the path below <c>/v1</c> or <c>/api/v1</c>, with parameters in braces.</summary>
@@ -107,20 +96,9 @@ public sealed record Contract<TResponse> : Contract
     public Contract(ApiGroup group, string path, string summary, Effect effects = Effect.Reads)
         : base(group, $"GET {path}", effects, [], summary) { }
 
-    //TMP{
-    public Contract(ApiGroup group, string path, string summary, AccessLevel level)
-        : base(group, $"GET {path}", Tmp(level), [], summary) { }
-
-    //TMP}
     /// <summary>A state-changing request, such as <c>POST /roles/{role}/stop</c>.</summary>
     public Contract(ApiGroup group, string route, Effect effects, DestructiveAct[] acts, string summary)
         : base(group, route, effects, acts, summary) { }
-
-    //TMP{
-    public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
-        : base(group, route, Tmp(level), acts, summary) { }
-
-    //TMP}
 
     public override Type? RequestType => null;
 
@@ -132,12 +110,6 @@ public sealed record Contract<TRequest, TResponse> : Contract
 {
     public Contract(ApiGroup group, string route, Effect effects, DestructiveAct[] acts, string summary)
         : base(group, route, effects, acts, summary) { }
-
-    //TMP{
-    public Contract(ApiGroup group, string route, AccessLevel level, DestructiveAct[] acts, string summary)
-        : base(group, route, Tmp(level), acts, summary) { }
-
-    //TMP}
 
     public override Type RequestType => typeof(TRequest);
 

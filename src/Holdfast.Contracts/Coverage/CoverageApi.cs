@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Coverage;
 
@@ -12,11 +12,11 @@ public static class CoverageApi
         new(Group, "/coverage", "Lists everything that holds data, with its restore points and gaps.");
 
     public static Contract<AcceptGapRequest, Done> Accept =>
-        new(Group, "POST /coverage/accept", Admin, [], "Accepts the current gaps of an item.");
+        new(Group, "POST /coverage/accept", Configures, [], "Accepts the current gaps of an item.");
 
     public static Contract<WithdrawAcceptanceRequest, Done> Withdraw =>
-        new(Group, "POST /coverage/withdraw", Operator, [], "Withdraws the acceptance of an item's gaps.");
+        new(Group, "POST /coverage/withdraw", Controls, [], "Withdraws the acceptance of an item's gaps.");
 
     public static Contract<ProtectItemRequest, ProtectItemResult> Protect =>
-        new(Group, "POST /coverage/protect", Admin, [], "Creates a daily backup policy for an item.");
+        new(Group, "POST /coverage/protect", Configures, [], "Creates a daily backup policy for an item.");
 }

@@ -1,7 +1,7 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.DisasterRecovery;
 
@@ -14,50 +14,74 @@ public static class DisasterRecoveryApi
     public static Contract<ClusterLayout> GetLayout => new(Node, "/layout", "Returns the nodes and shared disks.");
 
     public static Contract<ClusterKeys> GetKeys =>
-        new(Node, "/cluster-keys", "Returns the cluster key and the CA certificates.", Admin)
+        new(Node, "/cluster-keys", "Returns the cluster key and the CA certificates.", Reveals)
         {
             Servers = ApiServers.NodeSocket,
             Query = [("recoveryKey", "The fingerprint of the recovery key that the caller seals them to.")],
         };
 
     public static Contract<RestoreQuorumRequest, Done> RestoreQuorum =>
-        new(Node, "POST /restore-quorum", Admin, [], "Creates a new store on this voter and evicts the other voters.")
+        new(
+            Node,
+            "POST /restore-quorum",
+            Configures,
+            [],
+            "Creates a new store on this voter and evicts the other voters."
+        )
         {
             HidesBody = true,
         };
 
     public static Contract<InspectDiskRequest, DiskFacts> InspectDisk =>
-        new(Node, "POST /nodes/{node}/inspect-disk", Admin, [], "Reads the size and signature of a disk on a node.")
+        new(Node, "POST /nodes/{node}/inspect-disk", Reveals, [], "Reads the size and signature of a disk on a node.")
         {
             IsAudited = false,
         };
 
     public static Contract<FindSnapshotRequest, Done> FindSnapshot =>
-        new(Node, "POST /nodes/{node}/find-snapshot", Admin, [], "Checks that a node can read a snapshot.")
+        new(Node, "POST /nodes/{node}/find-snapshot", Reveals, [], "Checks that a node can read a snapshot.")
         {
             IsAudited = false,
         };
 
     public static Contract<WriteBackOrder, Done> HoldRole =>
-        new(Node, "PUT /roles/{role}/write-back", Admin, [], "Stops a role and holds it for a volume recovery.");
+        new(
+            Node,
+            "PUT /roles/{role}/write-back",
+            Overwrites,
+            [SnapshotRestore],
+            "Stops a role and holds it for a volume recovery."
+        );
 
     public static Contract<RoleRecovery, Done> HoldRoleDisks =>
         new(
             Node,
             "PUT /roles/{role}/write-back/disks",
-            Admin,
-            [],
+            Overwrites,
+            [SnapshotRestore],
             "Stops a role and holds it for a recovery of its disks."
         );
 
     public static Contract<WriteBackOrder, Done> PrepareWriteBack =>
-        new(Node, "POST /roles/{role}/write-back/prepare", Admin, [], "Has a held role's owner check and save a disk.");
+        new(
+            Node,
+            "POST /roles/{role}/write-back/prepare",
+            Configures,
+            [],
+            "Has a held role's owner check and save a disk."
+        );
 
     public static Contract<WriteBackOrder, Done> StartWriteBack =>
-        new(Node, "POST /roles/{role}/write-back/start", Admin, [], "Has a held role's owner overwrite its disk.");
+        new(
+            Node,
+            "POST /roles/{role}/write-back/start",
+            Overwrites,
+            [SnapshotRestore],
+            "Has a held role's owner overwrite its disk."
+        );
 
     public static Contract<Done> ReleaseRole =>
-        new(Node, "DELETE /roles/{role}/write-back", Admin, [], "Ends a volume recovery's hold on a role.")
+        new(Node, "DELETE /roles/{role}/write-back", Configures, [], "Ends a volume recovery's hold on a role.")
         {
             Query = [("force", "Set to true to release a role whose disk is half-written.")],
         };
@@ -66,7 +90,7 @@ public static class DisasterRecoveryApi
         new(Rest, "/disaster-recovery/scenarios", "Lists the disaster recovery scenarios and their options.");
 
     public static Contract<DisasterRecoveryRequest, PlannedRecovery> Plan =>
-        new(Rest, "POST /disaster-recovery/plan", Admin, [], "Plans a disaster recovery. It changes nothing.")
+        new(Rest, "POST /disaster-recovery/plan", Reveals, [], "Plans a disaster recovery. It changes nothing.")
         {
             Areas = [ApiArea.Vaults, ApiArea.Cluster],
         };
@@ -75,7 +99,7 @@ public static class DisasterRecoveryApi
         new(
             Rest,
             "POST /disaster-recovery/start",
-            Admin,
+            Overwrites,
             [SnapshotRestore],
             "Starts or resumes a confirmed disaster recovery as a job."
         )
@@ -84,13 +108,19 @@ public static class DisasterRecoveryApi
         };
 
     public static Contract<UnfinishedRecoveryList> ListUnfinished =>
-        new(Rest, "/disaster-recovery/unfinished", "Lists the running and interrupted disaster recoveries.", Admin)
+        new(Rest, "/disaster-recovery/unfinished", "Lists the running and interrupted disaster recoveries.", Reveals)
         {
             Areas = [ApiArea.Vaults, ApiArea.Cluster],
         };
 
     public static Contract<CancelDisasterRecoveryRequest, DisasterRecoveryStarted> Cancel =>
-        new(Rest, "POST /disaster-recovery/cancel", Admin, [], "Gives up an interrupted disaster recovery as a job.")
+        new(
+            Rest,
+            "POST /disaster-recovery/cancel",
+            Configures,
+            [],
+            "Gives up an interrupted disaster recovery as a job."
+        )
         {
             Areas = [ApiArea.Vaults, ApiArea.Cluster],
         };

@@ -1,5 +1,5 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Keys;
 
@@ -15,7 +15,13 @@ public static class ConsoleCertificateApi
         };
 
     public static Contract<SetConsoleCertificateRequest, Done> Set =>
-        new(Group, "PUT /console-certificate", Admin, [], "Validates a console certificate and sets it on all nodes.")
+        new(
+            Group,
+            "PUT /console-certificate",
+            Configures,
+            [],
+            "Validates a console certificate and sets it on all nodes."
+        )
         {
             Areas = [ApiArea.Cluster, ApiArea.Settings],
             Query = [("dryRun", "Set to true to validate it without setting it.")],
@@ -23,7 +29,7 @@ public static class ConsoleCertificateApi
         };
 
     public static Contract<Done> Remove =>
-        new(Group, "DELETE /console-certificate", Admin, [], "Removes the console certificate from all nodes.")
+        new(Group, "DELETE /console-certificate", Configures, [], "Removes the console certificate from all nodes.")
         {
             Areas = [ApiArea.Cluster, ApiArea.Settings],
         };

@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Cluster.Access.AccessLevel;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
+using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Keys;
 
@@ -20,7 +20,7 @@ public static class RecoveryKeyApi
         new(
             Group,
             "PUT /recovery-key/{fingerprint}",
-            Admin,
+            Configures,
             [RecoveryKeyChange],
             "Sets the public key to which new manifests and machine backups seal the cluster's secrets."
         )
@@ -33,7 +33,7 @@ public static class RecoveryKeyApi
         new(
             Group,
             "DELETE /recovery-key/{fingerprint}",
-            Admin,
+            Configures,
             [RecoveryKeyChange],
             "Removes the recovery key. New manifests and machine backups need only the vault's password."
         )

@@ -49,7 +49,13 @@ public static class SsoApi
         new(Group, "DELETE /sso/users/{id}", Deletes, [PersonDelete], "Revokes an SSO user's sessions and API tokens.");
 
     public static Contract<SsoLinkRequest, Done> Link =>
-        new(Group, "PUT /sso/links/{name}", Configures, [PersonAdmin], "Links a local user to a subject of the provider.")
+        new(
+            Group,
+            "PUT /sso/links/{name}",
+            Configures,
+            [PersonAdmin],
+            "Links a local user to a subject of the provider."
+        )
         {
             Areas = ApiArea.Unlimited(ApiArea.People),
         };

@@ -41,5 +41,6 @@ public static class UserApi
             ReadOnlyFieldsOf = typeof(TokenInfo),
         };
 
-    public static Contract<Done> RevokeToken => new(Group, "DELETE /tokens/{id}", Configures, [], "Revokes an API token.");
+    public static Contract<Done> RevokeToken =>
+        new(Group, "DELETE /tokens/{id}", Configures, [], "Revokes an API token.");
 }

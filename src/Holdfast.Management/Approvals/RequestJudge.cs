@@ -11,7 +11,6 @@ using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Contracts.Users;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Management.DisasterRecovery;
 using Holdfast.Management.People;
 using Holdfast.Management.Settings;
 
@@ -22,7 +21,7 @@ internal sealed class RequestJudge(
     DeclarationJudge declarations,
     PeopleDesk people,
     SettingsDesk settings,
-    JournalSurvey recoveries
+    Func<CancellationToken, Task<UnfinishedRecoveryList>> listUnfinished
 )
 {
     /// <exception cref="HoldfastException">The handler would refuse the request, so nobody is asked to approve it.</exception>
@@ -126,7 +125,7 @@ internal sealed class RequestJudge(
     // The fingerprint of a resumption names the unfinished recovery, so it can start no other.
     private async Task<bool> ResumesAsync(AskedRequest request, CancellationToken cancellationToken) =>
         request.BodyFor(DisasterRecoveryApi.Start) is { Fingerprint: { } fingerprint }
-        && (await recoveries.ListAsync(cancellationToken)).Recoveries.Any(unfinished =>
+        && (await listUnfinished(cancellationToken)).Recoveries.Any(unfinished =>
             (unfinished.Plan with { Resumes = unfinished.Id }).Fingerprint == fingerprint
         );
 }

@@ -96,7 +96,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var subjects = new ActSubjects(agent, policies, vaults, people, settings);
         _approvals = new ApprovalDesk(new ApprovalStore(documents), new ApprovalRun(() => operations, subjects.StampAsync, people.LevelOf).CarryOutAsync, subjects.StampAsync, time, loggers.CreateLogger<ApprovalDesk>());
         _approvals.Changed += () => _follower.Tell(new StreamEvent("approval", "{}"));
-        var gate = new ApprovalGate(_approvals, new RequestJudge(new DeclarationJudge(agent, policies, schema), people, settings, new(agent, vaults, _follower, time)), () => settings.Current.SecondPerson);
+        var gate = new ApprovalGate(_approvals, new RequestJudge(new DeclarationJudge(agent, policies, schema), people, settings, new DisasterRecovery.JournalSurvey(agent, vaults, _follower, time).ListAsync), () => settings.Current.SecondPerson);
         operations.AddRange((IEnumerable<Operation>)
         [
             .. _signIn.Operations,

@@ -96,7 +96,10 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
             "apply",
             new ByteArrayContent([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(yaml)])
         );
-        Assert.Equal(yaml, (await _second.GetAsync($"approvals/{utf16.GetProperty("id")}")).GetProperty("body").GetString());
+        Assert.Equal(
+            yaml,
+            (await _second.GetAsync($"approvals/{utf16.GetProperty("id")}")).GetProperty("body").GetString()
+        );
 
         Assert.Equal("done", await ApproveAsync(await AskAsync(HttpMethod.Post, "apply", new StringContent(yaml))));
 

@@ -1,8 +1,10 @@
+using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Effects;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -105,6 +107,47 @@ public sealed class EffectTests
             "Admin: declaration.change",
             Verdict(DeclarationJudge.OfAddedResource("a", "p: { type: process }"))
         );
+    }
+
+    [Theory]
+    [InlineData("interrupted", "Admin:")]
+    [InlineData("finished", "Admin: snapshot.restore")]
+    [InlineData(null, "Admin: snapshot.restore")]
+    public async Task Only_the_resumption_of_an_unfinished_recovery_needs_no_approval(string? resumes, string expected)
+    {
+        var plan = new RecoveryPlan
+        {
+            Scenario = "volume",
+            Title = "Recover",
+            Cluster = "office",
+            ClusterId = "1",
+        };
+        var unfinished = new UnfinishedRecovery(
+            "interrupted",
+            default,
+            false,
+            null,
+            "v",
+            new Dictionary<string, string>(),
+            plan
+        );
+        var judge = new RequestJudge(null!, null!, null!, _ =>
+            Task.FromResult(new UnfinishedRecoveryList([unfinished], []))
+        );
+        var start = DisasterRecoveryApi.Start;
+        var body =
+            $$"""{"scenario":"volume","vault":"v","fingerprint":"{{(plan with { Resumes = resumes }).Fingerprint}}"}""";
+        var request = new AskedRequest(
+            "POST",
+            start.RestPath,
+            "",
+            "",
+            new Dictionary<string, string>(),
+            null,
+            Encoding.UTF8.GetBytes(body)
+        );
+
+        Assert.Equal(expected, Verdict(await judge.JudgeAsync(request, start, null!, default)));
     }
 
     private static string Declaring(RoleSpec? before, RoleSpec after)

@@ -44,7 +44,9 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
         await dev.Admin.PutAsync("people/leaver", new { level = "admin", password = DevService.AdminPassword });
         using var leaver = new ApiClient(dev.Address);
         await leaver.SignInAsync("leaver", DevService.AdminPassword);
-        using var script = dev.ClientOf((await leaver.PostAsync("tokens", new { name = "left", level = "viewer" })).Field("token"));
+        using var script = dev.ClientOf(
+            (await leaver.PostAsync("tokens", new { name = "left", level = "viewer" })).Field("token")
+        );
 
         using var response = await dev.Admin.SendAsync(HttpMethod.Delete, "people/leaver");
 
