@@ -33,6 +33,9 @@ public sealed record OverlayFiles(string Directory, int Disk)
     /// <summary>Gets the disk built from a machine backup, which takes the place of an image in the vault.</summary>
     internal string Base => Named("base.raw");
 
+    /// <summary>Gets whether the disk of a machine backup was built or adopted already.</summary>
+    public bool HasBase => File.Exists(Base);
+
     internal string Mirroring => Named("mirror.json");
 
     /// <summary>Gets the name to which <see cref="Mirroring"/> is renamed when the disk moves to the target.</summary>

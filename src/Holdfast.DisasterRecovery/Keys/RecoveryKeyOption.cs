@@ -30,7 +30,8 @@ internal static class RecoveryKeyOption
 
     /// <summary>Whether another process finds the same file there, unlike at <c>/dev/stdin</c>.</summary>
     public static bool IsLasting(string path) =>
-        path.Split('/') is ["", "dev", "shm", ..] or ["", not ("dev" or "proc"), ..];
+        Path.IsPathRooted(path)
+        && Path.GetFullPath(path).Split('/') is ["", "dev", "shm", ..] or ["", not ("dev" or "proc"), ..];
 
     /// <summary>Records in a new plan which keys it needs.</summary>
     public static RecoveryPlan AddTo(RecoveryPlan plan, RecoveryKeyRing keys)

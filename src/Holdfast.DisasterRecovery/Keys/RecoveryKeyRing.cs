@@ -38,7 +38,7 @@ internal sealed class RecoveryKeyRing(params IReadOnlyList<RecoveryKey> keys)
                 ErrorKind.Conflict,
                 "recovery-key.missing",
                 $"{needs}.",
-                "Name the file of its private key with --recovery-key-file."
+                "Name the file of its private key with --recovery-key-file. 'holdfast restore' and 'holdfast export' need no key."
             )
             : new HoldfastException(
                 ErrorKind.Conflict,

@@ -17,7 +17,7 @@ internal static class RecoveryKeyCommands
     public static VerbGroup Create() =>
         new(
             "key",
-            "Manage the recovery key, without which a vault's password does not reveal the cluster's keys.",
+            "Manage the recovery key, which seals the cluster's secrets in manifests and machine backups.",
             "holdfast recover key create /dev/shm/office.key",
             "holdfast recover key set /dev/shm/office.key"
         )
@@ -110,7 +110,9 @@ internal static class RecoveryKeyCommands
                 var request = new SetRecoveryKeyRequest(key.PublicKeyPem, Saved: true, current?.Fingerprint);
                 run.Report.Done(await run.Agent.CallAsync(RecoveryKeyApi.Set.At(key.Fingerprint), request, stop));
                 if (MountTable.Containing(path) is { FileSystem: not ("tmpfs" or "ramfs" or "devtmpfs" or "proc") })
-                    run.Report.Warn($"Remove {path} from this machine, or a backup may put it into the vault.");
+                    run.Report.Warn(
+                        "The key file is on a disk. Remove it from this machine, or a backup may put it into the vault."
+                    );
             }
         );
     }

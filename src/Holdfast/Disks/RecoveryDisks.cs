@@ -38,7 +38,7 @@ internal sealed class RecoveryDisks : IAsyncDisposable
                 if (snapshot.Facts.IsMachine && !run.Json)
                     run.Report.Info($"Preparing a bootable disk from machine backup {snapshot.ShortId}.");
                 if (snapshot.Facts.IsMachine && session.IsNew)
-                    await WarnOfChangesAsync(run, session, snapshot, cancellationToken);
+                    await WarnOfChangesAsync(run, session, snapshot, files.HasBase, cancellationToken);
                 disks._disks.Add(
                     await OverlayDisk.OpenAsync(
                         session.Source,
@@ -154,11 +154,17 @@ internal sealed class RecoveryDisks : IAsyncDisposable
         Invocation run,
         RecoverySession session,
         Snapshot snapshot,
+        bool isPrepared,
         CancellationToken cancellationToken
     )
     {
         var machine = await MachineSnapshot.OpenAsync(session.Source.Vault, snapshot, cancellationToken);
-        foreach (var change in MachineChanges.OnCopy(machine.Description))
+
+        // A disk that a recovery has prepared has its node's keys, or joins anew.
+        var description = machine.Description;
+        foreach (
+            var change in isPrepared ? MachineChanges.OnSingleDisk(description) : MachineChanges.OnCopy(description)
+        )
             run.Report.Warn(NameText.ForPeople(change));
     }
 }

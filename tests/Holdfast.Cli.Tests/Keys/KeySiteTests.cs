@@ -149,7 +149,7 @@ public sealed class KeySiteTests : IAsyncLifetime
               'HOLDFAST_RUN=/run/hosts/d/holdfast holdfast cluster certificate show --json | jq -c "[.nodes[].source]"'
 
             on c holdfast cluster backup /run/site/after.backup
-            { on c holdfast cluster certificate show --json; on c holdfast audit; on c holdfast events; } >shown
+            { on c holdfast cluster certificate show --json; on c holdfast audit --json; on c holdfast events; } >shown
             grep -F 'PUT /v1/console-certificate' shown
             absent -r --exclude=console.pem "$(secret_line second.key)" shown after.backup hosts/[cde] /run/scratch/[cde].log
             stat -c %a hosts/e/holdfast/trust/console.pem | same <(echo 600)

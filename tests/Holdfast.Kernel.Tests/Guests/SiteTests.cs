@@ -31,7 +31,10 @@ public sealed class SiteTests(ITestOutputHelper log)
     public async Task With_a_recovery_key_the_vault_has_no_key_and_a_drill_a_node_and_the_site_recover() =>
         Assert.Contains(
             "owners=1\n",
-            await RunAsync(["--containers", "search_vault", "run_drill", "replace_node", "lose_site"], isSealed: true),
+            await RunAsync(
+                ["--containers", "search_vault", "replace_recovery_key", "run_drill", "replace_node", "lose_site"],
+                isSealed: true
+            ),
             StringComparison.Ordinal
         );
 

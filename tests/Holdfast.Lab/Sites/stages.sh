@@ -70,6 +70,17 @@ search_vault() {
   HOLDFAST_RECOVERY_KEY_FILE='' refused 'roles are not verified' recover site --drill --yes
 }
 
+# Needs SEALED. Afterwards the manifest has the new key, and the machine backups the old one.
+replace_recovery_key() {
+  say "Replacing the recovery key…"
+  holdfast recover key create "$SITE/new.key"
+  cli a recover key set "$SITE/new.key" --saved --replace
+  on a "holdfast recover protect $remote_vault"
+  refused 'The machine backup' recover site --drill --dry-run --recovery-key-file "$SITE/new.key"
+  refused 'The cluster manifest' recover site --drill --dry-run
+  cat "$SITE/new.key" >>"$HOLDFAST_RECOVERY_KEY_FILE"
+}
+
 start_witness() {
   local folders=(--state "$SITE/w")
   mkdir "$SITE/w" /run/w

@@ -68,6 +68,11 @@ export function Coverage() {
           {warning}
         </Alert>
       ))}
+      {data?.notices.map((notice) => (
+        <Alert key={notice} color="gray" variant="outline">
+          {notice} <Link to="/settings">Recovery key</Link>
+        </Alert>
+      ))}
       {data?.items.some(needsVault) && (
         <Alert color="yellow" variant="outline">
           <Text size="sm">

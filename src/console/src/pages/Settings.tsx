@@ -6,6 +6,8 @@ import type { Settings as SettingsData } from '../api/management';
 import { State } from '../parts/Badge';
 import { useDraft } from '../parts/drafts';
 import { HistoryStorage } from '../parts/HistoryStorage';
+import { ConsoleCertificatePanel } from '../parts/keys/ConsoleCertificatePanel';
+import { RecoveryKeyPanel } from '../parts/keys/RecoveryKeyPanel';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -18,6 +20,8 @@ export function Settings() {
   return (
     <PageFrame title="Settings">
       {can('GET /history') && <HistoryStorage />}
+      {can('GET /recovery-key') && <RecoveryKeyPanel />}
+      {can('GET /console-certificate') && <ConsoleCertificatePanel />}
       {data ? <Form key={data.revision} start={data} /> : <ProblemNote error={error} />}
       {can('POST /database/test') && <Panel title="History database"><DatabaseTest /></Panel>}
     </PageFrame>
