@@ -129,6 +129,7 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
+            _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.SetItem(key, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
             _ when RegistryKeys.EnvironmentSecretOf(key) is { } secret => view with { EnvironmentSecrets = view.EnvironmentSecrets.SetItem(secret, [.. value.Span]) },
             _ when key.StartsWith(RegistryKeys.DatabaseSecrets, StringComparison.Ordinal) => view with { DatabaseSecrets = view.DatabaseSecrets.SetItem(key, revision) },
@@ -156,6 +157,7 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
             RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
+            _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.Remove(key) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },
             _ when RegistryKeys.EnvironmentSecretOf(key) is { } secret => view with { EnvironmentSecrets = view.EnvironmentSecrets.Remove(secret) },
             _ when prefix != RegistryKeys.Calendars && !RoleName.IsValid(name) => view, // No name that anything was known by.
