@@ -8,7 +8,7 @@ public sealed class PageTests(Browser browser)
     private static readonly (string Path, string Title)[] Pages =
     [
         ("/", "Overview"), ("/cluster", "Topology"), ("/roles", "Roles"), ("/roles/management", "management"), ("/new-role", "New role"), ("/nodes", "Nodes"), ("/jobs", "Jobs"), ("/jobs/broken", "broken"), ("/schedules", "Schedules"),
-        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/recoveries", "Recoveries"), ("/disaster-recovery", "Disaster recovery"), ("/syncs", "Sync"), ("/shared-volumes", "Shared volumes"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/coverage", "Coverage"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
+        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/recoveries", "Recoveries"), ("/disaster-recovery", "Disaster recovery"), ("/syncs", "Sync"), ("/fleet", "Fleet"), ("/shared-volumes", "Shared volumes"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/coverage", "Coverage"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
     ];
 
     // What is on a page of a service that has been at work: it is full, and not only there.

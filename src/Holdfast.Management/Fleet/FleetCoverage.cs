@@ -74,7 +74,7 @@ internal static class FleetCoverage
                 new(
                     CoverageGap.NoRestorePoint,
                     $"The backups of fleet machines cannot be confirmed: {error}",
-                    "holdfast status"
+                    "holdfast cluster status"
                 ),
             ],
             Policies = [],

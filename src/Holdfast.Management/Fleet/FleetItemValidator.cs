@@ -56,15 +56,17 @@ internal static partial class FleetItemValidator
 
     private static void CheckSelection(PolicyFleetItem item, string field, Action<string, string> report)
     {
-        const string NameRule = "use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit.";
         if (item.Name is { } name && !EntityName.IsValid(name))
-            report($"{field}.name", $"is '{name}'; {NameRule}");
+            report(
+                $"{field}.name",
+                $"is '{name}'; use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit."
+            );
         if (item is { Machines: null, Label: null })
             report(field, "needs 'machines' or 'label'. To select all, use machines: \"*\".");
         if (item.Machines is { } pattern && !NamePattern().IsMatch(pattern))
             report($"{field}.machines", $"is '{pattern}'; it must be one name or pattern of a-z, 0-9, '-', * and ?.");
-        if (item.Label is { } label && !EntityName.IsValid(label))
-            report($"{field}.label", $"is '{label}'; {NameRule}");
+        if (item.Label is { } label && !Label().IsMatch(label))
+            report($"{field}.label", $"is '{label}'; it must be one label of 1 to 63 letters, digits and - _ . = :");
     }
 
     private static void CheckSource(PolicyFleetItem item, string field, Action<string, string> report)
@@ -137,8 +139,6 @@ internal static partial class FleetItemValidator
             ("consistency", policy.Consistency is not null),
             ("rtoSeconds", policy.Rto is not null),
             ("retention.keep.tag", policy.Retention.Keep.ContainsKey("tag")),
-            ("retention.when", policy.Retention.When is not null),
-            ("retention.delay", policy.Retention.Delay is not null),
             ("verification.checkRead", verification.CheckRead is not null),
             ("verification.proofWhen", verification.ProofWhen is not null),
             ("verification.scratch", verification.Scratch is not null),
@@ -162,18 +162,18 @@ internal static partial class FleetItemValidator
                 report(JobFields.Of("backup", key), "must be one line for fleet items.");
         }
 
-        var job = FleetJobCompiler.ReadSchedule(FleetJobCompiler.KeysOf(policy.Schedule), out var problems);
-        foreach (var (key, message) in problems)
-            report(JobFields.Of("backup", key), message);
-        if (job?.Calendars.FirstOrDefault() is { } calendar)
-            report("schedule", $"names calendar {calendar}, but the fleet server has no calendars. List the days.");
+        Check("backup", FleetJobCompiler.KeysOf(policy.Schedule));
+        if (policy.Retention.When is { } prune)
+            Check("prune", FleetJobCompiler.KeysOf(new() { When = prune }));
+        if (policy.Verification.CheckWhen is { } check)
+            Check("check", FleetJobCompiler.KeysOf(new() { When = check }));
 
-        if (policy.Verification.CheckWhen is not { } check)
-            return;
-        var keys = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add("schedule", PropertyValue.Of(check));
-        FleetJobCompiler.ReadSchedule(keys, out problems);
-        foreach (var (key, message) in problems)
-            report(JobFields.Of("check", key), message);
+        void Check(string purpose, ImmutableSortedDictionary<string, PropertyValue> keys)
+        {
+            FleetJobCompiler.ReadSchedule(keys, out var problems);
+            foreach (var (key, message) in problems)
+                report(JobFields.Of(purpose, key), message);
+        }
     }
 
     // The machine protocol sends each value as one line.
@@ -187,6 +187,9 @@ internal static partial class FleetItemValidator
 
     [GeneratedRegex(@"^[a-z0-9*?-]{1,63}\z")]
     private static partial Regex NamePattern();
+
+    [GeneratedRegex(@"^[A-Za-z0-9_.=:-]{1,63}\z")]
+    private static partial Regex Label();
 
     [GeneratedRegex(@"^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}\z")]
     private static partial Regex FileName();

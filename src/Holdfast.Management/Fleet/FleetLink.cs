@@ -17,10 +17,6 @@ internal sealed class FleetLink(
     TimeProvider time
 ) : IDisposable
 {
-    /// <summary>The record format that has fleet items and the <c>fleet-*</c> alert triggers.</summary>
-    public const int SinceFormat = 3;
-
-    private const string ResourceType = "fleet-server";
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     // One update at a time, so that an older list cannot overtake a newer one.
@@ -30,7 +26,7 @@ internal sealed class FleetLink(
     {
         if (follower.Status is not { } cluster)
             return FleetView.Unknown("The management service has not loaded the cluster state yet.");
-        if (!cluster.Roles.Any(role => role.Resources.Any(resource => resource.Type == ResourceType)))
+        if (!cluster.Roles.Any(role => role.Resources.Any(resource => resource.Type == FleetServerLink.ResourceType)))
             return FleetView.None;
 
         var (status, error) = await TryAsync(stop => agent.CallAsync(FleetApi.Get, stop), cancellationToken);

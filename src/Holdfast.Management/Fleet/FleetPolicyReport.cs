@@ -86,10 +86,20 @@ internal static class FleetPolicyReport
         if (fleet.Server is null)
             return (PolicyStatus.Blocked, NoServer);
 
-        return With(FleetRunState.Failed) is [_, ..] failed
-                ? (PolicyStatus.Failed, $"The last backup failed on {MachineNames.Of(failed)}.")
-            : With(FleetRunState.Incomplete) is [_, ..] incomplete
-                ? (PolicyStatus.Incomplete, $"The last backup was incomplete on {MachineNames.Of(incomplete)}.")
+        if (With(FleetRunState.Failed) is [_, ..] failed)
+            return (PolicyStatus.Failed, $"The last backup failed on {MachineNames.Of(failed)}.");
+
+        var obstacles =
+            from machine in fleet.Expected
+            from job in machine.Jobs
+            where job.Policy == policy.Name
+            let obstacle = MachineErrors.ObstacleOf(machine, job)
+            where obstacle is not null
+            select $"Machine {machine.Name} cannot run job {obstacle}";
+        if (obstacles.FirstOrDefault() is { } first)
+            return (PolicyStatus.Blocked, first);
+        return With(FleetRunState.Incomplete) is [_, ..] incomplete
+            ? (PolicyStatus.Incomplete, $"The last backup was incomplete on {MachineNames.Of(incomplete)}.")
             : null;
 
         List<FleetMachine> With(FleetRunState state) =>

@@ -87,12 +87,12 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
             Subject = ServerSubject,
             Sentence = $"The fleet server {problem}.",
             Because = cause,
-            Hint = "Check its role with 'holdfast status'.",
+            Hint = "Check its role with 'holdfast cluster status'.",
         };
 
     private AlertSignal? Silent(FleetMachine machine) =>
         machine.State != FleetMachineState.Silent
-            ? null
+            ? StillSilent(machine)
             : Signal(
                 machine,
                 machine.Jobs,
@@ -104,8 +104,22 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 "Check that it is on and reaches the fleet server. If it is retired, revoke it."
             );
 
+    // A server that has just started calls no machine silent, which must not close their alerts.
+    private AlertSignal? StillSilent(FleetMachine machine) =>
+        (now - machine.LastContact)?.TotalSeconds > (machine.Settings.SilentAfterSeconds ?? TimeSpan.SecondsPerDay)
+            ? FindOpen(AlertTrigger.FleetMachineSilent, Prefix + machine.Name)
+            : null;
+
+    // A new machine has one RPO for its first backup. Until then it is a coverage gap.
+    private bool IsNew(FleetMachine machine, FleetJobStatus job) =>
+        job.LastBackup is null
+        && (
+            machine.Enrolled is null
+            || now - machine.Enrolled < policies.FirstOrDefault(policy => policy.Name == job.Policy)?.Rpo
+        );
+
     private AlertSignal? RpoMissed(FleetMachine machine) =>
-        machine.Jobs.Where(job => job.RpoMet == false).ToList() is [var first, ..] missed
+        machine.Jobs.Where(job => job.RpoMet == false && !IsNew(machine, job)).ToList() is [var first, ..] missed
             ? Signal(
                 machine,
                 missed,
@@ -142,9 +156,8 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
     private static bool HasFailed(FleetJobStatus job) =>
         job.LastRun?.State is FleetRunState.Failed or FleetRunState.Incomplete;
 
-    // The errors include those of runs, which have their own alert.
     private AlertSignal? VaultProblem(FleetMachine machine) =>
-        machine.Errors.Where(error => !machine.Jobs.Any(job => IsAboutRun(error, job))).ToList() is [_, ..] errors
+        MachineErrors.OfVault(machine) is [_, ..] errors
             ? Signal(
                 machine,
                 machine.Jobs,
@@ -154,9 +167,6 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 $"See 'holdfast fleet show {machine.Name}'."
             )
             : null;
-
-    private static bool IsAboutRun(string error, FleetJobStatus job) =>
-        error.Contains(job.Job, StringComparison.Ordinal);
 
     // The cause can quote the machine, so it stays out of the sentence, which becomes a mail's subject.
     private AlertSignal Signal(

@@ -205,7 +205,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         if (batch.Policies.FirstOrDefault(policy => policy.Consistency is not null) is { } consistent)
             Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
         if (batch.Policies.FirstOrDefault(policy => policy.Fleet is not null) is { } remote)
-            Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, FleetLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
+            Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, Contracts.Fleet.FleetServerLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

@@ -33,6 +33,12 @@ public sealed class DemoScenarioTests
 
     [ClusterFact]
     [Slow]
+    [Area(Area.Management)]
+    public Task Fleet_machines_back_up_through_a_power_cut_and_cannot_delete_or_read_each_other() =>
+        AssertLosesNothingAsync("fleet");
+
+    [ClusterFact]
+    [Slow]
     [Area(Area.Volumes)]
     public Task A_shared_volume_keeps_every_synced_write_through_a_move_and_a_power_cut() =>
         AssertLosesNothingAsync("shared-volume");

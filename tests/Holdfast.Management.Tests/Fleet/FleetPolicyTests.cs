@@ -115,8 +115,9 @@ public sealed class FleetPolicyTests
     [InlineData("schedule: every 6h\nitems: [{ directory: /a }]", "vaults")]
     [InlineData("schedule: { when: every 6h, full-every: 7d }", "does not apply to fleet items")]
     [InlineData("schedule: { when: every 6h, required: [a] }", "schedule.required")]
-    [InlineData("schedule: { when: every 6h, not-on: [calendar holidays] }", "has no calendars")]
+    [InlineData("schedule: { when: every 6h, pre-command: \"a\\nb\" }", "must be one line")]
     [InlineData("schedule: { when: every 6h, bandwidth: fast }", "schedule.bandwidth")]
+    [InlineData("schedule: every 6h\nretention: { keep: { last: 1 }, when: never }", "retention.when")]
     [InlineData("schedule: sometimes", "schedule.when")]
     public void A_key_that_cannot_apply_is_refused(string keys, string message) =>
         Assert.Contains(message, ProblemOf($"kind: Policy\nname: office\n{Home}{keys}"), StringComparison.Ordinal);
@@ -150,6 +151,7 @@ public sealed class FleetPolicyTests
             {
                 JobsError = "refused",
             },
+            View(Machine("a", Job) with { Errors = ["office-files: needs Holdfast."] }),
             FleetView.None,
             FleetView.Unknown("down"),
         ];
@@ -158,6 +160,7 @@ public sealed class FleetPolicyTests
             [
                 PolicyStatus.Active,
                 PolicyStatus.Failed,
+                PolicyStatus.Blocked,
                 PolicyStatus.Blocked,
                 PolicyStatus.Blocked,
                 PolicyStatus.Unreachable,

@@ -31,7 +31,10 @@ public sealed class FleetWatchTests
                 Machine("well", Job),
                 Silent("quiet"),
                 Machine("late", Job with { RpoMet = false }),
-                Failed,
+                Failed with
+                {
+                    Errors = ["office-files: x", "restore: y"],
+                },
                 Machine("partial", Job with { LastRun = Run(FleetRunState.Incomplete) }),
                 Machine("full", Job) with
                 {
@@ -63,6 +66,30 @@ public sealed class FleetWatchTests
         var open = Signals(View(Failed));
 
         Assert.Equal(open, Signals(View(Machine("a", Job with { LastRun = Run(FleetRunState.Running) })), open));
+        Assert.Empty(Signals(View(Machine("a", Job)), open));
+    }
+
+    [Fact]
+    public void A_new_machine_has_one_rpo_for_its_first_backup()
+    {
+        var policy = Read(Header + "fleet: [{ label: a, paths: [/a] }]\nrpo: 1d\nalert-channels: [desk]");
+        var fresh = Machine("fresh", Job with { LastBackup = null, RpoMet = false });
+        var pending = fresh with { Name = "pending", Enrolled = null, Errors = ["The enrollment token has expired."] };
+
+        var signals = new FleetSignals([policy], [], Now).Of(
+            View(fresh, pending, fresh with { Name = "old", Enrolled = Now.AddDays(-2) })
+        );
+
+        var signal = Assert.Single(signals, one => one.Trigger != AlertTrigger.CertificateExpiring);
+        Assert.Equal(("fleet:old", "desk"), (signal.Subject, signal.Channels.Single()));
+    }
+
+    [Fact]
+    public void Only_a_contact_closes_the_alert_of_a_silent_machine()
+    {
+        var open = Signals(View(Silent("a")));
+
+        Assert.Equal(open, Signals(View(Machine("a", Job) with { LastContact = Now.AddDays(-2) }), open));
         Assert.Empty(Signals(View(Machine("a", Job)), open));
     }
 

@@ -1,5 +1,5 @@
 import { Button, Group, Select, SimpleGrid, Stack, Text, TextInput } from '@mantine/core';
-import { useState } from 'react';
+import { useState, type ChangeEvent } from 'react';
 import { stringify } from 'yaml';
 import { useCan } from '../../api/features';
 import { touches } from '../../api/fleet';
@@ -15,16 +15,20 @@ const role = 'fleet';
 export function ServerSetup() {
   const cluster = useCluster().data;
   const members = cluster?.nodes.filter((node) => node.kind === 'member') ?? [];
-  const [choice, setChoice] = useState<{ node?: string; directory?: string; url?: string }>({});
+  const [choice, setChoice] = useState<{ node?: string; path?: string; address?: string; port?: string }>({});
   const node = members.find((member) => member.name === choice.node) ?? members[0];
-  const host = node?.address.includes(':') ? `[${node.address}]` : node?.address;
-  const { directory = '/srv/fleet', url = `https://${host}:7410` } = choice;
+  const { path = '/srv/fleet', address = node?.address ?? '', port = '7410' } = choice;
+  const field = (key: 'path' | 'address' | 'port', value: string) => ({
+    value,
+    spellCheck: false,
+    onChange: (event: ChangeEvent<HTMLInputElement>) => setChoice({ ...choice, [key]: event.currentTarget.value }),
+  });
   const apply = useChange('POST /apply', touches);
   // Applying would replace a role of the same name.
   const isTaken = cluster?.roles.some((other) => other.name === role);
   const canCreate = useCan()('POST /apply') && node !== undefined && !isTaken;
   const create = () => {
-    const server = { type: 'fleet-server', directory: directory.trim(), url: url.trim() };
+    const server = { type: 'fleet-server', path: path.trim(), address: address.trim(), port: port.trim() };
     const body = stringify({ roles: { [role]: { 'possible-owners': [node?.name], resources: { server } } } });
     apply.mutate({ body }, { onSuccess: (answer) => told(answer, 'The fleet server is starting.') });
   };
@@ -41,7 +45,7 @@ export function ServerSetup() {
         </Text>
         {canCreate && (
           <>
-            <SimpleGrid cols={{ base: 1, sm: 3 }}>
+            <SimpleGrid cols={{ base: 1, sm: 2 }}>
               <Select
                 label="Node"
                 data={members.map((member) => member.name)}
@@ -49,18 +53,9 @@ export function ServerSetup() {
                 allowDeselect={false}
                 onChange={(name) => setChoice({ ...choice, node: name ?? undefined })}
               />
-              <TextInput
-                label="Directory for the backups"
-                spellCheck={false}
-                value={directory}
-                onChange={(event) => setChoice({ ...choice, directory: event.currentTarget.value })}
-              />
-              <TextInput
-                label="URL for the machines"
-                spellCheck={false}
-                value={url}
-                onChange={(event) => setChoice({ ...choice, url: event.currentTarget.value })}
-              />
+              <TextInput label="Directory for the backups (must exist)" {...field('path', path)} />
+              <TextInput label="IP address of the node" {...field('address', address)} />
+              <TextInput label="Port" inputMode="numeric" {...field('port', port)} />
             </SimpleGrid>
             <ProblemNote error={apply.error} />
             <Group>
