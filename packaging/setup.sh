@@ -158,6 +158,16 @@ need_new_postgres() {
     fail "PostgreSQL 18 could not be installed into $folder."
 }
 
+# PowerShell and a restic newer than Debian's, from conda-forge, for the scripts of fleet machines.
+need_fleet_clients() {
+  local folder=/usr/local/lib/holdfast-tests/fleet
+  [[ ! -x $folder/bin/pwsh ]] || return 0
+  command -v micromamba >/dev/null || { say "micromamba is not installed; the tests of the fleet scripts are skipped."; return 0; }
+  say "Installing PowerShell and restic from conda-forge into $folder."
+  (umask 022 && micromamba create --yes --quiet --prefix "$folder" --channel conda-forge powershell 'restic>=0.17' >/dev/null) ||
+    fail "PowerShell and restic could not be installed into $folder."
+}
+
 # unpack_package PACKAGE FOLDER
 unpack_package() {
   local download=(apt-get download -qq -o APT::Sandbox::User=root "$1")
