@@ -18,4 +18,6 @@ namespace Holdfast.Contracts.Fleet;
 [JsonSerializable(typeof(FleetRestoreRequest))]
 [JsonSerializable(typeof(FleetRestoreCommands))]
 [JsonSerializable(typeof(FleetJobList))]
+[JsonSerializable(typeof(FleetClusterData))]
+[JsonSerializable(typeof(FleetLoginNames))]
 public sealed partial class FleetJson : JsonSerializerContext;

@@ -6,6 +6,8 @@ internal sealed class VaultQuota(long? limit, long used)
     private const int ReserveShare = 20;
     private long _used = used;
 
+    public long? Limit { get; set; } = limit;
+
     public long Used => Interlocked.Read(ref _used);
 
     /// <summary>Takes bytes for a file before they are written.</summary>
@@ -14,7 +16,7 @@ internal sealed class VaultQuota(long? limit, long used)
     public bool TryTake(long bytes, bool isHousekeeping)
     {
         var used = Interlocked.Add(ref _used, bytes);
-        if (limit is not { } most || used <= most + (isHousekeeping ? most / ReserveShare : 0)) return true;
+        if (Limit is not { } most || used <= most + (isHousekeeping ? most / ReserveShare : 0)) return true;
         Interlocked.Add(ref _used, -bytes);
         return false;
     }

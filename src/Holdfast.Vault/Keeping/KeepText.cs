@@ -1,11 +1,10 @@
 using System.Globalization;
-using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 
-namespace Holdfast.Workers.Jobs;
+namespace Holdfast.Vault.Keeping;
 
 /// <summary>Keep rules as a job writes them: <c>keep: { last: "3", daily: "7", within: 2m, tag: golden }</c>.</summary>
-internal static class KeepText
+public static class KeepText
 {
     /// <summary>Reads them. None at all is refused: a job that should forget and never does would be found out when the disk is full.</summary>
     /// <exception cref="HoldfastException"><c>prune.bad-keep</c>.</exception>

@@ -1,0 +1,35 @@
+using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Contracts.Fleet;
+
+/// <summary>What the fleet server and the agent of its node share besides <see cref="FleetApi"/>.</summary>
+public static class FleetServerLink
+{
+    public const string ResourceType = "fleet-server";
+    public const int SinceFormat = 3;
+    public const int DefaultPort = 7410;
+
+    /// <summary>The variable with the secret from which the server derives its keys and vault passwords.</summary>
+    public const string SecretVariable = "HOLDFAST_FLEET_SECRET";
+
+    /// <summary>On the server's socket. PUT takes a <see cref="FleetClusterData"/> and returns <see cref="FleetLoginNames"/>.</summary>
+    public const string ClusterDataPath = "/v1/cluster-data";
+
+    public static string SocketIn(string runDirectory) => Path.Join(runDirectory, "fleet", "api.sock");
+
+    /// <summary>Whether machines can be given this URL: HTTPS, a host and a port, and nothing else.</summary>
+    public static bool IsValidUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "https", UserInfo: "", PathAndQuery: "/", Fragment: "", Host: not ("0.0.0.0" or "[::]") };
+}
+
+/// <summary>What the fleet server needs from the cluster store. It keeps this only in memory.</summary>
+/// <param name="Logins">The server credentials and sealed passwords of off-site vaults, by location or reference.</param>
+public sealed record FleetClusterData(
+    IReadOnlyList<NamedCalendar> Calendars,
+    IReadOnlyDictionary<string, VaultLogin> Logins
+);
+
+/// <summary>The locations and password references of the off-site vaults that the fleet's jobs name.</summary>
+public sealed record FleetLoginNames(IReadOnlyList<string> Names);

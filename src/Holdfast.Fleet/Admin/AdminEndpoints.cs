@@ -1,0 +1,145 @@
+using Holdfast.Contracts;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Fleet.Browsing;
+using Holdfast.Fleet.Jobs;
+using Holdfast.Fleet.Machines;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
+using static Holdfast.Contracts.Http.NodeApi;
+
+namespace Holdfast.Fleet.Admin;
+
+/// <summary>Serves <see cref="FleetApi"/> on the Unix socket. The agent has authorized and audited each request.</summary>
+internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fleet, Func<string> url)
+{
+    private readonly StatusReport _status = new(fleet);
+    private readonly SnapshotBrowser _browser = new(fleet.Vaults);
+
+    public void Map()
+    {
+        Map(FleetApi.Get, _ => _status.Describe(url()));
+        Map(FleetApi.GetMachine, http => _status.Detail(MachineOf(http)));
+        Map(FleetApi.GetLog, http => new(MachineOf(http).ReadLog(Part(http, "run"))));
+        MapAsync(FleetApi.CreateEnrollment, async http =>
+            await fleet.Enrollment.CreateTokenAsync(await ReadAsync<FleetEnrollmentRequest>(http), url())
+        );
+        Map(FleetApi.PutMachine, (http, settings) => PutMachine(MachineOf(http), settings));
+        Map(FleetApi.Run, http => new(fleet.Runs.RequestRun(MachineOf(http))));
+        Map(FleetApi.Revoke, http =>
+        {
+            fleet.Enrollment.Revoke(MachineOf(http));
+            return new($"Machine {Part(http, "name")} is revoked. Its backups are kept.");
+        });
+        MapAsync(FleetApi.Delete, async http =>
+        {
+            await fleet.Enrollment.DeleteAsync(Part(http, "name"));
+            return new Done($"Machine {Part(http, "name")} and its vault were deleted. Off-site copies are kept.");
+        });
+        MapAsync(FleetApi.ListSnapshots, http => _browser.ListSnapshotsAsync(MachineOf(http), http.RequestAborted));
+        MapAsync(FleetApi.ListFiles, http =>
+            _browser.ListFilesAsync(MachineOf(http), Part(http, "id"), PathOf(http), http.RequestAborted)
+        );
+        MapRaw(FleetApi.Download, DownloadAsync);
+        Map(FleetApi.DescribeRestore, (http, request) => DescribeRestore(MachineOf(http), request));
+        Map(FleetApi.Restore, (http, request) =>
+            new(RunService.RequestRestore(MachineOf(http), Resolve(MachineOf(http), request)))
+        );
+        Map(FleetApi.ReplaceAuthority, _ => ReplaceAuthority());
+        Map(FleetApi.PutJobs, (_, list) =>
+        {
+            fleet.Jobs.Replace(list);
+            return new($"The fleet's jobs were replaced with revision {list.Revision}.");
+        });
+        app.MapMethods(FleetServerLink.ClusterDataPath, ["PUT"], http =>
+            AnswerAsync(http, FleetJson.Default.FleetLoginNames, async () =>
+                fleet.Jobs.Accept(await BodyAsync(http, FleetJson.Default.FleetClusterData))
+            )
+        );
+    }
+
+    private static string PathOf(HttpContext http) => http.Request.Query["path"].ToString();
+
+    private static async Task<T> ReadAsync<T>(HttpContext http)
+    {
+        // The management service that sends the jobs may be of a newer release.
+        if (typeof(T) != typeof(FleetJobList))
+            RequestValidator.ValidateFields(await RequestValidator.PeekJsonAsync(http), ContractJson.Of<T>());
+        return await BodyAsync(http, ContractJson.Of<T>());
+    }
+
+    private static Done PutMachine(Machine machine, FleetMachineSettings settings)
+    {
+        EnrollmentService.Validate(settings);
+        machine.Update(record => record with { Settings = settings });
+        machine.Vault.UploadError = null;
+        return new($"The settings of machine {machine.Name} were saved.");
+    }
+
+    private Machine MachineOf(HttpContext http) => fleet.Machines.Get(Part(http, "name"));
+
+    private Task DownloadAsync(HttpContext http)
+    {
+        // ZipArchive writes the end of each entry synchronously.
+        http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
+        return FileAsync(http, begin =>
+            _browser.DownloadAsync(MachineOf(http), Part(http, "id"), PathOf(http), begin, http.RequestAborted)
+        );
+    }
+
+    private FleetRestoreRequest Resolve(Machine machine, FleetRestoreRequest request)
+    {
+        if (string.IsNullOrWhiteSpace(request.Target))
+            throw FleetErrors.Invalid("target: give a directory on the machine.");
+        var resolved = request with { Snapshot = _browser.Resolve(machine, request.Snapshot ?? "") };
+        _ = RunService.LinesOf(resolved);
+        return resolved;
+    }
+
+    private FleetRestoreCommands DescribeRestore(Machine machine, FleetRestoreRequest request)
+    {
+        var claims = machine.Claims ?? throw FleetErrors.NotEnrolled(machine.Name);
+        return FleetScripts.Restore(machine.Name, claims.Client, claims.Os, Resolve(machine, request));
+    }
+
+    private Done ReplaceAuthority()
+    {
+        if (!fleet.Authority.TryBeginReplacement())
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.replacement-under-way",
+                "The fleet server's CA is already being replaced.",
+                "Wait until every machine has polled, or revoke those that will not."
+            );
+        }
+
+        return new("A new CA was created. The server switches to it when every machine has fetched it.");
+    }
+
+    private void Map<T>(Contract<T> contract, Func<HttpContext, T> handle) =>
+        MapAsync(contract, http => Task.FromResult(handle(http)));
+
+    private void Map<TRequest, T>(Contract<TRequest, T> contract, Func<HttpContext, TRequest, T> handle) =>
+        MapAsync(contract, async http => handle(http, await ReadAsync<TRequest>(http)));
+
+    private void MapAsync<T>(Contract contract, Func<HttpContext, Task<T>> handle) =>
+        MapRaw(contract, http => AnswerAsync(http, ContractJson.Of<T>(), () => handle(http)));
+
+    private void MapRaw(Contract contract, RequestDelegate handle) =>
+        app.MapMethods("/v1" + contract.Path, [contract.Method], async http =>
+        {
+            try
+            {
+                await handle(http);
+            }
+            catch (Exception error) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
+            {
+                var message = $"The fleet server failed: {error.Message}";
+                await ProblemAsync(http, new(ErrorKind.Unavailable, "fleet.failed", message, "Check its disk."));
+            }
+        });
+}

@@ -1,0 +1,109 @@
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Jobs;
+using Holdfast.Fleet.Machines;
+
+namespace Holdfast.Fleet.Admin;
+
+/// <summary>Describes the fleet from memory, without reading any machine's files.</summary>
+internal sealed class StatusReport(FleetServices fleet)
+{
+    private readonly DateTimeOffset _started = fleet.Options.Time.GetUtcNow();
+
+    public FleetStatus Describe(string url)
+    {
+        var authority = fleet.Authority.State;
+        return new(
+            new(
+                url,
+                fleet.Jobs.Revision,
+                new DriveInfo(fleet.Options.DataDirectory).AvailableFreeSpace,
+                authority.Expires,
+                authority.Record.Next is null ? null : [.. fleet.Enrollment.AwaitingAuthority().Order()]
+            ),
+            [.. fleet.Machines.All.Select(Describe).OrderBy(machine => machine.Name, StringComparer.Ordinal)]
+        );
+    }
+
+    public FleetMachineDetail Detail(Machine machine)
+    {
+        lock (machine.Sync)
+            return new(Describe(machine), [.. machine.ReadRuns().Prepend(Running(machine)).OfType<FleetRun>()]);
+    }
+
+    private static FleetRun? Running(Machine machine) =>
+        machine.Record.Run is { } run
+            ? new(
+                run.Id,
+                run.Job ?? RunService.RestoreJob,
+                FleetRunState.Running,
+                "",
+                run.Started,
+                BytesDone: machine.Progress.Done,
+                BytesTotal: machine.Progress.Total
+            )
+            : null;
+
+    private static string? Failure(FleetRun? run) =>
+        run?.State is FleetRunState.Failed or FleetRunState.Incomplete or FleetRunState.Interrupted
+            ? $"{run.Job}: {run.Reason}"
+            : null;
+
+    private FleetMachine Describe(Machine machine)
+    {
+        var (record, claims, now) = (machine.Record, machine.Claims, fleet.Options.Time.GetUtcNow());
+        var jobs = fleet.Jobs.For(machine);
+        List<string?> errors =
+        [
+            .. jobs.Select(job =>
+                fleet.Jobs.ObstacleOf(job, machine) is { } obstacle ? $"{job.Name}: {obstacle}"
+                : record.IsRevoked ? null
+                : Failure(RunService.ProgressOf(record, job.Name).LastRun)
+            ),
+            now - record.LastRestore?.Ended < TimeSpan.FromDays(1) ? Failure(record.LastRestore) : null,
+            record.Enrolled is null && record.Token?.Expires <= now ? "The enrollment token has expired." : null,
+            machine.Vault.UploadError,
+            record.Maintenance.Prune?.Error is { } prune ? $"Retention: {prune}" : null,
+            record.Maintenance.Check?.Error is { } check ? $"Check: {check}" : null,
+            record.Maintenance.Copy?.Error is { } copy ? $"Off-site copy: {copy}" : null,
+        ];
+        return new(
+            machine.Name,
+            StateOf(machine, now),
+            record.Settings,
+            claims?.Hostname,
+            claims?.Os,
+            claims?.Client,
+            claims?.Version,
+            record.Enrolled,
+            machine.LastContact,
+            machine.Vault.Bytes,
+            [.. jobs.Select(job => Describe(machine, job, now))],
+            [.. errors.OfType<string>()]
+        );
+    }
+
+    private FleetJobStatus Describe(Machine machine, ScheduledJob job, DateTimeOffset now)
+    {
+        var progress = RunService.ProgressOf(machine.Record, job.Name);
+        return new(
+            job.Name,
+            job.Job.Policy,
+            progress.LastBackup,
+            job.Job.RpoSeconds is { } rpo ? now - progress.LastBackup <= TimeSpan.FromSeconds(rpo) : null,
+            machine.Record.CredentialHash is null ? null : fleet.Runs.NextStart(machine, job, now),
+            machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun
+        );
+    }
+
+    private FleetMachineState StateOf(Machine machine, DateTimeOffset now)
+    {
+        var limit = TimeSpan.FromSeconds(machine.Record.Settings.SilentAfterSeconds ?? 86_400);
+
+        // No machine could make contact while the server was down.
+        var couldPoll = now - _started > 2 * fleet.Options.PollInterval;
+        return machine.Record.IsRevoked ? FleetMachineState.Revoked
+            : machine.Record.Enrolled is null ? FleetMachineState.Pending
+            : couldPoll && now - machine.LastContact > limit ? FleetMachineState.Silent
+            : FleetMachineState.Active;
+    }
+}

@@ -1,0 +1,62 @@
+using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Storage;
+
+namespace Holdfast.Fleet.Jobs;
+
+/// <summary>The jobs of all policies, and the calendars and logins that they refer to.</summary>
+internal sealed class JobCatalog
+{
+    private readonly Lock _lock = new();
+    private readonly string _path;
+    private ScheduledJob[] _jobs = [];
+
+    public JobCatalog(string dataDirectory)
+    {
+        _path = Path.Join(dataDirectory, "jobs.json");
+        if (RecordFile.Read(_path, FleetJson.Default.FleetJobList) is { } list)
+            (_jobs, Revision) = ([.. list.Jobs.Select(ScheduledJob.Read)], list.Revision);
+    }
+
+    public string? Revision { get; private set; }
+
+    public CalendarBook Calendars { get; private set; } = CalendarBook.Empty;
+
+    public IReadOnlyDictionary<string, VaultLogin> Logins { get; private set; } = new Dictionary<string, VaultLogin>();
+
+    public IReadOnlyList<ScheduledJob> For(Machine machine) => Array.FindAll(_jobs, job => job.AppliesTo(machine));
+
+    public void Replace(FleetJobList list)
+    {
+        if (list is not { Revision: not null, Jobs: not null })
+            throw FleetErrors.Invalid("The list needs revision and jobs.");
+        ScheduledJob[] jobs = [.. list.Jobs.Select(ScheduledJob.Read)];
+        if (jobs.CountBy(job => job.Name).FirstOrDefault(name => name.Value > 1).Key is { } repeated)
+            throw FleetErrors.Invalid($"There are several fleet jobs named {repeated}.");
+        lock (_lock)
+        {
+            RecordFile.Write(_path, list, FleetJson.Default.FleetJobList);
+            (_jobs, Revision) = (jobs, list.Revision);
+        }
+    }
+
+    public FleetLoginNames Accept(FleetClusterData data)
+    {
+        Calendars = new(data.Calendars.ToDictionary(calendar => calendar.Name));
+        Logins = data.Logins;
+        var copies = _jobs.SelectMany(job => job.Job.Copies ?? []);
+        return new([.. copies.SelectMany(copy => new[] { copy.Location, copy.PasswordFile }).Distinct()]);
+    }
+
+    /// <summary>Why a job is not given to a machine; null if it is.</summary>
+    public string? ObstacleOf(ScheduledJob job, Machine machine)
+    {
+        if (job.Job.Kind is not ("files" or "command") && machine.Claims?.Client == "restic")
+            return $"A backup of kind {job.Job.Kind} needs Holdfast on the machine.";
+        return job.Backup.Calendars.FirstOrDefault(name => Calendars.Find(name) is null) is { } missing
+            ? $"The fleet server does not have the calendar {missing}."
+            : null;
+    }
+}

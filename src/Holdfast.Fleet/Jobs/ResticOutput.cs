@@ -1,0 +1,115 @@
+using System.Text.Json;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Protocol;
+
+namespace Holdfast.Fleet.Jobs;
+
+internal sealed record RunOutcome(FleetRunState State, string Reason, string? Snapshot = null, long? Bytes = null);
+
+/// <summary>Interprets restic's exit codes and <c>--json</c> output, which are untrusted.</summary>
+internal static class ResticOutput
+{
+    private const int ShortIdLength = 8;
+
+    public static (long? Done, long? Total) ReadProgress(string output) =>
+        Last(output, "status") is { } status
+            ? (Number(status, "bytes_done") ?? Number(status, "bytes_restored"), Number(status, "total_bytes"))
+            : default;
+
+    /// <param name="arrived">The snapshots that arrived during the run and are in the vault.</param>
+    public static RunOutcome Judge(OpenRun run, long exitCode, string output, IEnumerable<string> arrived)
+    {
+        if (run.Job is null && exitCode is 0 or 3)
+        {
+            return exitCode == 0
+                ? new(FleetRunState.Completed, "The restore completed.")
+                : new(FleetRunState.Incomplete, Explain("Some files could not be restored.", output));
+        }
+
+        if (exitCode is not (0 or 3))
+        {
+            var state = exitCode is 130 or 143 ? FleetRunState.Interrupted : FleetRunState.Failed;
+            return new(state, Explain(Describe(exitCode), output));
+        }
+
+        var summary = Last(output, "summary");
+        var claimed = summary is { } line ? Text(line, "snapshot_id") : null;
+        if (claimed is not { Length: >= ShortIdLength })
+            return new(FleetRunState.Failed, Explain($"The backup exited with {exitCode} but named no snapshot.", output));
+        if (arrived.Where(id => id.StartsWith(claimed, StringComparison.Ordinal)).ToList() is not [var snapshot])
+            return new(FleetRunState.Failed, "The reported snapshot did not arrive in the vault during this run.");
+
+        var bytes = Number(summary!.Value, "total_bytes_processed");
+        return exitCode == 0
+            ? new(FleetRunState.Completed, "The backup completed.", snapshot, bytes)
+            : new(FleetRunState.Incomplete, Explain("Some files could not be read.", output), snapshot, bytes);
+    }
+
+    private static string Describe(long exitCode) =>
+        exitCode switch
+        {
+            10 => "The machine did not find its vault.",
+            11 => "The machine could not lock its vault.",
+            12 => "The machine has the wrong vault password.",
+            77 => "The machine's local configuration does not allow this job.",
+            130 or 143 => "The run was stopped.",
+            _ => $"The run failed with exit code {exitCode}.",
+        };
+
+    /// <summary>Adds the last error message of the output.</summary>
+    private static string Explain(string reason, string output)
+    {
+        var messages =
+            from line in Lines(output)
+            let message = Parse(line) is not { } json ? line
+            : json.TryGetProperty("error", out var error) ? Text(error, "message") ?? Text(json, "item")
+            : Text(json, "message")
+            where !string.IsNullOrWhiteSpace(message)
+            select message;
+        return UntrustedText.Line($"{reason} {messages.FirstOrDefault()}", FleetLimits.ReasonLength);
+    }
+
+    private static IEnumerable<string> Lines(string output) =>
+        Enumerable.Reverse(output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
+    private static JsonElement? Last(string output, string type) =>
+        Lines(output)
+            .Where(line => line.Contains(type, StringComparison.Ordinal))
+            .Select(Parse)
+            .FirstOrDefault(json => json is { } found && Text(found, "message_type") == type);
+
+    private static JsonElement? Parse(string line)
+    {
+        // restic 0.14 puts a terminal control sequence before its status lines.
+        var start = line.IndexOf("{\"", StringComparison.Ordinal);
+        try
+        {
+            return start >= 0 && line[^1] == '}' ? JsonElement.Parse(line.AsSpan(start)) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static string? Text(JsonElement json, string name)
+    {
+        try
+        {
+            return json.TryGetProperty(name, out var value) ? value.GetString() : null;
+        }
+        catch (InvalidOperationException)
+        {
+            return null; // Another type, or invalid UTF-16.
+        }
+    }
+
+    private static long? Number(JsonElement json, string name) =>
+        json.TryGetProperty(name, out var value)
+        && value.ValueKind == JsonValueKind.Number
+        && value.TryGetInt64(out var number)
+        && number >= 0
+            ? number
+            : null;
+}

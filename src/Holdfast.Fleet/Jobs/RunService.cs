@@ -1,0 +1,190 @@
+using System.Security.Cryptography;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Protocol;
+
+namespace Holdfast.Fleet.Jobs;
+
+/// <summary>Starts and ends the runs of machines.</summary>
+internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimeProvider time)
+{
+    /// <summary>The job name that runs of a restore show.</summary>
+    public const string RestoreJob = "restore";
+
+    public static JobProgress ProgressOf(MachineRecord record, string job) =>
+        record.Jobs.GetValueOrDefault(job) ?? new();
+
+    public DateTimeOffset? NextStart(Machine machine, ScheduledJob job, DateTimeOffset now) =>
+        job.Job.Suspended || catalog.ObstacleOf(job, machine) is not null
+            ? null
+            : RunPlanner.NextStart(SpecOf(machine, job), ProgressOf(machine.Record, job.Name), now, catalog.Calendars);
+
+    /// <summary>Handles a poll. It writes to disk only if a run starts or ends.</summary>
+    /// <returns>The lines of the job to run, or an empty string.</returns>
+    public string Poll(Machine machine)
+    {
+        lock (machine.Sync)
+        {
+            Interrupt(machine, "The machine polled again without reporting a result.");
+            if (machine.Vault.IsExclusive || machine.Record.Maintenance.IsPruning)
+                return "";
+
+            var now = time.GetUtcNow();
+            if (machine.Record.Restore is { } restore)
+            {
+                var restoring = new OpenRun(NewRunId(), null, now, IsManual: true);
+                machine.Update(record => record with { Run = restoring, Restore = null });
+                return $"run {restoring.Id}\n{LinesOf(restore)}";
+            }
+
+            var due = catalog.For(machine).Select(job => (Job: job, Start: NextStart(machine, job, now)));
+            if (due.Where(one => one.Start <= now).OrderBy(one => one.Start).FirstOrDefault().Job is not { } next)
+                return "";
+
+            var progress = ProgressOf(machine.Record, next.Name);
+            var run = new OpenRun(NewRunId(), next.Name, now, progress.IsRequested);
+            var started = RunPlanner.Start(SpecOf(machine, next), progress, now, catalog.Calendars);
+            machine.Update(record => record with { Run = run, Jobs = record.Jobs.SetItem(next.Name, started) });
+            return $"run {run.Id}\nhost {machine.Name}\n{next.Lines}";
+        }
+    }
+
+    /// <returns>Whether the run may continue.</returns>
+    public bool ReportProgress(Machine machine, string runId, string output)
+    {
+        var progress = ResticOutput.ReadProgress(output);
+        lock (machine.Sync)
+        {
+            if (machine.Record.Run is not { } run || run.Id != runId)
+                return false;
+            if (progress != default)
+                machine.Progress = progress;
+            var job = catalog.For(machine).FirstOrDefault(one => one.Name == run.Job);
+            return run.IsManual || job?.Backup.Hours?.IsOpen(time.GetUtcNow(), catalog.Calendars) != false;
+        }
+    }
+
+    public void ReportResult(Machine machine, string runId, long exitCode, string output)
+    {
+        lock (machine.Sync)
+        {
+            if (machine.Record.Run is not { } run || run.Id != runId)
+            {
+                // A repeated report changes nothing, and neither does one for a run that the server has ended.
+                if (machine.ReadRuns().Exists(ended => ended.Id == runId))
+                    return;
+                throw FleetErrors.RunNotFound(machine.Name);
+            }
+
+            var arrived = vaults.ReconcileArrivals(machine).Where(arrival => arrival.Run?.Id == runId);
+            var outcome = ResticOutput.Judge(run, exitCode, output, arrived.Select(arrival => arrival.Id));
+            if (outcome.Snapshot is { } id)
+            {
+                machine.UpdateArrivals(arrivals =>
+                    arrivals.ConvertAll(arrival => arrival.Id == id ? arrival with { State = outcome.State } : arrival)
+                );
+            }
+
+            End(machine, run, outcome, UntrustedText.Lines(output));
+        }
+    }
+
+    /// <summary>Ends the open run, if there is one.</summary>
+    public void Interrupt(Machine machine, string reason)
+    {
+        lock (machine.Sync)
+        {
+            if (machine.Record.Run is { } run)
+                End(machine, run, new(FleetRunState.Interrupted, reason), "");
+        }
+    }
+
+    public string RequestRun(Machine machine)
+    {
+        var jobs = catalog.For(machine).Where(job => !job.Job.Suspended && catalog.ObstacleOf(job, machine) is null);
+        var names = jobs.Select(job => job.Name).ToList();
+        machine.Update(record =>
+            record.CredentialHash is null ? throw FleetErrors.NotEnrolled(machine.Name)
+            : names.Count == 0
+                ? throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "fleet.no-job",
+                    $"Machine {machine.Name} has no job that can run.",
+                    "Add the machine to a policy, or see the machine's errors."
+                )
+            : record with
+            {
+                Jobs = record.Jobs.SetItems(
+                    names.ToDictionary(name => name, name => ProgressOf(record, name) with { IsRequested = true })
+                ),
+            }
+        );
+        return $"Machine {machine.Name} runs {string.Join(", ", names)} at its next poll.";
+    }
+
+    public static string RequestRestore(Machine machine, FleetRestoreRequest request)
+    {
+        machine.Update(record =>
+            record.CredentialHash is null ? throw FleetErrors.NotEnrolled(machine.Name)
+            : machine.Claims?.AllowsRestores != true
+                ? throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "fleet.restore-not-allowed",
+                    $"Machine {machine.Name} does not allow restores by the server.",
+                    "Run the restore command on the machine, or allow restores in its local configuration."
+                )
+            : record.Restore is not null
+                ? throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "fleet.restore-pending",
+                    $"Machine {machine.Name} has not started its previous restore yet.",
+                    "Wait for its next poll."
+                )
+            : record with { Restore = request }
+        );
+        return $"Machine {machine.Name} restores snapshot {request.Snapshot[..8]} at its next poll.";
+    }
+
+    /// <exception cref="HoldfastException">A value has a control character.</exception>
+    public static string LinesOf(FleetRestoreRequest restore) =>
+        new MessageWriter()
+            .Add("kind", "restore")
+            .Add("snapshot", restore.Snapshot)
+            .Add("target", restore.Target)
+            .AddAll("path", restore.Paths ?? [])
+            .ToString();
+
+    private static string NewRunId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    // The name spreads the jitter over the machines.
+    private static JobSpec SpecOf(Machine machine, ScheduledJob job) =>
+        job.Backup.Jitter == TimeSpan.Zero ? job.Backup : job.Backup with { Name = new(machine.Name) };
+
+    private void End(Machine machine, OpenRun open, RunOutcome outcome, string output)
+    {
+        var run = new FleetRun(
+            open.Id,
+            open.Job ?? RestoreJob,
+            outcome.State,
+            outcome.Reason,
+            open.Started,
+            time.GetUtcNow(),
+            outcome.Snapshot,
+            outcome.Bytes ?? machine.Progress.Done,
+            outcome.Bytes ?? machine.Progress.Total
+        );
+        machine.AddRun(run, output);
+        machine.Update(record =>
+            record with
+            {
+                Run = null,
+                LastRestore = open.Job is null ? run : record.LastRestore,
+                Jobs = open.Job is { } job
+                    ? record.Jobs.SetItem(job, RunPlanner.End(ProgressOf(record, job), run))
+                    : record.Jobs,
+            }
+        );
+        machine.Progress = default;
+    }
+}

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.Fleet;
+
+namespace Holdfast.Fleet.Machines;
+
+/// <summary>What is stored of a machine, in <c>machine.json</c>.</summary>
+/// <param name="Id">Random. The vault's password is derived from it.</param>
+/// <param name="Locks">The locks that the machine uploaded, with their arrival times.</param>
+/// <param name="CredentialHash">Null before the enrollment and after a revocation.</param>
+/// <param name="TrustedAuthorities">The hash of the list of CAs that the machine has fetched in a replacement.</param>
+internal sealed record MachineRecord(
+    string Id,
+    FleetMachineSettings Settings,
+    ImmutableDictionary<string, JobProgress> Jobs,
+    ImmutableDictionary<string, DateTimeOffset> Locks,
+    MaintenanceRecord Maintenance,
+    EnrollmentToken? Token = null,
+    string? CredentialHash = null,
+    bool IsRevoked = false,
+    DateTimeOffset? Enrolled = null,
+    MachineClaims? Claims = null,
+    OpenRun? Run = null,
+    FleetRestoreRequest? Restore = null,
+    FleetRun? LastRestore = null,
+    DateTimeOffset? LastArrival = null,
+    string? TrustedAuthorities = null
+);
+
+internal sealed record EnrollmentToken(string SecretHash, DateTimeOffset Expires, string Client, bool IsUsed = false);
+
+/// <summary>What a machine says about itself.</summary>
+internal sealed record MachineClaims(string Hostname, string Os, string Client, string Version, bool AllowsRestores);
+
+/// <summary>What changes with each poll. It is saved for all machines together, every few minutes.</summary>
+internal sealed record MachineContact(DateTimeOffset? Time, MachineClaims? Claims, long VaultBytes);
+
+/// <param name="Job">Null for a restore.</param>
+/// <param name="IsManual">Whether an administrator requested it, so that the job's window does not apply.</param>
+internal sealed record OpenRun(string Id, string? Job, DateTimeOffset Started, bool IsManual);
+
+/// <param name="Handled">The time up to which scheduled runs have been started.</param>
+/// <param name="Failures">How many runs in a row have failed or were interrupted.</param>
+internal sealed record JobProgress(
+    DateTimeOffset? Handled = null,
+    bool IsRequested = false,
+    int Failures = 0,
+    FleetRun? LastRun = null,
+    DateTimeOffset? LastBackup = null
+);
+
+/// <param name="IsPruning">Set during a prune, so that the lock of a server that crashed is removed.</param>
+/// <param name="Copied">The last arrival that the off-site vaults have.</param>
+/// <param name="CopiedRevision">The revision of the jobs at that copy.</param>
+internal sealed record MaintenanceRecord(
+    bool IsPruning = false,
+    TaskResult? Prune = null,
+    TaskResult? Check = null,
+    TaskResult? Copy = null,
+    DateTimeOffset? Copied = null,
+    string? CopiedRevision = null
+);
+
+internal sealed record TaskResult(DateTimeOffset Time, string? Error);
+
+/// <summary>The server's own knowledge of a snapshot, in <c>arrivals.json</c>.</summary>
+/// <param name="Run">The run that was open when it arrived.</param>
+/// <param name="State">The outcome of that run, if it reported this snapshot.</param>
+internal sealed record Arrival(string Id, DateTimeOffset Time, OpenRun? Run = null, FleetRunState? State = null);

@@ -1,0 +1,18 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Trust;
+
+namespace Holdfast.Fleet.Storage;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true
+)]
+[JsonSerializable(typeof(ServerRecord))]
+[JsonSerializable(typeof(MachineRecord))]
+[JsonSerializable(typeof(ImmutableList<Arrival>))]
+[JsonSerializable(typeof(ImmutableList<FleetRun>))]
+[JsonSerializable(typeof(Dictionary<string, MachineContact>))]
+internal sealed partial class StoredJson : JsonSerializerContext;
