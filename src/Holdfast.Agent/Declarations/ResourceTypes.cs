@@ -31,7 +31,7 @@ public static class ResourceTypes
     public static IReadOnlyList<IResourceType> All { get; } = 
     [
         new ProcessResourceType(), new ScriptResourceType(), new AddressResourceType(), new DiskResourceType(), new OcfResourceType(), new FilesResourceType(), new ServiceResourceType(), new NetworkNameType(), new FileShareType(), new JobResourceType(), new VaultServerType(), new ManagementType(),
-        new PostgresResourceType(), new SharedVolumeType(), VirtualMachineType.Instance, .. RecoveryResourceType.All,
+        new PostgresResourceType(), new SharedVolumeType(), new FleetServerType(), VirtualMachineType.Instance, .. RecoveryResourceType.All,
     ];
 
     /// <summary>Finds a type by its name in declarations.</summary>

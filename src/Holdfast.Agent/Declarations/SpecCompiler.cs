@@ -16,7 +16,7 @@ public static class SpecCompiler
     public static RoleSpec Complete(RoleSpec role) => VolumeSettings.Complete(WithFencing(role) with
     {
         Replication = PostgresSettings.Find(role)?.Replication,
-        Resources = [.. role.Resources.Select(resource => VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource))))],
+        Resources = [.. role.Resources.Select(resource => FleetServerType.Complete(role, VaultServerType.Complete(role, FileShareType.Complete(role, Normalize(resource)))))],
     });
 
     /// <summary>Derives from its resources how a lost owner of a role is fenced.</summary>

@@ -26,6 +26,7 @@ public static class SpecRelations
             problems.AddRange(DatabaseRelations.Validate(role, all, isComplete));
             problems.AddRange(VolumeRelations.Validate(role, byName, isComplete));
             problems.AddRange(DeviceRelations.Validate(role, all));
+            problems.AddRange(Resources.Vaults.FleetServerType.ValidateOnlyOne(role, all));
             if (Circle(role, byName) is { } circle)
             {
                 problems.Add(new($"roles.{role.Name}.affinity", $"the affinity rules form a cycle: {string.Join(" → ", circle)}; remove one of them."));

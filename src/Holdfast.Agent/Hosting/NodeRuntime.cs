@@ -9,6 +9,7 @@ using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Fencing;
+using Holdfast.Agent.Fleet;
 using Holdfast.Agent.Health;
 using Holdfast.Agent.History;
 using Holdfast.Agent.Leases;
@@ -77,7 +78,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new DeploymentFeature(node, operations, membership, doctor),
             new InstantRecoveryFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),
             new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
-            new VmBackupFeature(node, _roles, peers), new VmFeature(node, _roles, peers),
+            new VmBackupFeature(node, _roles, peers), new VmFeature(node, _roles, peers), new FleetFeature(node, vaults),
             new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
         ];
         _routes = new(MapEndpoints);

@@ -31,6 +31,8 @@ internal sealed class SecretFeature(NodeContext node, SealedSecrets store) : IAg
     /// <inheritdoc cref="Resources.OpenSecret"/>
     public async Task<string?> OpenAsync(string name, CancellationToken cancellationToken)
     {
+        if (name == Resources.Vaults.FleetServerType.SecretName)
+            return await store.GetOrCreateAsync(name, cancellationToken);
         var key = RegistryKeys.EnvironmentSecretPrefix + name;
         try
         {

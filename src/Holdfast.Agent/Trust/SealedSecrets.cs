@@ -46,6 +46,31 @@ internal sealed class SealedSecrets(
         );
     }
 
+    /// <summary>Returns a random secret that is generated once and never replaced.</summary>
+    /// <exception cref="HoldfastException">Codes <c>store.conflict</c>, <c>secret.sealed</c>.</exception>
+    public async Task<string> GetOrCreateAsync(string name, CancellationToken cancellationToken)
+    {
+        var path = RegistryKeys.Secrets + name;
+        for (var attempt = 1; attempt <= Attempts; attempt++)
+        {
+            if (await FindAsync(name, cancellationToken) is { } secret)
+                return secret;
+            var (key, revision) = await currentKey(cancellationToken);
+            var value = Encoding.UTF8.GetBytes(RandomNumberGenerator.GetHexString(64, lowercase: true));
+
+            // The outcome does not matter: only what the next read finds in the store is used.
+            await registry.Store.CommitAsync(
+                new(
+                    [new(path, 0), new(RegistryKeys.ClusterKey, revision)],
+                    [new(path, NodeKeys.SealedRecord(key, value, name))]
+                ),
+                cancellationToken
+            );
+        }
+
+        throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Secret {name} was not saved.", "Try again.");
+    }
+
     /// <summary>Decrypts a secret; null if there is none.</summary>
     /// <exception cref="HoldfastException">Code <c>secret.sealed</c>.</exception>
     public async Task<string?> FindAsync(string name, CancellationToken cancellationToken)

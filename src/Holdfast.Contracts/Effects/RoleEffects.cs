@@ -46,6 +46,7 @@ public static class RoleEffects
             "files" => new(Executes, "create files, which root may execute"),
             "ip-address" or "network-name" or "disk" or "shared-volume" or "management" => new(Configures, "configure"),
             "file-share" or "vault-server" or "snapshot-mount" or "iscsi-target" => new(Reveals, "serve data"),
+            "fleet-server" => new(Reveals, "serve the backups of fleet machines"),
             "snapshot-vm" => new(Reveals | Executes, "boot a snapshot"),
             "instant-restore" => new(Overwrites | Reveals, "restore a snapshot instantly", SnapshotRestore),
             "postgresql" => new(Executes | Overwrites, "restore a database", SnapshotRestore),

@@ -18,6 +18,20 @@ public static class FleetServerLink
 
     public static string SocketIn(string runDirectory) => Path.Join(runDirectory, "fleet", "api.sock");
 
+    /// <summary>What is wrong with a key of the resource, or the option of the same name; null if nothing is.</summary>
+    public static string? ProblemOf(string key, string text) =>
+        key switch
+        {
+            "url" when !IsValidUrl(text) => $"'{text}' is not a URL such as https://backup.example.com:7410.",
+            "quota" when !ByteSize.TryParse(text, out var bytes) || bytes is < 1 << 20 or > 1L << 60 =>
+                $"'{text}' is not a size of at least 1M, such as 500G.",
+            "poll-interval" when !Durations.TryParse(text, out var span) || span.TotalSeconds is < 1 or > 3600 =>
+                $"'{text}' is not a duration from 1s to 1h.",
+            "minimum-retention" when !Durations.TryParse(text, out var span) || span.TotalHours < 1 =>
+                $"'{text}' is not a duration of at least 1h, such as 7d.",
+            _ => null,
+        };
+
     /// <summary>Whether machines can be given this URL: HTTPS, a host and a port, and nothing else.</summary>
     public static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)

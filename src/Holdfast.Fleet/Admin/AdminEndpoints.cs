@@ -44,9 +44,9 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
             _browser.ListFilesAsync(MachineOf(http), Part(http, "id"), PathOf(http), http.RequestAborted)
         );
         MapRaw(FleetApi.Download, DownloadAsync);
-        Map(FleetApi.DescribeRestore, (http, request) => DescribeRestore(MachineOf(http), request));
+        Map(FleetApi.DescribeRestore, (http, request) => PlanRestore(MachineOf(http), request).Commands);
         Map(FleetApi.Restore, (http, request) =>
-            new(RunService.RequestRestore(MachineOf(http), Resolve(MachineOf(http), request)))
+            new(RunService.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
         );
         Map(FleetApi.ReplaceAuthority, _ => ReplaceAuthority());
         Map(FleetApi.PutJobs, (_, list) =>
@@ -90,19 +90,16 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         );
     }
 
-    private FleetRestoreRequest Resolve(Machine machine, FleetRestoreRequest request)
-    {
-        if (string.IsNullOrWhiteSpace(request.Target))
-            throw FleetErrors.Invalid("target: give a directory on the machine.");
-        var resolved = request with { Snapshot = _browser.Resolve(machine, request.Snapshot ?? "") };
-        _ = RunService.LinesOf(resolved);
-        return resolved;
-    }
-
-    private FleetRestoreCommands DescribeRestore(Machine machine, FleetRestoreRequest request)
+    /// <summary>Validates a restore, and resolves its snapshot.</summary>
+    private (FleetRestoreRequest Request, FleetRestoreCommands Commands) PlanRestore(
+        Machine machine,
+        FleetRestoreRequest request
+    )
     {
         var claims = machine.Claims ?? throw FleetErrors.NotEnrolled(machine.Name);
-        return FleetScripts.Restore(machine.Name, claims.Client, claims.Os, Resolve(machine, request));
+        var resolved = request with { Snapshot = _browser.Resolve(machine, request.Snapshot ?? "") };
+        _ = RunService.LinesOf(resolved);
+        return (resolved, FleetScripts.Restore(machine.Name, claims.Client, claims.Os, resolved));
     }
 
     private Done ReplaceAuthority()
@@ -127,7 +124,7 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         MapAsync(contract, async http => handle(http, await ReadAsync<TRequest>(http)));
 
     private void MapAsync<T>(Contract contract, Func<HttpContext, Task<T>> handle) =>
-        MapRaw(contract, http => AnswerAsync(http, ContractJson.Of<T>(), () => handle(http)));
+        MapRaw(contract, async http => await AnswerAsync(http, ContractJson.Of<T>(), async () => await handle(http)));
 
     private void MapRaw(Contract contract, RequestDelegate handle) =>
         app.MapMethods("/v1" + contract.Path, [contract.Method], async http =>

@@ -32,6 +32,9 @@ internal sealed class Machine
     /// <summary>Gets or sets the progress of the open run.</summary>
     public (long? Done, long? Total) Progress { get; set; }
 
+    /// <summary>Gets or sets how often it has polled in a CA replacement since it last fetched the CAs.</summary>
+    public int PollsWithoutFetch { get; set; }
+
     public RateLimit Messages { get; } = new(FleetLimits.MessageBurst, FleetLimits.MessageInterval);
 
     public RateLimit SnapshotUploads { get; } = new(FleetLimits.SnapshotBurst, FleetLimits.SnapshotInterval);

@@ -15,6 +15,9 @@ namespace Holdfast.Fleet.Protocol;
 /// <summary>The machine protocol of <c>docs/design/fleet.md</c>.</summary>
 internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
 {
+    // A machine that lacks a CA fetches the list after each poll. One that has stopped fetching has the new CA.
+    private const int PollsToConfirm = 3;
+
     private readonly VaultGateway _gateway = new(fleet.Options, fleet.Vaults);
     private readonly RateLimit _failureLog = new(20, TimeSpan.FromSeconds(10));
 
@@ -108,6 +111,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await ServeVaultAsync(http, name, path[$"/vaults/{name}".Length..]);
                 break;
             case ("GET", ["", "v1", "ca"]):
+                Identify(http)?.PollsWithoutFetch = 0;
                 await WriteAsync(http, fleet.Authority.State.Pem);
                 break;
             case ("POST", ["", "v1", "enroll"]):
@@ -158,7 +162,9 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         await _gateway.ServeAsync(http, machine, path);
     }
 
-    private Machine Authenticate(HttpContext http)
+    private Machine Authenticate(HttpContext http) => Identify(http) ?? throw FleetErrors.Unauthenticated();
+
+    private Machine? Identify(HttpContext http)
     {
         Span<byte> bytes = stackalloc byte[192];
         if (
@@ -169,7 +175,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             || fleet.Machines.Find(name) is not { } machine
             || machine.Record.CredentialHash != FleetSecret.Hash(credential)
         )
-            throw FleetErrors.Unauthenticated();
+            return null;
         machine.LastContact = Now;
         return machine;
     }
@@ -190,11 +196,10 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         machine.Claims = ClaimsOf(keys);
         var authority = fleet.Authority.State;
         var hash = authority.PemSha256;
-        if (authority.Record.Next is not null && machine.Record.TrustedAuthorities != hash)
-        {
-            if (keys["ca-sha256"].Contains(hash))
-                machine.Update(record => record with { TrustedAuthorities = hash });
-        }
+        if (authority.Record.Next is null || machine.Record.TrustedAuthorities == hash)
+            machine.PollsWithoutFetch = 0;
+        else if (++machine.PollsWithoutFetch >= PollsToConfirm)
+            machine.Update(record => record with { TrustedAuthorities = hash });
 
         var seconds = (long)fleet.Options.PollInterval.TotalSeconds;
         return new MessageWriter().Add("poll-seconds", seconds).Add("ca-sha256", hash) + fleet.Runs.Poll(machine);

@@ -14,6 +14,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.Vault.Keeping;
 using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Cli.Appliances;

@@ -48,6 +48,7 @@ internal static class FleetCommands
             MachineCommands.Restore(),
             MachineCommands.Env(),
             EnrollmentCommands.Leave(),
+            FleetServeCommand.Create(),
         };
 
     public static Argument<string> Name() => new("NAME") { Description = "The fleet machine." };

@@ -7,7 +7,8 @@ namespace Holdfast.Agent.Resources.Processes;
 /// <param name="context">The resource.</param>
 /// <param name="tag">What it is known by to the next agent.</param>
 /// <param name="command">The program and its arguments, told when it is started.</param>
-internal sealed class ProcessResource(ResourceContext context, string tag, Func<IEnumerable<string>> command) : IResource
+/// <param name="prepare">Runs before each start, and returns further variables as <c>NAME=value</c>.</param>
+internal sealed class ProcessResource(ResourceContext context, string tag, Func<IEnumerable<string>> command, Func<CancellationToken, Task<string[]>>? prepare = null) : IResource
 {
     public TimeSpan? CheckInterval => null;
 
@@ -27,7 +28,7 @@ internal sealed class ProcessResource(ResourceContext context, string tag, Func<
             Unit = context.Unit,
             Warrant = context.Warrant,
             Command = [.. command()],
-            Environment = runAs.Environment,
+            Environment = prepare is null ? runAs.Environment : [.. runAs.Environment, .. await prepare(cancellationToken)],
             User = runAs.User,
             Directory = runAs.Directory,
             LogFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name),
