@@ -11,6 +11,7 @@ import { RecoveryKeyPanel } from '../parts/keys/RecoveryKeyPanel';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
+import { Secrets } from '../parts/Secrets';
 import { told } from '../parts/told';
 
 /** What the management service is set to. */
@@ -23,6 +24,7 @@ export function Settings() {
       {can('GET /recovery-key') && <RecoveryKeyPanel />}
       {can('GET /console-certificate') && <ConsoleCertificatePanel />}
       {data ? <Form key={data.revision} start={data} /> : <ProblemNote error={error} />}
+      {can('GET /secrets') && <Secrets />}
       {can('POST /database/test') && <Panel title="History database"><DatabaseTest /></Panel>}
     </PageFrame>
   );
