@@ -8,6 +8,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -52,6 +53,11 @@ internal sealed partial class JobLoop
 
     private Task<ImmutableSortedDictionary<string, VaultLogin>> LoginsOfAsync(ResourceSpec resource) =>
         _desk.Logins is { } find && SecretsOf(resource) is { Count: > 0 } secrets ? find(secrets, _abandoned.Token) : Task.FromResult(ImmutableSortedDictionary<string, VaultLogin>.Empty);
+
+    /// <summary>A worker quotes its hooks, which must show no more than the masked declaration does.</summary>
+    private static Func<string, string> RedactorOf(ResourceSpec resource, RunAs runAs) => output => runAs.Redact(
+        ((string?[])[resource.Text("pre-command"), resource.Text("post-command")]).OfType<string>()
+            .Aggregate(output, (text, hook) => text.Contains(hook, StringComparison.Ordinal) ? text.Replace(hook, SecretText.MaskCommand(hook), StringComparison.Ordinal) : text));
 
     /// <summary>The variables that an adopted worker has. It is not left alone because a secret cannot be read.</summary>
     private async Task<RunAs> RunAsAgainAsync()

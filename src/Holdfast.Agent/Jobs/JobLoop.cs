@@ -213,7 +213,7 @@ internal sealed partial class JobLoop
         try
         {
             var runAs = await RunAs.OpenAsync(resource, _resource.Node, _resource.Secrets, _abandoned.Token);
-            worker.Redact = runAs.Redact;
+            worker.Redact = RedactorOf(resource, runAs);
             if (job.Kind == SyncJob.Kind.Name) runAs = runAs with { User = Environment.UserName }; // Every endpoint trusts it, so no lesser account may control it.
             var account = Account.Find(runAs.User) ?? throw ResourceFailure.Of("no-account", $"There is no account {runAs.User} on {_resource.Node}.");
             var assignment = await AssignmentOfAsync(resource, ledger, row, attempt, checkpoint, await LoginsOfAsync(resource)) with { Cache = ServersOf(resource).Count > 0 ? _desk.Files.Cache(account) : null };
@@ -279,7 +279,7 @@ internal sealed partial class JobLoop
         if (attempt is null || row!.NotBefore is not null || (!isOurs && !File.Exists(_desk.Files.Output(Job, attempt.Nonce)))) return;
         var assignment = isOurs ? await AssignmentAgainAsync(ledger!.Value, row, attempt) : null;
         var runAs = await RunAsAgainAsync();
-        _worker = new WorkerRun(_desk, Job, _owner, row.Id, attempt, _resource.Unit) { Redact = runAs.Redact };
+        _worker = new WorkerRun(_desk, Job, _owner, row.Id, attempt, _resource.Unit) { Redact = RedactorOf(Declared?.Resource ?? _resource.Resource, runAs) };
         _worker.Adopt(isOurs ? held!.ProcessId : 0, assignment, _abandoned.Token);
         int code;
         lock (_exits)

@@ -8,15 +8,15 @@ public static class RoleMask
 {
     public static RoleSpec Of(RoleSpec role) => role with { Resources = [.. role.Resources.Select(Of)] };
 
-    /// <summary>Masks a variable's value in a diff.</summary>
-    public static SpecChange Of(SpecChange change) =>
-        change.Path.Contains($".{EnvironmentValues.Key}.", StringComparison.Ordinal)
-            ? new(
-                change.Path,
-                change.Before is null ? null : SecretText.Masked,
-                change.After is null ? null : SecretText.Masked
-            )
-            : change;
+    public static SpecChange Of(SpecChange change)
+    {
+        return new(change.Path, Mask(change.Before), Mask(change.After));
+
+        string? Mask(string? value) =>
+            value is null ? null
+            : change.Path.Contains($".{EnvironmentValues.Key}.", StringComparison.Ordinal) ? SecretText.Masked
+            : SecretText.MaskCommand(value);
+    }
 
     private static ResourceSpec Of(ResourceSpec resource) =>
         resource with
@@ -40,7 +40,7 @@ public static class RoleMask
     private static PropertyValue Of(string property, PropertyValue value) =>
         value switch
         {
-            { Text: { } text } => PropertyValue.Of(SecretText.Mask(text)),
+            { Text: { } text } => PropertyValue.Of(SecretText.MaskCommand(text)),
             { Items: { } items } => PropertyValue.Of(SecretText.MaskArguments(items)),
             _ => PropertyValue.Of(
                 (value.Entries ?? ImmutableSortedDictionary<string, string>.Empty).Select(entry =>

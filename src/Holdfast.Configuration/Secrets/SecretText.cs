@@ -13,7 +13,7 @@ public static partial class SecretText
         $"contains {Masked}, which is shown instead of a secret below admin access. Enter the real value.";
 
     private const string Keyword =
-        "(?:passw|passphrase|secret|token|community|credential|signature|[-_]pwd|(?<![a-z])(?:pass|sig)(?![a-z])"
+        "(?:passw|passphrase|secret|token|community|credential|signature|requirepass|(?<![a-z])(?:pass|pwd|sig)(?![a-z])"
         + "|(?:api|access|auth|priv|private)[-_]?key)";
 
     private const string Value = """(?<value>'[^'\n]*'|"[^"\n]*"|[^\s"']+)""";
@@ -35,8 +35,13 @@ public static partial class SecretText
             text = Assignment().Replace(text, MaskValue);
         if (text.Contains("--", StringComparison.Ordinal))
             text = Option().Replace(text, MaskValue);
+        if (text.AsSpan().ContainsAny('"', '\''))
+            text = Quoted().Replace(text, MaskValue);
         return text.Contains(':', StringComparison.Ordinal) ? Header().Replace(text, MaskValue) : text;
     }
+
+    /// <summary>Masks a command line, in which a URL's path is often the credential of a webhook or heartbeat.</summary>
+    public static string MaskCommand(string command) => UrlPath().Replace(Mask(command), MaskValue);
 
     /// <summary>Masks a command, in which a secret can be the argument after an option, and can contain spaces.</summary>
     public static IEnumerable<string> MaskArguments(IReadOnlyList<string> arguments) =>
@@ -44,7 +49,7 @@ public static partial class SecretText
             (argument, index) =>
                 index > 0 && IsSecretArgument(arguments[index - 1], argument) ? Masked
                 : argument.Split('=', 2) is [var name, var value] && IsSecret(name, value) ? $"{name}={Masked}"
-                : Mask(argument)
+                : MaskCommand(argument)
         );
 
     /// <summary>Keeps only the server of a URL whose path is the credential, such as a webhook's.</summary>
@@ -57,13 +62,18 @@ public static partial class SecretText
     public static bool IsSecret(string name, string value) =>
         SecretName().IsMatch(name) && !NameOfReference().IsMatch(name) && !IsPlaceholder(value);
 
+    /// <summary>Whether a variable may be a secret. Hiding a plain word, number or path would garble error messages.</summary>
+    public static bool MayBeSecret(string name, string value) => IsSecret(name, value) || !PlainValue().IsMatch(value);
+
     /// <summary>Masks a program's output, and replaces the value of each of its variables with <c>${NAME}</c>.</summary>
     public static string Redact(string output, IEnumerable<KeyValuePair<string, string>> variables)
     {
-        // By line, because output is cut into lines.
+        // By line, because output is cut into lines. A program may also take the password out of a URL.
         var names = (
             from variable in variables
-            from line in variable.Value.Split('\n', StringSplitOptions.TrimEntries)
+            from line in variable
+                .Value.Split('\n', StringSplitOptions.TrimEntries)
+                .Concat(UrlCredentials().Matches(variable.Value).Select(match => match.Groups["value"].Value))
             where line.Length >= ShortestRedacted && output.Contains(line, StringComparison.Ordinal)
             select (Line: line, Name: variable.Key)
         )
@@ -98,8 +108,11 @@ public static partial class SecretText
     [GeneratedRegex($@"^[\w.-]*{Keyword}[\w.-]*\z", IgnoreCase)]
     private static partial Regex SecretName();
 
-    [GeneratedRegex(@"(?:file|files|path|script|command|stdin|encryption|days)\z", IgnoreCase)]
+    [GeneratedRegex(@"(?:file|files|path|script|command|stdin|encryption|days|ttl|tokens)\z|^--no-", IgnoreCase)]
     private static partial Regex NameOfReference();
+
+    [GeneratedRegex(@"^(?:[a-z_]+|[A-Z_]+|[0-9]{1,5}|/[\w./-]*)\z")]
+    private static partial Regex PlainValue();
 
     // Also what help texts show, and each with the punctuation of a sentence that quotes it.
     [GeneratedRegex(
@@ -107,9 +120,23 @@ public static partial class SecretText
     )]
     private static partial Regex Placeholder();
 
-    // A long user name without a password is a token.
-    [GeneratedRegex(@"://[^/\s:@]*:(?<value>[^\s/]+)@|https?://(?<value>[^/\s:@]{20,})@")]
+    // A number before a slash is a port. A user without a password is a token, except at a vault server. The last
+    // form is that of Go's MySQL driver.
+    [GeneratedRegex(
+        @"://[^/\s:@\[]*:(?:(?<value>[^\s/]+)|(?![0-9]*/)(?<value>[^\s@]+))@|(?<!rest:)https?://(?<value>[^/\s:@]+)@"
+            + @"|\w:(?<value>[^\s:]+)@(?:tcp|unix)\("
+    )]
     private static partial Regex UrlCredentials();
+
+    [GeneratedRegex("""(?<!rest:|s3:)https?://[^/\s"']+/(?<value>[^\s"']+)""")]
+    private static partial Regex UrlPath();
+
+    // A field of JSON, and SQL's PASSWORD clause.
+    [GeneratedRegex(
+        $$"""(?<name>{{Keyword}}[\w.-]{0,40})\\?": *\\?"(?<value>[^"\n]*[^"\n\\])|(?-i:PASSWORD) +'(?<value>[^'\n]+)'""",
+        IgnoreCase
+    )]
+    private static partial Regex Quoted();
 
     // As the audit log and approvals describe a change of the setting.
     [GeneratedRegex(@"(?<=heartbeatUrl (?:\S+ → )?)https?://\S*[^\s,:.]")]
@@ -118,7 +145,10 @@ public static partial class SecretText
     [GeneratedRegex($@"(?<name>{Keyword}[\w.-]{{0,40}})={Value}", IgnoreCase)]
     private static partial Regex Assignment();
 
-    [GeneratedRegex($@"(?<name>--[\w-]{{0,40}}?{Keyword}[\w-]{{0,40}}) +(?!-){Value}", IgnoreCase)]
+    [GeneratedRegex(
+        $@"(?<name>--[\w-]{{0,40}}?{Keyword}[\w-]{{0,40}}) +(?!-|(?:requires|needs|must|cannot|is|to|or|and) ){Value}",
+        IgnoreCase
+    )]
     private static partial Regex Option();
 
     [GeneratedRegex(

@@ -34,7 +34,10 @@ public static class DestructiveActs
     };
 
     /// <summary>Lets a policy keep less.</summary>
-    public static readonly DestructiveAct RetentionLower = new("retention.lower", "Reduce the retention of a policy");
+    public static readonly DestructiveAct RetentionLower = new(
+        "retention.lower",
+        "Set or reduce the retention of a policy"
+    );
 
     /// <summary>Forgets a vault.</summary>
     public static readonly DestructiveAct VaultDelete = new("vault.delete", "Unregister a vault") { Removes = true };

@@ -122,6 +122,7 @@ public sealed class MaskingStream(Stream inner) : Stream
             {
                 "url" or "heartbeatUrl" => SecretText.MaskPath((string)node!),
                 "name" or "path" => (string)node!, // Clients send file names back.
+                _ when field.EndsWith("command", StringComparison.Ordinal) => SecretText.MaskCommand((string)node!),
                 _ => SecretText.Mask((string)node!),
             },
             _ => node?.DeepClone(),

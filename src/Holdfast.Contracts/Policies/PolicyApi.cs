@@ -23,7 +23,7 @@ public static class PolicyApi
             Group,
             "PUT /policies/{name}",
             Executes | Deletes,
-            [RetentionLower, DeclarationChange],
+            [RetentionLower, DeclarationChange, SnapshotForget, VaultPrune],
             "Creates or replaces a policy and updates its jobs."
         );
 

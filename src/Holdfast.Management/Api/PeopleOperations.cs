@@ -24,12 +24,11 @@ internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, Local
         UserApi.List.HandledBy((_, _) =>
             Task.FromResult<IReadOnlyList<PersonInfo>>([.. desk.List().Select(person => new PersonInfo(person.Name, person.Level, person.OneTime, person.Disabled, desk.HasSecondFactor(person.Name)))])),
         UserApi.Put.HandledBy(async (http, by, put) =>
-            new PersonDone($"User {NodeApi.Part(http, "name")} saved.", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
+            new PersonDone($"User {NodeApi.Part(http, "name")} saved.{(put.Disabled == true ? RemainingTokens(http) : "")}", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
         UserApi.Delete.HandledBy(async (http, by) =>
         {
             await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            var tokens = desk.Tokens().Where(token => token.By == NodeApi.Part(http, "name")).Select(token => token.Name).ToList();
-            return $"User {NodeApi.Part(http, "name")} deleted and signed out.{(tokens.Count > 0 ? $" Their API tokens stay valid until you revoke them: {string.Join(", ", tokens)}." : "")}";
+            return $"User {NodeApi.Part(http, "name")} deleted and signed out.{RemainingTokens(http)}";
         }),
         SecondFactorApi.Enroll.HandledBy((http, nobody, asked) => signIn.EnrollAsync(asked, nobody.Address, http.RequestAborted)),
         SecondFactorApi.GetPolicy.HandledBy((_, _) => Task.FromResult(new SecondFactorPolicy(store.Current.SignIn.RequireSecondFactor))),
@@ -47,6 +46,10 @@ internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, Local
             return "Token revoked.";
         }),
     ];
+
+    private string RemainingTokens(HttpContext http) =>
+        desk.Tokens().Where(token => token.By == NodeApi.Part(http, "name")).Select(token => token.Name).ToList() is [_, ..] names
+            ? $" Their API tokens stay valid until you revoke them: {string.Join(", ", names)}." : "";
 
     private TokenInfo Describe(TokenRecord token) => new(token.Id, token.Name, token.Level, token.Expires, token.By, token.Areas, desk.LastUseOf(token));
 

@@ -55,9 +55,9 @@ internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDe
             parts.Add(new(Configures, what, DeclarationChange));
         }
 
-        parts.AddRange(PolicyDesk.PoliciesIn(yaml).Where(Lowers).Select(Lowering));
+        parts.AddRange(PolicyDesk.PoliciesIn(yaml).Select(OfRetention));
 
-        // A policy's own jobs are judged as the policy: its prune jobs select only the snapshots of its backup jobs.
+        // A policy's own jobs are judged as the policy.
         if (PolicyDocuments.Of(yaml).Others is { Length: > 0 } others)
         {
             parts.AddRange(
@@ -73,10 +73,9 @@ internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDe
     {
         var batch = new PolicyBatch([policy], [], "");
         batch.RequireUnchanged(policies.All);
-        return Lowers(policy) ? Lowering(policy) with { Acts = [RetentionLower, DeclarationChange] }
-            : batch.Changes(policies.All) is [{ Action: "update" }]
-                ? new(Configures, $"Change policy {policy.Name}", DeclarationChange)
-            : new(Configures, $"Save policy {policy.Name}");
+        return batch.Changes(policies.All) is [{ Action: "update" }]
+            ? Impact.Combine([OfRetention(policy), new(Configures, $"Change policy {policy.Name}", DeclarationChange)])
+            : OfRetention(policy);
     }
 
     public async Task<Impact> OfRunAsync(string job, CancellationToken cancellationToken)
@@ -92,10 +91,23 @@ internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDe
             ? new(Deletes, Describe(SyncDelete, [role]), SyncDelete, RoleDelete)
             : new(Deletes, Describe(RoleDelete, [role]), RoleDelete);
 
-    private static Impact Lowering(Policy policy) =>
-        new(Deletes, $"Reduce the retention of policy {policy.Name}", RetentionLower);
-
-    private bool Lowers(Policy policy) =>
-        policies.All.FirstOrDefault(known => known.Name == policy.Name) is { } present
-        && RetentionChange.Lowers(present.Retention, policy.Retention);
+    // A new policy prunes whatever a deleted one of the same name has left.
+    private Impact OfRetention(Policy policy) =>
+        policies.All.FirstOrDefault(known => known.Name == policy.Name) switch
+        {
+            null when !policy.Retention.Keep.IsEmpty => new(
+                Deletes,
+                $"Policy {policy.Name} will forget snapshots, keeping "
+                    + string.Join(", ", policy.Retention.Keep.Select(rule => $"{rule.Key} {rule.Value}")),
+                RetentionLower,
+                SnapshotForget,
+                VaultPrune
+            ),
+            { } present when RetentionChange.Lowers(present.Retention, policy.Retention) => new(
+                Deletes,
+                $"Reduce the retention of policy {policy.Name}",
+                RetentionLower
+            ),
+            _ => new(Configures, $"Save policy {policy.Name}"),
+        };
 }

@@ -143,6 +143,11 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
             "declaration.change",
             ActOf(await AskAsync(HttpMethod.Put, "policies/daily", Policy("0 3 29 2 *")))
         );
+        var pruning = $$"""
+            { kind: Policy, name: short, user: {{User}}, items: [{ directory: {{from}} }], vaults: [office],
+              schedule: every 1h, retention: { keep: { last: 1 } } }
+            """;
+        Assert.Equal("retention.lower", ActOf(await AskAsync(HttpMethod.Post, "apply", new StringContent(pruning))));
         var resource = new StringContent($"b: {{ type: process, command: [sleep, infinity], user: {User} }}");
         Assert.Equal("declaration.change", ActOf(await AskAsync(HttpMethod.Post, "roles/web/resources", resource)));
         var declared = await AskAsync(HttpMethod.Post, "apply", new StringContent(sync));

@@ -11,6 +11,13 @@ public sealed class MaskingTests
 {
     [Theory]
     [InlineData("rest:https://me:s3@cret@host:8000/v", "rest:https://me:#@host:8000/v")]
+    [InlineData("https://me:s3/cret@host/x", "https://me:#@host/x")]
+    [InlineData("me:s3cret@tcp(db:3306)/shop Server=x;Pwd=s3cret", "me:#@tcp(db:3306)/shop Server=x;Pwd=#")]
+    [InlineData(
+        """{"password":"s3 cret","user":"me"} --requirepass s3""",
+        """{"password":"#","user":"me"} --requirepass #"""
+    )]
+    [InlineData("ALTER USER a PASSWORD 's3 cret'", "ALTER USER a PASSWORD '#'")]
     [InlineData("redis://:s3cret@host", "redis://:#@host")]
     [InlineData("https://ghp_0123456789abcdefghij@host/x", "https://#@host/x")]
     [InlineData("--url=https://host/ping?token=s3cret", "--url=https://host/ping?token=#")]
@@ -35,7 +42,25 @@ public sealed class MaskingTests
     [InlineData("Enter it with 'holdfast vault set NAME vaultPassword=-', or join with --token TOKEN.")]
     [InlineData("fence_ipmilan password=*** token=sealed-0123abcd")]
     [InlineData("rest:https://me@host:8000/v, sftp:me@host:/v, bypass=yes, password_encryption=md5")]
+    [InlineData("psql --no-password shop --token-ttl 3600 --max-tokens=512: option --password requires an argument")]
+    [InlineData("https://host:8000/users/me@example.org http://[::1]:8000/a@b")]
     public void Text_without_a_secret_stays(string text) => Assert.Equal(text, SecretText.Mask(text));
+
+    [Fact]
+    public void A_command_shows_the_path_of_a_vault_but_of_no_other_URL() =>
+        Assert.Equal(
+            $"curl https://host/{SecretText.Masked} --vault rest:https://host/office",
+            SecretText.MaskCommand("curl https://host/T0/s3cret --vault rest:https://host/office")
+        );
+
+    [Theory]
+    [InlineData("PGUSER", "postgres", false)]
+    [InlineData("PGDATA", "/var/lib/postgresql/17", false)]
+    [InlineData("PORT", "5432", false)]
+    [InlineData("PGPASSWORD", "postgres", true)]
+    [InlineData("DSN", "hunter2", true)]
+    public void A_plain_value_is_a_secret_only_under_such_a_name(string name, string value, bool expected) =>
+        Assert.Equal(expected, SecretText.MayBeSecret(name, value));
 
     [Fact]
     public void Output_shows_a_variable_instead_of_its_value()
@@ -45,11 +70,12 @@ public sealed class MaskingTests
             ["PIN"] = "4711",
             ["KEY"] = "first (line)\nsecond line",
             ["MODE"] = "on",
+            ["URL"] = "postgres://me:s3cret@db",
         };
 
         Assert.Equal(
-            "${PIN} and 147110 on x${KEY}x",
-            SecretText.Redact("4711 and 147110 on xfirst (line)x", variables)
+            "${PIN} and 147110 on x${KEY}x ${URL}",
+            SecretText.Redact("4711 and 147110 on xfirst (line)x s3cret", variables)
         );
     }
 

@@ -205,7 +205,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
             user: {{User}}
             items: [{ tree: {{_files.Path}} }]
             vaults: [far]
-            schedule: { when: "0 2 29 2 *", pre-command: "PGPASSWORD={{Mark}} pg_dump" }
+            schedule: { when: "0 2 29 2 *", pre-command: "PGPASSWORD={{Mark}} pg_dump; curl http://127.0.0.1:9/{{Mark}}" }
             """
         );
         await dev.Admin.PostAsync("jobs/dump/run");

@@ -48,8 +48,10 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
             (await leaver.PostAsync("tokens", new { name = "left", level = "viewer" })).Field("token")
         );
 
+        var disabled = await dev.Admin.PutAsync("people/leaver", new { disabled = true });
         using var response = await dev.Admin.SendAsync(HttpMethod.Delete, "people/leaver");
 
+        Assert.EndsWith("revoke them: left.", disabled.Field("message"));
         Assert.Contains("stay valid until you revoke them: left.", await response.Content.ReadAsStringAsync());
         await script.GetAsync("session");
     }

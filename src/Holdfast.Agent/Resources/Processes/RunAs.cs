@@ -14,6 +14,9 @@ public sealed record RunAs(string User, string? Directory, string[] Environment)
     /// <summary>Gets the account used when none is named: nobody, or the only one there is when the node does not run as root (<c>holdfast dev</c>).</summary>
     public static string DefaultUser { get; } = System.Environment.IsPrivilegedProcess ? "nobody" : System.Environment.UserName;
 
+    /// <summary>Gets the variables whose values are sealed secrets.</summary>
+    private string[] Sealed { get; init; } = [];
+
     /// <summary>Reads it from a declaration, without the variables that refer to secrets.</summary>
     public static RunAs Of(ResourceSpec resource, NodeName node) => new(
         resource.Text("user") ?? DefaultUser,
@@ -23,11 +26,12 @@ public sealed record RunAs(string User, string? Directory, string[] Environment)
     /// <summary>Reads it with all variables, to start a program.</summary>
     /// <exception cref="HoldfastException">Code <c>resource.secret-unavailable</c>.</exception>
     internal static async Task<RunAs> OpenAsync(ResourceSpec resource, NodeName node, OpenSecret? secrets, CancellationToken cancellationToken) =>
-        Of(await SecretReferences.ResolveAsync(resource, secrets, cancellationToken), node);
+        Of(await SecretReferences.ResolveAsync(resource, secrets, cancellationToken), node) with { Sealed = [.. EnvironmentValues.ReferencesOf(resource).Select(reference => reference.Variable)] };
 
-    /// <summary>Removes the values of its variables from what its program printed, before that goes into a status, event or log.</summary>
+    /// <summary>Removes the secrets among its variables from what its program printed, before that goes into a status, event or log.</summary>
     internal string Redact(string output) => SecretText.Redact(
-        output, Environment.Select(variable => variable.Split('=', 2)).Where(pair => pair[0] != "HOLDFAST_NODE").Select(pair => KeyValuePair.Create(pair[0], pair[1])));
+        output, Environment.Select(variable => variable.Split('=', 2))
+            .Where(pair => Sealed.Contains(pair[0]) || (pair[0] != "HOLDFAST_NODE" && SecretText.MayBeSecret(pair[0], pair[1]))).Select(pair => KeyValuePair.Create(pair[0], pair[1])));
 
     internal static PropertyRule[] Rules { get; } =
     [
