@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Holdfast.Management.Tests.Fleet;
 using Holdfast.Management.Tests.Service;
@@ -51,6 +52,7 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await window.CheckLayoutAsync("fleet-overview");
         await BrowseAsWindowsAsync(window, fleet);
         await RetireAsync(window);
+        await SearchThousandAsync(window);
         Assert.Empty(window.Faults);
     }
 
@@ -171,6 +173,29 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
         await window.HeadingAsync("Fleet");
         await Expect(Link(window, "web1")).ToHaveCountAsync(0);
+    }
+
+    // Enrolling them would take minutes, so the browser repeats the server's remaining machine.
+    private async Task SearchThousandAsync(Window window)
+    {
+        var (page, status) = (window.Page, JsonNode.Parse((await _dev.Admin.GetAsync("fleet")).GetRawText())!);
+        var machines = status["machines"]!.AsArray();
+        while (machines.Count < 1000)
+        {
+            var copy = machines[0]!.DeepClone();
+            (copy["name"], copy["vaultBytes"]) = ($"m{machines.Count}", machines.Count);
+            machines.Add(copy);
+        }
+
+        await page.RouteAsync("**/api/v1/fleet", route =>
+            route.FulfillAsync(new() { ContentType = "application/json", Body = status.ToJsonString() })
+        );
+        await window.GoAsync("/fleet?sort=-size", "Fleet");
+        await Expect(page.GetByRole(AriaRole.Row).Nth(1)).ToContainTextAsync("m999");
+        await Expect(page.GetByRole(AriaRole.Row)).ToHaveCountAsync(1 + 100);
+        await page.GetByPlaceholder("Filter").FillAsync("m12");
+        await window.SeesAsync("11 of 1000");
+        await window.KeepAsync("fleet-thousand");
     }
 
     private static ILocator Link(Window window, string name) =>

@@ -133,7 +133,7 @@ internal static partial class FleetItemValidator
 
     private static void CheckPolicyKeys(Policy policy, Action<string, string> report)
     {
-        var (verification, hasClusterJobs) = (policy.Verification, PolicyCompiler.HasClusterJobs(policy));
+        var verification = policy.Verification;
         (string Field, bool IsRefused)[] keys =
         [
             ("consistency", policy.Consistency is not null),
@@ -143,9 +143,9 @@ internal static partial class FleetItemValidator
             ("verification.proofWhen", verification.ProofWhen is not null),
             ("verification.scratch", verification.Scratch is not null),
             ("verification.sample", verification.Sample is not null),
-            ("user", !hasClusterJobs && policy.User is not null),
-            ("schedule.preferred", !hasClusterJobs && policy.Schedule is { Preferred.IsEmpty: false }),
-            ("schedule.required", !hasClusterJobs && policy.Schedule is { Required.IsEmpty: false }),
+            ("user", policy.Things.IsEmpty && policy.User is not null),
+            ("schedule.preferred", policy.Things.IsEmpty && policy.Schedule is { Preferred.IsEmpty: false }),
+            ("schedule.required", policy.Things.IsEmpty && policy.Schedule is { Required.IsEmpty: false }),
         ];
         foreach (var (field, _) in keys.Where(key => key.IsRefused))
             report(field, NotForFleet);

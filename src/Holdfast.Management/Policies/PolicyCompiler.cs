@@ -24,7 +24,7 @@ public static class PolicyCompiler
         foreach (var stranger in policy.Vaults.Where(name => !string.IsNullOrWhiteSpace(name) && vaults.All(vault => vault.Name != name)))
             problems.Add(new("vaults", $"vault '{stranger}' is not registered: {(vaults.Count == 0 ? $"holdfast vault set {stranger} location=… passwordFile=…" : NearestName.Sentence("vault", stranger, vaults.Select(vault => vault.Name)))}"));
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []);
-        if (!HasClusterJobs(policy)) return new(policy.Name, [], [.. PolicyAdvice.Of(policy, [])], [], []);
+        if (policy.Things.IsEmpty) return new(policy.Name, [], [.. PolicyAdvice.Of(policy, [])], [], []);
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
         things = RoleBackups.Group(things, inventory, warnings);
@@ -53,13 +53,10 @@ public static class PolicyCompiler
         };
     }
 
-    /// <summary>Whether it needs jobs on the nodes. Fleet items alone need none, except to check the vaults of their copies.</summary>
-    public static bool HasClusterJobs(Policy policy) => !policy.Things.IsEmpty || policy is { Vaults.IsEmpty: false, Verification.CheckWhen: not null };
-
     /// <summary>Compiles a valid policy with stand-ins for its vaults and for the inventory, to find the mistakes that need no cluster.</summary>
     public static CompiledPolicy CompileSample(Policy policy, IDeclarationSchema schema)
     {
-        if (!HasClusterJobs(policy)) return new(policy.Name, [], [], [], []);
+        if (policy.Things.IsEmpty) return new(policy.Name, [], [], [], []);
         List<PolicyProblem> problems = [], warnings = [];
         ImmutableArray<ProtectedThing> things = [.. policy.Things.Select(StandIn).DistinctBy(thing => thing.Key)];
         CheckKeepOfDatabases(policy, things, problems);

@@ -75,6 +75,10 @@ public sealed class ReleasedSignInTests
             );
             Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "second-factor", new { required = true }));
             Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "sso/secret", client));
+            using var policy = new StringContent(
+                "{ kind: Policy, name: p, fleet: [{ label: a, paths: [/a] }], schedule: every 1h }"
+            );
+            Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Post, "apply", policy));
             Assert.Equal(
                 notYet,
                 await admin.RefusedAsync(

@@ -50,7 +50,7 @@ export function FirstRun() {
 
 function Steps() {
   const vaults = useList('/vaults');
-  const policy = useList('/policies').items[0];
+  const policy = useList('/policies').items.find((one) => one.things.length > 0);
   const snapshot = useList('/snapshots', { limit: 1 }, policy && pollMs).items.find(
     (row) => row.status !== 'forgotten',
   );

@@ -1,4 +1,4 @@
-import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, List, Modal, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { executed } from '../../api/acts';
 import { touches } from '../../api/fleet';
@@ -81,9 +81,13 @@ export function RestoreDialog({ machine, snapshot, item, isWindows, onClose }: P
             <Text size="sm" fw={600}>
               On a machine that replaces it
             </Text>
-            {commands.onReplacement.map((step, i) => (
-              <CommandText key={i} text={step} />
-            ))}
+            <List type="ordered" size="sm" spacing={4}>
+              {commands.onReplacement.map((step, i) => (
+                <List.Item key={i} style={{ overflowWrap: 'anywhere' }}>
+                  {step}
+                </List.Item>
+              ))}
+            </List>
           </>
         )}
       </Stack>
