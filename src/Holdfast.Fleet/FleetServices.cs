@@ -12,7 +12,7 @@ internal sealed class FleetServices : IDisposable
         (Options, Secret) = (options, secret);
         Authority = new(options, secret);
         Machines = new(options.DataDirectory);
-        Jobs = new(options.DataDirectory);
+        Jobs = new(options.DataDirectory, options.Time);
         Vaults = new(secret, options.Time);
         Runs = new(Jobs, Vaults, options.Time);
         Enrollment = new(Machines, Vaults, Authority, Runs, options.Time);

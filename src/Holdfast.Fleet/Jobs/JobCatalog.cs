@@ -11,16 +11,20 @@ internal sealed class JobCatalog
 {
     private readonly Lock _lock = new();
     private readonly string _path;
+    private readonly TimeProvider _time;
     private ScheduledJob[] _jobs = [];
 
-    public JobCatalog(string dataDirectory)
+    public JobCatalog(string dataDirectory, TimeProvider time)
     {
-        _path = Path.Join(dataDirectory, "jobs.json");
+        (_path, _time, Changed) = (Path.Join(dataDirectory, "jobs.json"), time, time.GetUtcNow());
         if (RecordFile.Read(_path, FleetJson.Default.FleetJobList) is { } list)
             (_jobs, Revision) = ([.. list.Jobs.Select(ScheduledJob.Read)], list.Revision);
     }
 
     public string? Revision { get; private set; }
+
+    /// <summary>Gets when the jobs were loaded or last got another revision.</summary>
+    public DateTimeOffset Changed { get; private set; }
 
     public CalendarBook Calendars { get; private set; } = CalendarBook.Empty;
 
@@ -38,6 +42,8 @@ internal sealed class JobCatalog
         lock (_lock)
         {
             RecordFile.Write(_path, list, FleetJson.Default.FleetJobList);
+            if (list.Revision != Revision)
+                Changed = _time.GetUtcNow();
             (_jobs, Revision) = (jobs, list.Revision);
         }
     }

@@ -35,6 +35,10 @@ internal sealed class Machine
     /// <summary>Gets or sets how often it has polled in a CA replacement since it last fetched the CAs.</summary>
     public int PollsWithoutFetch { get; set; }
 
+    public bool IsCheckRepeated { get; set; }
+
+    public DateTimeOffset? PruneWaitsSince { get; set; }
+
     public RateLimit Messages { get; } = new(FleetLimits.MessageBurst, FleetLimits.MessageInterval);
 
     public RateLimit SnapshotUploads { get; } = new(FleetLimits.SnapshotBurst, FleetLimits.SnapshotInterval);

@@ -1,35 +1,134 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Fleet.Jobs;
+using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Fleet.Maintenance;
 
-/// <summary>The server's background work.</summary>
+/// <summary>Schedules the server's background work. Each loop handles one machine at a time.</summary>
 internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ContactInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RunSilence = TimeSpan.FromDays(1);
+    private static readonly TimeSpan Retry = TimeSpan.FromDays(1);
+    private static readonly TimeSpan CopyRetry = TimeSpan.FromMinutes(15);
+
+    // The agent needs this long to supply the logins after a start or a change of the jobs.
+    private static readonly TimeSpan LoginDelay = TimeSpan.FromSeconds(25);
+
+    private DateTimeOffset Now => fleet.Options.Time.GetUtcNow();
+
+    // Without a snapshot there is nothing to do, and a prune would discard the progress of a long first backup.
+    private IEnumerable<Machine> WithBackups => fleet.Machines.All.Where(one => one.Record.LastArrival is not null);
 
     /// <param name="leftovers">The directories of creations and deletions that a crash interrupted.</param>
     public Task RunAsync(string[] leftovers, CancellationToken stop) =>
         Task.WhenAll(
-            Task.Run(() => Try("Cleanup", () => Array.ForEach(leftovers, path => Directory.Delete(path, true))), CancellationToken.None),
-            RepeatAsync(ContactInterval, () => Task.Run(SaveContacts, stop), stop),
-            RepeatAsync(Interval, () => Task.Run(Housekeep, stop), stop)
+            Task.Run(() => Array.ForEach(leftovers, Delete), CancellationToken.None),
+            RepeatAsync(ContactInterval, token => Task.Run(SaveContacts, token), stop),
+            RepeatAsync(Interval, token => Task.Run(Housekeep, token), stop),
+            RepeatAsync(Interval, PruneAsync, stop),
+            RepeatAsync(Interval, CheckAsync, stop),
+            RepeatAsync(Interval, CopyAsync, stop)
         );
 
     public void SaveContacts() => Try("Saving the contact times", fleet.Machines.SaveContacts);
 
     public void Housekeep()
     {
-        Try("Renewing the certificate", () => fleet.Authority.Advance(() => fleet.Enrollment.AwaitingAuthority().Any()));
-        var now = fleet.Options.Time.GetUtcNow();
+        Try("Renewing the certificate", () => fleet.Authority.Advance(fleet.Enrollment.AwaitingAuthority().Any));
         foreach (var machine in fleet.Machines.All)
         {
-            if (machine.Record.Run is not null && now - machine.LastContact > RunSilence)
+            if (machine.Record.Run is not null && Now - machine.LastContact > RunSilence)
                 Try("Ending a run", () => fleet.Runs.Interrupt(machine, "The machine made no contact for a day."));
         }
     }
+
+    public async Task PruneAsync(CancellationToken stop)
+    {
+        foreach (var machine in WithBackups)
+        {
+            var state = machine.Record.Maintenance;
+            if ((state.IsPruning ? Now : Due(machine, state.Prune, job => job.Prune)) is not { } due || due > Now)
+                continue;
+
+            // A machine that was overdue only because the server was down still gets time to finish its backup.
+            var since = machine.PruneWaitsSince ??= Now;
+            var result = await RunAsync(machine, "Prune", () => new VaultPruning(fleet, logger).TryRunAsync(machine, since, stop), stop);
+            if (result is null)
+                continue;
+            machine.PruneWaitsSince = null;
+            Save(machine, record => record with { Prune = result });
+        }
+    }
+
+    public async Task CheckAsync(CancellationToken stop)
+    {
+        foreach (var machine in WithBackups.Where(one => Due(one, one.Record.Maintenance.Check, job => job.Check) <= Now))
+        {
+            if (await RunAsync(machine, "Check", () => new VaultCheck(fleet).TryRunAsync(machine, stop), stop) is { } result)
+                Save(machine, record => record with { Check = result });
+        }
+    }
+
+    public async Task CopyAsync(CancellationToken stop)
+    {
+        foreach (var machine in WithBackups.Where(IsCopyDue))
+        {
+            if (await RunAsync(machine, "Copy", () => new OffsiteCopy(fleet).RunAsync(machine, stop), stop) is { } result)
+                Save(machine, record => record with { Copy = result });
+        }
+    }
+
+    private bool IsCopyDue(Machine machine)
+    {
+        var state = machine.Record.Maintenance;
+        if ((Now - fleet.Jobs.Changed).Duration() < LoginDelay)
+            return false;
+        if (state.Copy is { Error: not null } failed)
+            return (Now - failed.Time).Duration() >= CopyRetry;
+        return fleet.Jobs.For(machine).Any(job => job.Job.Copies?.Count > 0)
+            && (state.Copied != OffsiteCopy.LastChange(machine.Record) || state.CopiedRevision != fleet.Jobs.Revision);
+    }
+
+    private DateTimeOffset? Due(Machine machine, TaskResult? last, Func<ScheduledJob, JobSpec> scheduleOf)
+    {
+        var since = last?.Time ?? machine.Record.Enrolled ?? Now;
+        return fleet
+            .Jobs.For(machine)
+            .Select(scheduleOf)
+            .DefaultIfEmpty(ScheduledJob.DefaultMaintenance)
+            .Select(schedule => schedule.NextDue(since, since, fleet.Jobs.Calendars))
+            .Append(last?.Error is null ? null : since + Retry)
+            .Min();
+    }
+
+    /// <returns>Null if the task must be tried again.</returns>
+    private async Task<TaskResult?> RunAsync(Machine machine, string task, Func<Task<bool>> run, CancellationToken stop)
+    {
+        try
+        {
+            return await run() ? new(Now, null) : null;
+        }
+        catch (HoldfastException busy) when (busy.Code == "fleet.vault-busy")
+        {
+            return null;
+        }
+        catch (Exception error) when (!stop.IsCancellationRequested)
+        {
+            // Any exception, because one machine's forged files must not stop the work for the others.
+            var message = UntrustedText.Line(error.Message, 1000);
+            ServerLog.TaskFailed(logger, $"{task} of {machine.Name}", message);
+            return new(Now, message);
+        }
+    }
+
+    private void Save(Machine machine, Func<MaintenanceRecord, MaintenanceRecord> change) =>
+        Try($"Saving the record of {machine.Name}", () => machine.UpdateMaintenance(change));
+
+    private void Delete(string directory) => Try($"Deleting {directory}", () => Directory.Delete(directory, true));
 
     private void Try(string task, Action work)
     {
@@ -39,18 +138,25 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
         }
         catch (Exception error)
         {
-            ServerLog.TaskFailed(logger, task, UntrustedText.Line(error.Message, 1000));
+            ServerLog.TaskFailed(logger, task, error.Message);
         }
     }
 
-    private async Task RepeatAsync(TimeSpan interval, Func<Task> work, CancellationToken stop)
+    private async Task RepeatAsync(TimeSpan interval, Func<CancellationToken, Task> work, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval, fleet.Options.Time);
-        try
+        while (!stop.IsCancellationRequested)
         {
-            while (await timer.WaitForNextTickAsync(stop))
-                await work();
+            try
+            {
+                await timer.WaitForNextTickAsync(stop);
+                await work(stop);
+            }
+            catch (Exception error)
+            {
+                if (!stop.IsCancellationRequested)
+                    ServerLog.TaskFailed(logger, "Maintenance", error.Message);
+            }
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
     }
 }

@@ -1,0 +1,86 @@
+using System.Globalization;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Jobs;
+using Holdfast.Fleet.Machines;
+using Holdfast.Vault.Keeping;
+
+namespace Holdfast.Fleet.Maintenance;
+
+/// <summary>
+/// Decides which snapshots to remove, from the server's records alone. Each period keeps its first arrival, which no
+/// later upload can displace.
+/// </summary>
+internal static class ArrivalRetention
+{
+    public static IReadOnlyList<Arrival> Expired(
+        IReadOnlyList<Arrival> arrivals,
+        IReadOnlyList<ScheduledJob> jobs,
+        TimeSpan minimum,
+        DateTimeOffset now
+    )
+    {
+        List<Arrival> expired = [];
+        foreach (var group in arrivals.GroupBy(arrival => arrival.Run?.Job))
+        {
+            // A snapshot from outside a run is kept if any job would keep it. One whose job is gone is always kept.
+            var judges = jobs.Where(job => group.Key is null || job.Name == group.Key).ToList();
+            if (judges.Count == 0 || judges.Exists(job => job.Job.Suspended || (job.Keep with { Tags = [] }).IsEmpty))
+                continue;
+            var kept = judges.SelectMany(job => Kept([.. group], job)).ToHashSet();
+            var period = judges.Select(job => job.Delay).Append(minimum).Max();
+            expired.AddRange(group.Where(arrival => now - arrival.Time > period && !kept.Contains(arrival)));
+        }
+
+        // Archived WAL arrives without a report, and every remaining base backup may need what followed its start.
+        var oldestBase = arrivals
+            .Except(expired)
+            .Where(arrival => arrival.State is not null)
+            .Where(arrival => jobs.Any(job => job.Job.Kind == "database" && job.Name == arrival.Run?.Job))
+            .Min(arrival => arrival.Run?.Started);
+        return expired.FindAll(arrival => !(arrival.State is null && arrival.Time >= oldestBase));
+    }
+
+    // The rules also apply to the completed backups alone, so that failed ones do not displace them.
+    private static IEnumerable<Arrival> Kept(List<Arrival> arrivals, ScheduledJob job)
+    {
+        var completed = arrivals.FindAll(arrival => arrival.State == FleetRunState.Completed);
+        return Match(arrivals, job.Keep, job.Backup.Zone).Concat(Match(completed, job.Keep, job.Backup.Zone));
+    }
+
+    private static IEnumerable<Arrival> Match(List<Arrival> arrivals, KeepRules rules, TimeZoneInfo zone)
+    {
+        if (arrivals.Count == 0)
+            return [];
+        var sorted = arrivals.OrderBy(arrival => arrival.Time).ToList();
+        return
+        [
+            sorted[^1],
+            .. Newest(sorted, rules.Last, rules.Within),
+            // A flood would fill "last" at once, so that rule also keeps the first arrivals of as many days.
+            .. Firsts(time => time.Date, rules.Last, default),
+            .. Firsts(time => time.Date.AddHours(time.Hour), rules.Hourly, rules.WithinHourly),
+            .. Firsts(time => time.Date, rules.Daily, rules.WithinDaily),
+            .. Firsts(WeekOf, rules.Weekly, rules.WithinWeekly),
+            .. Firsts(time => new(time.Year, time.Month, 1), rules.Monthly, rules.WithinMonthly),
+            .. Firsts(time => new(time.Year, 1, 1), rules.Yearly, rules.WithinYearly),
+        ];
+
+        IEnumerable<Arrival> Firsts(Func<DateTime, DateTime> periodOf, int count, KeepSpan within)
+        {
+            DateTime Period(Arrival arrival) => periodOf(TimeZoneInfo.ConvertTime(arrival.Time, zone).DateTime);
+            return Newest([.. sorted.DistinctBy(Period)], count, within);
+        }
+
+        // Spans end at the newest arrival, not now, so that a dead machine keeps its backups.
+        IEnumerable<Arrival> Newest(List<Arrival> candidates, int count, KeepSpan within)
+        {
+            var start = within.IsZero ? DateTimeOffset.MaxValue : within.Before(sorted[^1].Time);
+            return candidates
+                .TakeLast(count == KeepRules.Unlimited ? int.MaxValue : count)
+                .Concat(candidates.Where(arrival => arrival.Time >= start));
+        }
+    }
+
+    private static DateTime WeekOf(DateTime time) =>
+        ISOWeek.ToDateTime(ISOWeek.GetYear(time), ISOWeek.GetWeekOfYear(time), DayOfWeek.Monday);
+}

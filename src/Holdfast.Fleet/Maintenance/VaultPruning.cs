@@ -1,0 +1,103 @@
+using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Protocol;
+using Holdfast.Linux.Files;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Pruning;
+using Holdfast.Vault.Repository;
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Fleet.Maintenance;
+
+/// <summary>Applies retention to a machine's vault and prunes it, while the machine is kept out.</summary>
+internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
+{
+    /// <summary>How long a machine can delay a prune with runs, locks and requests.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(7);
+
+    private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
+
+    /// <returns>False if the vault is in use, so that the prune must wait.</returns>
+    public async Task<bool> TryRunAsync(Machine machine, DateTimeOffset waitingSince, CancellationToken stop)
+    {
+        var now = fleet.Options.Time.GetUtcNow();
+        Task drained;
+        lock (machine.Sync)
+        {
+            var record = machine.Record;
+            var isBusy =
+                record.Run is not null
+                || machine.Vault.IsInUse
+                || record.Locks.Values.Any(arrived => now - arrived < FleetLimits.LockLifetime);
+            if (machine.Vault.IsExclusive || (isBusy && now - waitingSince < MaxDelay && !record.Maintenance.IsPruning))
+                return false;
+            drained = machine.Vault.BeginExclusive();
+        }
+
+        try
+        {
+            await drained.WaitAsync(DrainLimit, stop);
+
+            // The run's packs are about to go, so its result must not count.
+            fleet.Runs.Interrupt(machine, "The run was stopped for a prune that was overdue.");
+            await PruneAsync(machine, stop);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+        finally
+        {
+            machine.Vault.EndExclusive();
+        }
+    }
+
+    private async Task PruneAsync(Machine machine, CancellationToken stop)
+    {
+        var hasCrashed = machine.Record.Maintenance.IsPruning;
+        machine.UpdateMaintenance(record => record with { IsPruning = true });
+        try
+        {
+            VaultGateway.RemoveLocks(machine, _ => true);
+            await using var vault = await fleet.Vaults.OpenAsync(machine, stop);
+            if (hasCrashed)
+                await VaultLock.UnlockAsync(vault, all: true, TimeProvider.System, stop);
+            await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, stop);
+            await IndexRebuild.RunAsync(vault, held, stop);
+            await ForgetAsync(machine, vault, stop);
+            var pruner = new Pruner(vault, TimeProvider.System);
+            await pruner.RunAsync(await pruner.PlanAsync(new(), [], stop), held, stop);
+            machine.Vault.UploadError = null;
+        }
+        finally
+        {
+            // If the server is stopping, the next one removes its lock and finishes the prune.
+            if (!stop.IsCancellationRequested)
+                machine.UpdateMaintenance(record => record with { IsPruning = false });
+            machine.Vault.Recount();
+        }
+    }
+
+    private async Task ForgetAsync(Machine machine, VaultRepository vault, CancellationToken stop)
+    {
+        // A machine is often revoked because it was compromised, and then its older backups are the valuable ones.
+        if (machine.Record.IsRevoked)
+            return;
+        var pinned = (await SnapshotPins.ListAsync(vault, stop)).SelectMany(pin => pin.Snapshots).ToHashSet();
+        var expired = ArrivalRetention.Expired(
+            fleet.Vaults.ReconcileArrivals(machine),
+            fleet.Jobs.For(machine),
+            fleet.Options.MinimumRetention,
+            fleet.Options.Time.GetUtcNow()
+        );
+        foreach (var arrival in expired.Where(arrival => !pinned.Contains(arrival.Id)))
+        {
+            await vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, arrival.Id), stop);
+            ServerLog.Forgot(logger, arrival.Id, machine.Name);
+        }
+
+        DurableFolder.Sync(Path.Join(machine.Vault.Directory, "snapshots"), ifSupported: true);
+        fleet.Vaults.ReconcileArrivals(machine);
+    }
+}
