@@ -153,7 +153,12 @@ public sealed class FleetServer : IAsyncDisposable
         var tls = new TlsHandshakeCallbackOptions
         {
             OnConnection = _ =>
-                new(new SslServerAuthenticationOptions { ServerCertificateContext = Services.Authority.State.Certificate }),
+                new(
+                    new SslServerAuthenticationOptions
+                    {
+                        ServerCertificateContext = Services.Authority.State.Certificate,
+                    }
+                ),
         };
         foreach (var place in Services.Options.Listen)
         {

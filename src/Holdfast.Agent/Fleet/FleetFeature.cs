@@ -51,7 +51,9 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAge
     }
 
     private static RoleSpec? FindRole(ClusterView view) =>
-        view.Roles.Values.Select(role => role.Value).FirstOrDefault(role => role.Resources.Any(FleetServerType.IsFleetServer));
+        view
+            .Roles.Values.Select(role => role.Value)
+            .FirstOrDefault(role => role.Resources.Any(FleetServerType.IsFleetServer));
 
     private static NodeRecord? OwnerOf(ClusterView view, RoleSpec role) =>
         view.Placements.GetValueOrDefault(role.Name).Value is { IsFree: false, Owner: { } owner }
@@ -77,7 +79,10 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAge
         var stop = http.RequestAborted;
         using var request = new HttpRequestMessage(new(http.Request.Method), url);
         if (!HttpMethods.IsGet(http.Request.Method))
-            request.Content = new StreamContent(http.Request.Body) { Headers = { ContentType = new("application/json") } };
+            request.Content = new StreamContent(http.Request.Body)
+            {
+                Headers = { ContentType = new("application/json") },
+            };
         try
         {
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
@@ -101,7 +106,9 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAge
         if (FindRole(view) is not { } role)
         {
             return contract.Path == FleetApi.Get.Path
-                ? NodeApi.AnswerAsync(http, FleetJson.Default.FleetStatus, () => Task.FromResult(new FleetStatus(null, [])))
+                ? NodeApi.AnswerAsync(http, FleetJson.Default.FleetStatus, () =>
+                    Task.FromResult(new FleetStatus(null, []))
+                )
                 : throw new HoldfastException(
                     ErrorKind.NotFound,
                     "fleet.no-server",
@@ -114,7 +121,11 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAge
         var target = TargetBelow(http, "/v1/fleet");
         return owner.Name == node.Name
             ? SendAsync(http, _socket.Value, "http://fleet/v1/fleet" + target)
-            : SendAsync(http, _peers.Value, new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target);
+            : SendAsync(
+                http,
+                _peers.Value,
+                new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target
+            );
     }
 
     private async Task SupplyAsync(CancellationToken cancellationToken)

@@ -31,7 +31,13 @@ public static class FleetApi
         new(Group, "POST /fleet/machines/{name}/revoke", Configures, [], "Revokes a machine. Its backups are kept.");
 
     public static Contract<Done> Delete =>
-        new(Data, "DELETE /fleet/machines/{name}", Deletes, [SnapshotForget], "Deletes a revoked machine and its backups.");
+        new(
+            Data,
+            "DELETE /fleet/machines/{name}",
+            Deletes,
+            [SnapshotForget],
+            "Deletes a revoked machine and its backups."
+        );
 
     public static Contract<FleetSnapshotList> ListSnapshots =>
         new(Data, "/fleet/machines/{name}/snapshots", "Lists a machine's snapshots, by arrival, newest first.");

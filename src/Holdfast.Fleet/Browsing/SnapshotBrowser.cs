@@ -125,6 +125,11 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
         // A forged index entry does no harm here: each blob is verified, and its other entries are tried.
         await vault.LoadIndexAsync((_, _) => { }, stop);
         return await TreePath.FindAsync(vault, root, path, stop)
-            ?? new Node { Name = "", Type = NodeType.Directory, Subtree = root };
+            ?? new Node
+            {
+                Name = "",
+                Type = NodeType.Directory,
+                Subtree = root,
+            };
     }
 }

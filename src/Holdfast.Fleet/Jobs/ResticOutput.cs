@@ -36,7 +36,10 @@ internal static class ResticOutput
         var summary = Last(output, "summary");
         var claimed = summary is { } line ? Text(line, "snapshot_id") : null;
         if (claimed is not { Length: >= ShortIdLength })
-            return new(FleetRunState.Failed, Explain($"The backup exited with {exitCode} but named no snapshot.", output));
+            return new(
+                FleetRunState.Failed,
+                Explain($"The backup exited with {exitCode} but named no snapshot.", output)
+            );
         if (arrived.Where(id => id.StartsWith(claimed, StringComparison.Ordinal)).ToList() is not [var snapshot])
             return new(FleetRunState.Failed, "The reported snapshot did not arrive in the vault during this run.");
 

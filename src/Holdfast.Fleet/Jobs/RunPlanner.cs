@@ -65,7 +65,8 @@ internal static class RunPlanner
             return null;
 
         // A laptop is interrupted whenever it sleeps, so interruptions never use the retries up.
-        var retries = run.State == FleetRunState.Interrupted ? job.Retries with { Transient = int.MaxValue } : job.Retries;
+        var retries =
+            run.State == FleetRunState.Interrupted ? job.Retries with { Transient = int.MaxValue } : job.Retries;
         return ended + retries.After(ErrorClass.Transient, progress.Failures - 1);
     }
 }

@@ -35,7 +35,9 @@ internal sealed record ScheduledJob(
     /// <exception cref="HoldfastException"><c>fleet.invalid</c>.</exception>
     public static ScheduledJob Read(FleetJob job)
     {
-        if (job is not { Name.Length: > 0, Paths: not null, Exclude: not null, Schedule: not null, Retention: not null })
+        if (
+            job is not { Name.Length: > 0, Paths: not null, Exclude: not null, Schedule: not null, Retention: not null }
+        )
             throw FleetErrors.Invalid("Each job needs name, paths, exclude, schedule and retention.");
         try
         {

@@ -20,8 +20,7 @@ internal sealed class MachineRegistry
         var contacts = RecordFile.Read(ContactsPath, StoredJson.Default.DictionaryStringMachineContact) ?? [];
         foreach (var directory in Directory.EnumerateDirectories(MachinesPath))
         {
-            var record =
-                RecordFile.Read(Machine.RecordPath(directory), StoredJson.Default.MachineRecord)
+            var record = RecordFile.Read(Machine.RecordPath(directory), StoredJson.Default.MachineRecord)
                 ?? throw new HoldfastException(
                     ErrorKind.Conflict,
                     "fleet.record-damaged",

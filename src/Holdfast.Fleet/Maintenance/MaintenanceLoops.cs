@@ -56,7 +56,12 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
             // A machine that was overdue only because the server was down still gets time to finish its backup.
             var since = machine.PruneWaitsSince ??= Now;
-            var result = await RunAsync(machine, "Prune", () => new VaultPruning(fleet, logger).TryRunAsync(machine, since, stop), stop);
+            var result = await RunAsync(
+                machine,
+                "Prune",
+                () => new VaultPruning(fleet, logger).TryRunAsync(machine, since, stop),
+                stop
+            );
             if (result is null)
                 continue;
             machine.PruneWaitsSince = null;
@@ -66,9 +71,14 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task CheckAsync(CancellationToken stop)
     {
-        foreach (var machine in WithBackups.Where(one => Due(one, one.Record.Maintenance.Check, job => job.Check) <= Now))
+        foreach (
+            var machine in WithBackups.Where(one => Due(one, one.Record.Maintenance.Check, job => job.Check) <= Now)
+        )
         {
-            if (await RunAsync(machine, "Check", () => new VaultCheck(fleet).TryRunAsync(machine, stop), stop) is { } result)
+            if (
+                await RunAsync(machine, "Check", () => new VaultCheck(fleet).TryRunAsync(machine, stop), stop) is
+                { } result
+            )
                 Save(machine, record => record with { Check = result });
         }
     }
@@ -77,7 +87,10 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
     {
         foreach (var machine in WithBackups.Where(IsCopyDue))
         {
-            if (await RunAsync(machine, "Copy", () => new OffsiteCopy(fleet).RunAsync(machine, stop), stop) is { } result)
+            if (
+                await RunAsync(machine, "Copy", () => new OffsiteCopy(fleet).RunAsync(machine, stop), stop) is
+                { } result
+            )
                 Save(machine, record => record with { Copy = result });
         }
     }

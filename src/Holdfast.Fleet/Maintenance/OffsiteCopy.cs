@@ -112,7 +112,10 @@ internal sealed class OffsiteCopy(FleetServices fleet)
             {
                 return await VaultRepository.OpenAsync(backend, password, stop);
             }
-            catch (HoldfastException error) when (error.Code == "vault.not-one" || (url is VaultUrl.Directory local && !Directory.Exists(local.Path)))
+            catch (HoldfastException error)
+                when (error.Code == "vault.not-one"
+                    || (url is VaultUrl.Directory local && !Directory.Exists(local.Path))
+                )
             {
                 // Opening the registered vault proves the password, and that its disk is mounted.
                 await using var registered = VaultBackends.Open(VaultUrl.Parse(vault.Location), connect);

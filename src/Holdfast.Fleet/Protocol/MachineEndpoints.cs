@@ -99,7 +99,13 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 ? throw FleetErrors.Invalid("os: must be linux, windows or macos.")
             : Claim("client") is not ("holdfast" or "restic")
                 ? throw FleetErrors.Invalid("client: must be holdfast or restic.")
-            : new(Claim("hostname"), Claim("os"), Claim("client"), Claim("version"), keys["allow"].Contains("restores"));
+            : new(
+                Claim("hostname"),
+                Claim("os"),
+                Claim("client"),
+                Claim("version"),
+                keys["allow"].Contains("restores")
+            );
     }
 
     private async Task RouteAsync(HttpContext http)
@@ -121,18 +127,24 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await ExchangeAsync(http, () => ReadKeysAsync(http), Poll);
                 break;
             case ("POST", ["", "v1", "runs", var run, "progress"]):
-                await ExchangeAsync(http, () => ReadAsync(http, FleetLimits.MessageBytes), (machine, line) =>
-                    fleet.Runs.ReportProgress(machine, run, line) ? "" : "cancel yes\n"
+                await ExchangeAsync(
+                    http,
+                    () => ReadAsync(http, FleetLimits.MessageBytes),
+                    (machine, line) => fleet.Runs.ReportProgress(machine, run, line) ? "" : "cancel yes\n"
                 );
                 break;
             case ("POST", ["", "v1", "runs", var run, "result"]):
-                await ExchangeAsync(http, () => ReadAsync(http, FleetLimits.OutputBytes), (machine, output) =>
-                {
-                    if (!long.TryParse(http.Request.Query["exit"], CultureInfo.InvariantCulture, out var exitCode))
-                        throw FleetErrors.Invalid("exit: must be a number.");
-                    fleet.Runs.ReportResult(machine, run, exitCode, output);
-                    return "";
-                });
+                await ExchangeAsync(
+                    http,
+                    () => ReadAsync(http, FleetLimits.OutputBytes),
+                    (machine, output) =>
+                    {
+                        if (!long.TryParse(http.Request.Query["exit"], CultureInfo.InvariantCulture, out var exitCode))
+                            throw FleetErrors.Invalid("exit: must be a number.");
+                        fleet.Runs.ReportResult(machine, run, exitCode, output);
+                        return "";
+                    }
+                );
                 break;
             default:
                 throw new HoldfastException(ErrorKind.NotFound, "fleet.not-found", "There is no such request.");
@@ -156,7 +168,11 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
     {
         var machine = Authenticate(http);
         if (name != machine.Name)
-            throw new HoldfastException(ErrorKind.Forbidden, "fleet.forbidden", "A machine can use only its own vault.");
+            throw new HoldfastException(
+                ErrorKind.Forbidden,
+                "fleet.forbidden",
+                "A machine can use only its own vault."
+            );
         using var use = machine.Vault.Enter(http.Abort);
         Authenticate(http); // A revocation before Enter would not have aborted this request.
         await _gateway.ServeAsync(http, machine, path);

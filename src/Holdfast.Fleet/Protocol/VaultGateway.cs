@@ -66,7 +66,10 @@ internal sealed class VaultGateway(FleetServerOptions options, VaultOpener vault
     private static HoldfastException Full(string message) => new(ErrorKind.Forbidden, "vault.full", message);
 
     private static Task PassAsync(HttpContext http, Machine machine, VaultRequestPath path, VaultQuota quota) =>
-        new VaultEndpoints(new() { Listen = [], DataDirectory = machine.Vault.Directory }, quota).ServeAsync(http, path);
+        new VaultEndpoints(new() { Listen = [], DataDirectory = machine.Vault.Directory }, quota).ServeAsync(
+            http,
+            path
+        );
 
     private static void RemoveLock(Machine machine, string name)
     {

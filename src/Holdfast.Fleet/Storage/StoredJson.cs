@@ -6,10 +6,7 @@ using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet.Storage;
 
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    RespectNullableAnnotations = true
-)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
 [JsonSerializable(typeof(ServerRecord))]
 [JsonSerializable(typeof(MachineRecord))]
 [JsonSerializable(typeof(ImmutableList<Arrival>))]

@@ -21,7 +21,14 @@ public sealed class ArrivalRetentionTests
 
     [Fact]
     public void Incomplete_backups_do_not_displace_completed_ones() =>
-        Assert.Equal([0, 2, 3], Kept(Daily, 100, [At(0), .. Enumerable.Range(1, 3).Select(day => At(day) with { State = FleetRunState.Incomplete })]));
+        Assert.Equal(
+            [0, 2, 3],
+            Kept(
+                Daily,
+                100,
+                [At(0), .. Enumerable.Range(1, 3).Select(day => At(day) with { State = FleetRunState.Incomplete })]
+            )
+        );
 
     [Fact]
     public void A_span_ends_at_the_newest_arrival() =>
@@ -40,7 +47,20 @@ public sealed class ArrivalRetentionTests
     {
         Arrival Log(double day) => At(day) with { Run = null, State = null };
 
-        var kept = Kept(Daily with { Kind = "database" }, 100, At(0), Log(0.5), At(1), Log(1.2), Log(1.4), At(2), Log(2.5));
+        var kept = Kept(
+            Daily with
+            {
+                Kind = "database",
+            },
+            100,
+            At(0),
+            Log(0.5),
+            At(1),
+            Log(1.2),
+            Log(1.4),
+            At(2),
+            Log(2.5)
+        );
 
         Assert.Equal([1, 1.2, 1.4, 2, 2.5], kept);
     }
@@ -50,7 +70,12 @@ public sealed class ArrivalRetentionTests
 
     private static double[] Kept(FleetJob job, double today, params Arrival[] arrivals)
     {
-        var expired = ArrivalRetention.Expired(arrivals, [ScheduledJob.Read(job)], TimeSpan.FromDays(7), Start.AddDays(today));
+        var expired = ArrivalRetention.Expired(
+            arrivals,
+            [ScheduledJob.Read(job)],
+            TimeSpan.FromDays(7),
+            Start.AddDays(today)
+        );
         return [.. arrivals.Except(expired).Select(arrival => Math.Round((arrival.Time - Start).TotalDays, 1))];
     }
 }

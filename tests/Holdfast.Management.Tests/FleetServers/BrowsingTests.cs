@@ -22,7 +22,12 @@ public sealed class BrowsingTests : FleetServerTest
             await DirectoryAsync(vault, "..", await TestMachine.FileAsync(vault, "up", "1")),
             await TestMachine.FileAsync(vault, "/etc/x", "2"),
             await TestMachine.FileAsync(vault, @"\etc\x", "3"),
-            new Node { Name = "link", Type = NodeType.SymbolicLink, LinkTarget = "/" }
+            new Node
+            {
+                Name = "link",
+                Type = NodeType.SymbolicLink,
+                LinkTarget = "/",
+            }
         );
         var root = await DirectoryAsync(vault, "", await DirectoryAsync(vault, "C", users));
         var snapshot = await TestMachine.SnapshotAsync(vault, root.Subtree!.Value);
@@ -31,7 +36,10 @@ public sealed class BrowsingTests : FleetServerTest
         using var zip = new ZipArchive(new MemoryStream(await DownloadAsync(snapshot, "/C/Users")));
 
         Assert.Equal((@"C:\Users", "/C/Users/link"), (list.DisplayPath, list.Files[^1].Path));
-        Assert.Equal(["_/", "_/up", "_etc_x", "3-_etc_x", "holdfast-skipped.txt"], zip.Entries.Select(entry => entry.FullName));
+        Assert.Equal(
+            ["_/", "_/up", "_etc_x", "3-_etc_x", "holdfast-skipped.txt"],
+            zip.Entries.Select(entry => entry.FullName)
+        );
         Assert.Equal('3', zip.Entries[3].Open().ReadByte());
     }
 
@@ -41,7 +49,16 @@ public sealed class BrowsingTests : FleetServerTest
         var machine = await EnrollAsync();
         await using var vault = await machine.OpenAsync();
         var bomb = await TestMachine.FileAsync(vault, "a", "data");
-        var damaged = await DirectoryAsync(vault, "damaged", bomb, bomb with { Name = "b", Content = [new(new byte[32])] });
+        var damaged = await DirectoryAsync(
+            vault,
+            "damaged",
+            bomb,
+            bomb with
+            {
+                Name = "b",
+                Content = [new(new byte[32])],
+            }
+        );
         bomb = await DirectoryAsync(vault, "a");
         for (var level = 0; level < 30; level++)
             bomb = await DirectoryAsync(vault, new string('a', 200), bomb, bomb with { Name = "b" });
@@ -53,5 +70,10 @@ public sealed class BrowsingTests : FleetServerTest
     }
 
     private static async Task<Node> DirectoryAsync(VaultRepository vault, string name, params Node[] nodes) =>
-        new() { Name = name, Type = NodeType.Directory, Subtree = (await new Tree(nodes).SaveAsync(vault, default)).Id };
+        new()
+        {
+            Name = name,
+            Type = NodeType.Directory,
+            Subtree = (await new Tree(nodes).SaveAsync(vault, default)).Id,
+        };
 }

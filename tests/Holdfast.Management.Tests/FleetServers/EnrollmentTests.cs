@@ -67,7 +67,9 @@ public sealed class EnrollmentTests : FleetServerTest
     public async Task A_directory_in_use_of_another_secret_or_of_a_newer_release_is_refused()
     {
         await EnrollAsync();
-        await RefusedAsync("fleet.cannot-start", () => FleetServer.StartAsync(Options with { Listen = [new(IPAddress.Loopback, 0)] }, Secret, default));
+        await RefusedAsync("fleet.cannot-start", () =>
+            FleetServer.StartAsync(Options with { Listen = [new(IPAddress.Loopback, 0)] }, Secret, default)
+        );
         await StopAsync();
 
         await RefusedAsync("fleet.wrong-secret", () => FleetServer.StartAsync(Options, Secret + "0", default));

@@ -95,7 +95,9 @@ public abstract class FleetServerTest : IAsyncLifetime
     protected async Task<byte[]> DownloadAsync(string snapshot, string path)
     {
         using var client = new HttpClient(UnixHttp.HandlerFor(Folder["socket"]));
-        using var response = await client.SendAsync(FleetApi.Download.At("pc", snapshot).With("path", path).ToRequest());
+        using var response = await client.SendAsync(
+            FleetApi.Download.At("pc", snapshot).With("path", path).ToRequest()
+        );
         Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
         return await response.Content.ReadAsByteArrayAsync();
     }
@@ -128,7 +130,8 @@ public abstract class FleetServerTest : IAsyncLifetime
     /// <summary>Starts in the past, so that certificates stay valid when it advances. Its timers never fire.</summary>
     private sealed class ManualClock : TimeProvider
     {
-        public DateTimeOffset Now { get; set; } = new(System.GetUtcNow().Date.AddDays(-100).AddHours(12), TimeSpan.Zero);
+        public DateTimeOffset Now { get; set; } =
+            new(System.GetUtcNow().Date.AddDays(-100).AddHours(12), TimeSpan.Zero);
 
         public override DateTimeOffset GetUtcNow() => Now;
 

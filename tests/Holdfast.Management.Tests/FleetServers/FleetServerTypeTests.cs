@@ -14,7 +14,10 @@ public sealed class FleetServerTypeTests
         var role = Read(Local).Roles.Single();
 
         Assert.Equal("127.0.0.1:7410", role.Resources[0].Probes.Single().Target);
-        Assert.Equal("format.not-yet", Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 2)).Code);
+        Assert.Equal(
+            "format.not-yet",
+            Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 2)).Code
+        );
         Assert.Empty(SpecRelations.ValidateAmong([role]));
         Assert.Equal(2, SpecRelations.ValidateAmong([role, role with { Name = new("second") }]).Count);
     }
@@ -26,8 +29,16 @@ public sealed class FleetServerTypeTests
     [InlineData(Local + ", minimum-retention: 0s", "at least 1h")]
     [InlineData(Local + ", user: nobody", "must not be nobody")]
     public void A_mistake_is_named(string keys, string message) =>
-        Assert.Contains(message, Assert.ThrowsAny<HoldfastException>(Read(keys).ThrowIfInvalid).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            message,
+            Assert.ThrowsAny<HoldfastException>(Read(keys).ThrowIfInvalid).Message,
+            StringComparison.Ordinal
+        );
 
     private static DeclarationResult Read(string keys) =>
-        DeclarationReader.Read($"roles: {{ fleet: {{ possible-owners: [a], resources: {{ it: {{ type: fleet-server, {keys} }} }} }} }}", "f", null);
+        DeclarationReader.Read(
+            $"roles: {{ fleet: {{ possible-owners: [a], resources: {{ it: {{ type: fleet-server, {keys} }} }} }} }}",
+            "f",
+            null
+        );
 }

@@ -71,7 +71,11 @@ public sealed class MaintenanceTests : FleetServerTest
         await machine.UploadAsync("index", "not an index"u8.ToArray());
         var indexes = Directory.GetFiles($"{machine.VaultDirectory}/index");
         await using var vault = await machine.OpenAsync();
-        Node[] files = [await TestMachine.FileAsync(vault, "a", "precious"), await TestMachine.FileAsync(vault, "b", "bait")];
+        Node[] files =
+        [
+            await TestMachine.FileAsync(vault, "a", "precious"),
+            await TestMachine.FileAsync(vault, "b", "bait"),
+        ];
         var forged = await TestMachine.SnapshotAsync(vault, (await new Tree(files).SaveAsync(vault, default)).Id);
         var copy = vault.Index.FindAll(BlobKind.Data, files[0].Content![0])[0];
         var pack = await vault.Backend.LoadAsync(new(VaultFileKind.Pack, copy.Pack.ToString()), default);
@@ -79,7 +83,9 @@ public sealed class MaintenanceTests : FleetServerTest
         await machine.UploadAsync("data", pack);
         File.Delete($"{machine.VaultDirectory}/data/{copy.Pack.ToString()[..2]}/{copy.Pack}");
         Directory.GetFiles($"{machine.VaultDirectory}/index").Except(indexes).ToList().ForEach(File.Delete);
-        var entries = vault.Index.All.Select(blob => blob.Pack == copy.Pack ? blob with { Pack = BlobId.Of(pack) } : blob);
+        var entries = vault.Index.All.Select(blob =>
+            blob.Pack == copy.Pack ? blob with { Pack = BlobId.Of(pack) } : blob
+        );
         await vault.SaveIndexAsync(entries.GroupBy(blob => blob.Pack).Select(blobs => blobs.ToList()), [], default);
         Assert.Equal("precious"u8.ToArray(), await DownloadAsync(good, "/file"));
 
@@ -156,13 +162,21 @@ public sealed class MaintenanceTests : FleetServerTest
     {
         using var password = new VaultPassword("off-site");
         var (location, reference) = (Folder["offsite"], SealedPassword.NewReference());
-        await (await VaultRepository.InitAsync(new DirectoryBackend(location), password, new() { KeyDerivation = new(1024, 8, 1) }, default)).DisposeAsync();
+        await (
+            await VaultRepository.InitAsync(
+                new DirectoryBackend(location),
+                password,
+                new() { KeyDerivation = new(1024, 8, 1) },
+                default
+            )
+        ).DisposeAsync();
         await PutJobsAsync(Job() with { Copies = [new(location, reference)] });
         var machine = await EnrollAsync();
         var run = await machine.StartRunAsync();
         await using var vault = await machine.OpenAsync();
         var data = (await vault.SaveAsync(BlobKind.Data, "document"u8.ToArray(), default)).Id;
-        var json = $$"""{"nodes":[{"name":"a.txt","type":"file","size":8,{{WindowsMetadata}},"content":["{{data}}"]}]}""";
+        var json =
+            $$"""{"nodes":[{"name":"a.txt","type":"file","size":8,{{WindowsMetadata}},"content":["{{data}}"]}]}""";
         var tree = (await vault.SaveAsync(BlobKind.Tree, Encoding.UTF8.GetBytes(json), default)).Id;
         await Tree.Empty.SaveAsync(vault, default); // Unused, so that the prune rewrites the pack.
         var id = await TestMachine.SnapshotAsync(vault, tree);
@@ -178,17 +192,28 @@ public sealed class MaintenanceTests : FleetServerTest
 
         Assert.Empty((await StatusAsync()).Errors);
         Assert.NotEqual(packs, Packs(machine));
-        await using var offsite = await VaultRepository.OpenAsync(new DirectoryBackend($"{location}/fleet/pc"), password, default);
+        await using var offsite = await VaultRepository.OpenAsync(
+            new DirectoryBackend($"{location}/fleet/pc"),
+            password,
+            default
+        );
         var copy = Assert.Single(await SnapshotFiles.ListAsync(offsite, null, default));
         Assert.Equal((arrived, false), (copy.Time, copy.IsHeld()));
         Assert.Equal(json, await ReadTreeAsync(offsite, copy.Tree));
         await using var local = await machine.OpenAsync(onDisk: true);
         Assert.Equal(json, await ReadTreeAsync(local, tree));
 
-        await local.Backend.RemoveAsync(new(VaultFileKind.Pack, local.Index.FindAll(BlobKind.Data, data)[0].Pack.ToString()), default);
+        await local.Backend.RemoveAsync(
+            new(VaultFileKind.Pack, local.Index.FindAll(BlobKind.Data, data)[0].Pack.ToString()),
+            default
+        );
         await using var held = await VaultLock.ExcludeAsync(local, TimeProvider.System, default);
         await new IndexRepair(local).RunAsync(await new IndexRepair(local).PlanAsync(false, default), held, default);
-        var repaired = await new SnapshotRepair(local).RepairAsync(await SnapshotFiles.LoadAsync(local, id, default), false, default);
+        var repaired = await new SnapshotRepair(local).RepairAsync(
+            await SnapshotFiles.LoadAsync(local, id, default),
+            false,
+            default
+        );
         await local.FlushAsync(default);
         Assert.Contains(WindowsMetadata, await ReadTreeAsync(local, repaired!.Tree), StringComparison.Ordinal);
     }

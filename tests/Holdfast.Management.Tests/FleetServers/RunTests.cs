@@ -27,7 +27,11 @@ public sealed class RunTests : FleetServerTest
 
         var job = Assert.Single((await StatusAsync()).Jobs);
         Assert.Equal((state, exitCode == 0), (job.LastRun!.State, job.RpoMet));
-        Assert.StartsWith("?[31m", (await Admin.CallAsync(FleetApi.GetLog.At("pc", run), default)).Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "?[31m",
+            (await Admin.CallAsync(FleetApi.GetLog.At("pc", run), default)).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -38,7 +42,10 @@ public sealed class RunTests : FleetServerTest
         var old = await machine.BackUpAsync("data");
         Advance(days: 2);
         var run = await machine.StartRunAsync();
-        await machine.UploadAsync("snapshots", await File.ReadAllBytesAsync($"{machine.VaultDirectory}/snapshots/{old}"));
+        await machine.UploadAsync(
+            "snapshots",
+            await File.ReadAllBytesAsync($"{machine.VaultDirectory}/snapshots/{old}")
+        );
 
         await machine.ReportAsync(run, 0, TestMachine.Summary(old));
 
@@ -67,7 +74,12 @@ public sealed class RunTests : FleetServerTest
         var status = await StatusAsync();
         Assert.Equal((FleetMachineState.Active, "?[2J"), (status.State, status.Hostname));
         Assert.Equal(Now.AddHours(14), status.Jobs[0].NextDue);
-        Assert.Equal(written, new DirectoryInfo(Folder["data"]).GetFiles("*", SearchOption.AllDirectories).Max(file => file.LastWriteTimeUtc));
+        Assert.Equal(
+            written,
+            new DirectoryInfo(Folder["data"])
+                .GetFiles("*", SearchOption.AllDirectories)
+                .Max(file => file.LastWriteTimeUtc)
+        );
     }
 
     [Fact]
@@ -142,7 +154,9 @@ public sealed class RunTests : FleetServerTest
         var snapshot = await machine.UploadSnapshotAsync("data");
         var request = new FleetRestoreRequest(snapshot[..8], "/restored", ["/file"]);
 
-        await RefusedAsync("fleet.restore-not-allowed", () => Admin.CallAsync(FleetApi.Restore.At("pc"), request, default));
+        await RefusedAsync("fleet.restore-not-allowed", () =>
+            Admin.CallAsync(FleetApi.Restore.At("pc"), request, default)
+        );
         machine.Claims += "allow restores\n";
         await machine.PollAsync();
         await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
@@ -153,5 +167,8 @@ public sealed class RunTests : FleetServerTest
     }
 
     private static FleetJob With(string key, string value) =>
-        Job() with { Schedule = new Dictionary<string, PropertyValue>(Job().Schedule) { [key] = PropertyValue.Of(value) } };
+        Job() with
+        {
+            Schedule = new Dictionary<string, PropertyValue>(Job().Schedule) { [key] = PropertyValue.Of(value) },
+        };
 }

@@ -37,7 +37,10 @@ internal sealed class TestMachine : IDisposable
         var login = $"{name}:{_credential}";
         Http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
         _repository = $"rest:https://{login}@{new Uri(url).Authority}/vaults/{name}/";
-        _backend = VaultBackends.Open(VaultUrl.Parse(_repository), new() { CertificateAuthorityFile = _caFile, Retry = null });
+        _backend = VaultBackends.Open(
+            VaultUrl.Parse(_repository),
+            new() { CertificateAuthorityFile = _caFile, Retry = null }
+        );
     }
 
     public string Name { get; }
@@ -68,7 +71,13 @@ internal sealed class TestMachine : IDisposable
     {
         await vault.FlushAsync(default);
         // The server must ignore this time and this hold.
-        var snapshot = new Snapshot { Time = DateTimeOffset.UnixEpoch, Tree = tree, Paths = ["/"], Tags = ["hf:hold"] };
+        var snapshot = new Snapshot
+        {
+            Time = DateTimeOffset.UnixEpoch,
+            Tree = tree,
+            Paths = ["/"],
+            Tags = ["hf:hold"],
+        };
         return (await SnapshotFiles.SaveAsync(vault, snapshot, default)).Id;
     }
 
@@ -84,7 +93,10 @@ internal sealed class TestMachine : IDisposable
     {
         using var response = await Http.PostAsync(path, new StringContent(body));
         var lines = (await response.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return (response.StatusCode, lines.Select(line => line.Split(' ', 2)).ToLookup(pair => pair[0], pair => pair[1]));
+        return (
+            response.StatusCode,
+            lines.Select(line => line.Split(' ', 2)).ToLookup(pair => pair[0], pair => pair[1])
+        );
     }
 
     public async Task<ILookup<string, string>> PollAsync()
@@ -115,7 +127,11 @@ internal sealed class TestMachine : IDisposable
     public async Task<VaultRepository> OpenAsync(bool onDisk = false)
     {
         using var password = new VaultPassword(Password);
-        return await VaultRepository.OpenAsync(onDisk ? new DirectoryBackend(VaultDirectory) : _backend, password, default);
+        return await VaultRepository.OpenAsync(
+            onDisk ? new DirectoryBackend(VaultDirectory) : _backend,
+            password,
+            default
+        );
     }
 
     /// <summary>Uploads a snapshot with one file, <c>/file</c>.</summary>

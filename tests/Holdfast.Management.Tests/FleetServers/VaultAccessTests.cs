@@ -62,9 +62,16 @@ public sealed class VaultAccessTests : FleetServerTest
         Assert.Equal(HttpStatusCode.Forbidden, await machine.UploadAsync("locks", pin));
         await RestartAsync();
 
-        Assert.Equal(HttpStatusCode.Forbidden, await machine.SendAsync(HttpMethod.Delete, $"locks/{TestMachine.NameOf(pin)}"));
+        Assert.Equal(
+            HttpStatusCode.Forbidden,
+            await machine.SendAsync(HttpMethod.Delete, $"locks/{TestMachine.NameOf(pin)}")
+        );
         Assert.Equal(HttpStatusCode.OK, await machine.SendAsync(HttpMethod.Delete, $"locks/{TestMachine.NameOf([1])}"));
-        Assert.EndsWith(TestMachine.NameOf(pin), Assert.Single(Directory.GetFiles($"{machine.VaultDirectory}/locks")), StringComparison.Ordinal);
+        Assert.EndsWith(
+            TestMachine.NameOf(pin),
+            Assert.Single(Directory.GetFiles($"{machine.VaultDirectory}/locks")),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -112,10 +119,22 @@ public sealed class VaultAccessTests : FleetServerTest
         Assert.Equal(TooLarge, await machine.UploadAsync("locks", new byte[4097]));
         Assert.Equal(TooLarge, await machine.UploadAsync("snapshots", new byte[(1 << 20) + 1]));
         Assert.Equal(TooLarge, await machine.SendAsync(HttpMethod.Post, "/v1/poll", new byte[(64 << 10) + 1]));
-        Assert.Equal(TooLarge, await machine.SendAsync(HttpMethod.Post, "/v1/runs/a/result?exit=0", new byte[(256 << 10) + 1]));
-        Assert.Equal(100, await CountAcceptedAsync(number => machine.UploadAsync("snapshots", BitConverter.GetBytes(number))));
-        Assert.Equal(100, await CountAcceptedAsync(number => machine.UploadAsync("locks", BitConverter.GetBytes(number))));
-        Assert.Equal(300, await CountAcceptedAsync(async _ => (await machine.PostAsync("/v1/poll", machine.Claims)).Status));
+        Assert.Equal(
+            TooLarge,
+            await machine.SendAsync(HttpMethod.Post, "/v1/runs/a/result?exit=0", new byte[(256 << 10) + 1])
+        );
+        Assert.Equal(
+            100,
+            await CountAcceptedAsync(number => machine.UploadAsync("snapshots", BitConverter.GetBytes(number)))
+        );
+        Assert.Equal(
+            100,
+            await CountAcceptedAsync(number => machine.UploadAsync("locks", BitConverter.GetBytes(number)))
+        );
+        Assert.Equal(
+            300,
+            await CountAcceptedAsync(async _ => (await machine.PostAsync("/v1/poll", machine.Claims)).Status)
+        );
     }
 
     private async Task<int> CountAcceptedAsync(Func<int, Task<HttpStatusCode>> send)

@@ -73,7 +73,8 @@ internal sealed class FleetServerType : IResourceType
             .. ResourceProperties.CheckPort(role, resource),
             .. ResourceProperties.CheckAbsolutePath(role, resource, "path"),
         ];
-        void Add(string key, string message) => problems.Add(new(ResourceProperties.PathOf(role, resource, key), message));
+        void Add(string key, string message) =>
+            problems.Add(new(ResourceProperties.PathOf(role, resource, key), message));
 
         foreach (var key in Options)
         {
@@ -97,7 +98,10 @@ internal sealed class FleetServerType : IResourceType
         if (address is null && NetworkNameType.AddressesOf(role, resource).Count == 0)
             Add("depends-on", "names no ip-address of this role; a fleet server needs an address to listen on.");
         if (resource.Text("user") == "nobody")
-            Add("user", "must not be nobody, because other resources run as it and could read every machine's backups.");
+            Add(
+                "user",
+                "must not be nobody, because other resources run as it and could read every machine's backups."
+            );
         return problems;
     }
 
@@ -109,11 +113,16 @@ internal sealed class FleetServerType : IResourceType
     )
     {
         List<SpecProblem> problems = [.. CommandCheck.Run(role, WithUser(resource), context.Node)];
-        void Add(string key, string message) => problems.Add(new(ResourceProperties.PathOf(role, resource, key), message));
+        void Add(string key, string message) =>
+            problems.Add(new(ResourceProperties.PathOf(role, resource, key), message));
 
         if (ListenAddress.Parse(resource.Text("address")) is { } own && !ListenAddress.IsAvailable(role, resource, own))
             Add("address", $"node {context.Node} does not have the address {own}.");
-        if (resource.Text("path") is { } path && RoleDisks.Find(role, resource, path) is null && !Directory.Exists(path))
+        if (
+            resource.Text("path") is { } path
+            && RoleDisks.Find(role, resource, path) is null
+            && !Directory.Exists(path)
+        )
             Add("path", $"there is no directory {path} on node {context.Node}; create it.");
         return Task.FromResult<IReadOnlyList<SpecProblem>>(problems);
     }
@@ -122,7 +131,10 @@ internal sealed class FleetServerType : IResourceType
     {
         var (resource, socket) = (WithUser(context.Resource), FleetServerLink.SocketIn(context.RunDirectory));
         return new ProcessResource(
-            context with { Resource = resource },
+            context with
+            {
+                Resource = resource,
+            },
             ResourceDigest.Of(this, context.Resource),
             () => [Environment.ProcessPath!, .. ArgumentsOf(context.Role, resource), "--socket", socket],
             PrepareAsync
