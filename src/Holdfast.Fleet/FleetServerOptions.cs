@@ -4,7 +4,7 @@ namespace Holdfast.Fleet;
 
 public sealed record FleetServerOptions
 {
-    /// <summary>Gets the directory with all records and vaults. It must exist, so that a missing disk is noticed.</summary>
+    /// <summary>Gets the directory of records and vaults. It must exist, so that a missing disk is noticed.</summary>
     public required string DataDirectory { get; init; }
 
     public required IReadOnlyList<IPEndPoint> Listen { get; init; }

@@ -13,7 +13,7 @@ public static class FleetServerLink
     /// <summary>The variable with the secret from which the server derives its keys and vault passwords.</summary>
     public const string SecretVariable = "HOLDFAST_FLEET_SECRET";
 
-    /// <summary>On the server's socket. PUT takes a <see cref="FleetClusterData"/> and returns <see cref="FleetLoginNames"/>.</summary>
+    /// <summary>PUT takes a <see cref="FleetClusterData"/> and returns <see cref="FleetLoginNames"/>.</summary>
     public const string ClusterDataPath = "/v1/cluster-data";
 
     public static string SocketIn(string runDirectory) => Path.Join(runDirectory, "fleet", "api.sock");
@@ -39,7 +39,7 @@ public static class FleetServerLink
 }
 
 /// <summary>What the fleet server needs from the cluster store. It keeps this only in memory.</summary>
-/// <param name="Logins">The server credentials and sealed passwords of off-site vaults, by location or reference.</param>
+/// <param name="Logins">The credentials and passwords of off-site vaults, by location or reference.</param>
 public sealed record FleetClusterData(
     IReadOnlyList<NamedCalendar> Calendars,
     IReadOnlyDictionary<string, VaultLogin> Logins

@@ -13,7 +13,7 @@ using static Holdfast.Contracts.Http.NodeApi;
 
 namespace Holdfast.Fleet.Admin;
 
-/// <summary>Serves <see cref="FleetApi"/> on the Unix socket. The agent has authorized and audited each request.</summary>
+/// <summary>Serves <see cref="FleetApi"/> on the Unix socket. The agent authorizes each request.</summary>
 internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fleet, Func<string> url)
 {
     private readonly StatusReport _status = new(fleet);

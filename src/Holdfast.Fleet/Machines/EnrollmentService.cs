@@ -105,7 +105,7 @@ internal sealed class EnrollmentService(
                     TrustedAuthorities = null,
                 }
             );
-            (machine.LastContact, machine.Claims, machine.PollsWithoutFetch) = (now, claims, 0);
+            (machine.LastContact, machine.Claims) = (now, claims);
             machine.Vault.AbortRequests();
             return machine;
         }

@@ -32,9 +32,6 @@ internal sealed class Machine
     /// <summary>Gets or sets the progress of the open run.</summary>
     public (long? Done, long? Total) Progress { get; set; }
 
-    /// <summary>Gets or sets how often it has polled in a CA replacement since it last fetched the CAs.</summary>
-    public int PollsWithoutFetch { get; set; }
-
     public bool IsCheckRepeated { get; set; }
 
     public DateTimeOffset? PruneWaitsSince { get; set; }

@@ -45,7 +45,7 @@ internal sealed class MachineRegistry
 
     public Machine Get(string name) => Find(name) ?? throw FleetErrors.MachineNotFound(name);
 
-    /// <summary>Creates a machine atomically, with the vault that the callback initializes for an ID in a path.</summary>
+    /// <summary>Creates a machine atomically. The callback gets its ID and the path for its vault.</summary>
     public async Task<Machine> CreateAsync(string name, Func<string, string, Task> createVault)
     {
         if (_machines.Count >= FleetLimits.Machines)

@@ -15,9 +15,6 @@ namespace Holdfast.Fleet.Protocol;
 /// <summary>The machine protocol of <c>docs/design/fleet.md</c>.</summary>
 internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
 {
-    // A machine that lacks a CA fetches the list after each poll. One that has stopped fetching has the new CA.
-    private const int PollsToConfirm = 3;
-
     private readonly VaultGateway _gateway = new(fleet.Options, fleet.Vaults);
     private readonly RateLimit _failureLog = new(20, TimeSpan.FromSeconds(10));
 
@@ -117,7 +114,6 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await ServeVaultAsync(http, name, path[$"/vaults/{name}".Length..]);
                 break;
             case ("GET", ["", "v1", "ca"]):
-                Identify(http)?.PollsWithoutFetch = 0;
                 await WriteAsync(http, fleet.Authority.State.Pem);
                 break;
             case ("POST", ["", "v1", "enroll"]):
@@ -178,9 +174,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         await _gateway.ServeAsync(http, machine, path);
     }
 
-    private Machine Authenticate(HttpContext http) => Identify(http) ?? throw FleetErrors.Unauthenticated();
-
-    private Machine? Identify(HttpContext http)
+    private Machine Authenticate(HttpContext http)
     {
         Span<byte> bytes = stackalloc byte[192];
         if (
@@ -191,7 +185,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             || fleet.Machines.Find(name) is not { } machine
             || machine.Record.CredentialHash != FleetSecret.Hash(credential)
         )
-            return null;
+            throw FleetErrors.Unauthenticated();
         machine.LastContact = Now;
         return machine;
     }
@@ -212,9 +206,8 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         machine.Claims = ClaimsOf(keys);
         var authority = fleet.Authority.State;
         var hash = authority.PemSha256;
-        if (authority.Record.Next is null || machine.Record.TrustedAuthorities == hash)
-            machine.PollsWithoutFetch = 0;
-        else if (++machine.PollsWithoutFetch >= PollsToConfirm)
+        var isUpdated = authority.Record.Next is not null && keys["ca-sha256"].Contains(hash);
+        if (isUpdated && machine.Record.TrustedAuthorities != hash)
             machine.Update(record => record with { TrustedAuthorities = hash });
 
         var seconds = (long)fleet.Options.PollInterval.TotalSeconds;

@@ -8,7 +8,7 @@ internal sealed class MessageWriter
 {
     private readonly StringBuilder _text = new();
 
-    /// <exception cref="HoldfastException">The value has a control character, with which it could add a key.</exception>
+    /// <exception cref="HoldfastException">The value has a control character, which could add a key.</exception>
     public MessageWriter Add(string key, string? value)
     {
         if (value is null)

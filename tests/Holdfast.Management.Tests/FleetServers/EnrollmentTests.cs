@@ -78,21 +78,17 @@ public sealed class EnrollmentTests : FleetServerTest
     }
 
     [Fact]
-    public async Task The_CA_is_replaced_only_when_every_machine_has_stopped_fetching_it()
+    public async Task The_CA_is_replaced_only_when_every_machine_has_confirmed_the_new_one()
     {
         var machine = await EnrollAsync();
         await Admin.CallAsync(FleetApi.ReplaceAuthority, default);
-        var both = "";
-        for (var failedFetch = 0; failedFetch < 4; failedFetch++)
-        {
-            await machine.PollAsync();
-            both = await machine.Http.GetStringAsync("/v1/ca");
-        }
+        var hash = Assert.Single((await machine.PollAsync())["ca-sha256"]);
+        var both = await machine.Http.GetStringAsync("/v1/ca");
 
         Server.Maintenance.Housekeep();
         Assert.Equal(["pc"], (await Admin.CallAsync(FleetApi.Get, default)).Server!.AwaitingAuthority!);
-        for (var poll = 0; poll < 3; poll++)
-            await machine.PollAsync();
+        machine.Claims += $"ca-sha256 {hash}\n";
+        await machine.PollAsync();
         Server.Maintenance.Housekeep();
         await RestartAsync();
 

@@ -1,0 +1,57 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Management.Tests.Service;
+
+namespace Holdfast.Management.Tests.FleetServers;
+
+/// <summary>The <c>fleet-server</c> resource and the agent's forwarding, under <c>holdfast dev</c>.</summary>
+[Tier(Tier.Integration), Area(Area.Management), Slow]
+public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevService>
+{
+    [Fact]
+    public async Task The_agent_runs_the_server_and_a_new_declaration_gets_the_same_sealed_secret()
+    {
+        using var data = new TempDirectory();
+        Assert.Contains("fleet.no-server", await dev.RunAsync(3, ["fleet", "add", "pc"]), StringComparison.Ordinal);
+        Assert.Null((await GetAsync()).Server);
+
+        await DeclareAsync(data, "https://first.example:7410");
+        await dev.RunAsync(0, ["fleet", "add", "pc"]);
+        await DeclareAsync(data, "https://second.example:7410");
+
+        Assert.Equal("pc", Assert.Single((await GetAsync()).Machines).Name);
+        Assert.DoesNotContain("fleet", await dev.RunAsync(0, ["secret", "list"]), StringComparison.Ordinal);
+    }
+
+    private async Task DeclareAsync(TempDirectory data, string url)
+    {
+        int port;
+        using (var listener = new TcpListener(IPAddress.Loopback, 0))
+        {
+            listener.Start();
+            port = ((IPEndPoint)listener.LocalEndpoint).Port;
+        }
+
+        var status = JsonNode.Parse(await dev.RunAsync(0, ["cluster", "status", "--json"]))!;
+        var yaml = $$"""
+            roles:
+              fleet:
+                possible-owners: [{{status["nodes"]![0]!["name"]}}]
+                resources:
+                  server: { type: fleet-server, path: {{data}}, address: 127.0.0.1, port: "{{port}}", url: "{{url}}" }
+            """;
+        await dev.RunAsync(0, ["apply", "-f", "-"], yaml);
+        await Wait.AssertAsync(async () => Assert.Equal(url, (await GetAsync()).Server?.Url), TimeSpan.FromSeconds(40));
+    }
+
+    private async Task<FleetStatus> GetAsync()
+    {
+        using var response = await dev.Admin.Http.GetAsync("api/v1/fleet");
+        var body = await response.Content.ReadAsStringAsync();
+        Assert.True(response.IsSuccessStatusCode, body);
+        return JsonSerializer.Deserialize(body, FleetJson.Default.FleetStatus)!;
+    }
+}
