@@ -64,6 +64,9 @@ value() { values "$1" "$2" | sed -n 1p; }
 setting() { value "$1" "$dir/config"; }
 allows() { values allow "$dir/config" | grep -q "^ *$1 *\$"; }
 
+# replace FROM TO: a power cut leaves the old file or the new one.
+replace() { sync && mv "$dir/$1" "$dir/$2" && sync; }
+
 load() {
   [ -r "$dir/config" ] || fail "cannot read $dir/config. Run this as root, after 'install'."
   [ "$(setting format)" = 1 ] || fail "$dir/config does not have the line 'format 1'."
@@ -154,8 +157,7 @@ enroll() {
     for key in machine vault password; do printf '%s %s\n' $key "$(value $key "$dir/response")"; done
     echo "$allowed"
   } >"$dir/config.new"
-  sync
-  mv "$dir/config.new" "$dir/config"
+  replace config.new config
   rm "$dir/request" "$dir/response"
   echo "Enrolled as $(setting machine)."
   add_schedule
@@ -299,14 +301,14 @@ report() {
 poll() {
   {
     describe
+    echo "ca-sha256 $(sha256 "$dir/ca.pem")"
     for what in commands restores; do if allows $what; then echo "allow $what"; fi; done
   } >"$dir/request"
   request /v1/poll "$dir/request" || fail "$(refusal)"
   mv "$dir/response" "$dir/job"
   [ "$(job ca-sha256)" != "$(sha256 "$dir/ca.pem")" ] || return 0
   if request /v1/ca && [ "$(job ca-sha256)" = "$(sha256 "$dir/response")" ]; then
-    sync
-    mv "$dir/response" "$dir/ca.pem"
+    replace response ca.pem
   else
     echo "warning: the server's new CA could not be fetched." >&2
   fi

@@ -19,5 +19,8 @@ public sealed class ClientDataAttribute : DataAttribute
 
     public string Client { get; }
 
-    public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[Client]];
+    public override IEnumerable<object[]> GetData(MethodInfo testMethod) =>
+        [
+            [Client],
+        ];
 }

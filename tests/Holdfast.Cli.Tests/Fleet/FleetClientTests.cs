@@ -23,7 +23,9 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         File.WriteAllText(Path.Join(machine.Data, "a b.tmp"), "excluded");
         await machine.EnrollAsync();
 
-        var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(machine.Job(("bandwidth", "9MiB")) with { Exclude = ["a *.tmp"] }));
+        var snapshot = await machine.CompletedAsync(
+            await machine.BackUpAsync(machine.Job(("bandwidth", "9MiB")) with { Exclude = ["a *.tmp"] })
+        );
 
         Assert.Equal("", TestProcess.Run("find", machine.Home, "-maxdepth", "0", "-perm", "/077").Succeeded());
         Assert.Matches($"{machine.Name} +active +20", await site.AdminAsync("list"));
@@ -51,7 +53,9 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
 
         var missing = await machine.BackUpAsync(machine.Job() with { Paths = [machine.Data, machine.Temp["absent"]] });
         var dump = await machine.BackUpAsync(Dump(machine, "echo half; exit 4"));
-        var before = await machine.BackUpAsync(machine.Job(("pre-command", "exit 3"), ("post-command", "touch $HOLDFAST_RESULT")));
+        var before = await machine.BackUpAsync(
+            machine.Job(("pre-command", "exit 3"), ("post-command", "touch $HOLDFAST_RESULT"))
+        );
         var after = await machine.BackUpAsync(machine.Job(("post-command", "exit 3")));
 
         Assert.Contains(missing.State, (FleetRunState[])[FleetRunState.Incomplete, FleetRunState.Failed]);
@@ -66,7 +70,9 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         using var machine = await EnrolledAsync(client, allow: true);
         var job = Dump(machine, """cat hook; printf '%s\\' "a \"b\" é" """) with
         {
-            Schedule = machine.Job(("pre-command", "echo pre >hook"), ("post-command", "touch $HOLDFAST_RESULT")).Schedule,
+            Schedule = machine
+                .Job(("pre-command", "echo pre >hook"), ("post-command", "touch $HOLDFAST_RESULT"))
+                .Schedule,
         };
 
         var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(job));
@@ -80,13 +86,88 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
     }
 
     [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task The_machine_itself_refuses_commands_and_restores_that_it_does_not_allow(string client)
+    {
+        using var machine = await EnrolledAsync(client, allow: true);
+        var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+        await site.AdminAsync("request-restore", machine.Name, snapshot, machine.Temp["ran"]);
+        var config = Path.Join(machine.Home, "config");
+        File.WriteAllText(config, File.ReadAllText(config).Replace("allow ", "# allow "));
+
+        FleetRun[] runs =
+        [
+            await machine.PollAsync(),
+            await machine.BackUpAsync(Dump(machine, "touch ran; echo dump")),
+            await machine.BackUpAsync(machine.Job(("pre-command", "touch ran"))),
+            await machine.BackUpAsync(machine.Job(("post-command", "touch ran"))),
+        ];
+
+        Assert.All(runs, run => Assert.Contains("local configuration does not allow", run.Reason));
+        Assert.False(Path.Exists(machine.Temp["ran"]));
+        File.AppendAllText(config, "allow commands \r\n");
+        await machine.CompletedAsync(await machine.BackUpAsync(machine.Job(("post-command", "touch ran"))));
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_job_stops_when_its_window_closes_and_still_runs_its_post_command(string client)
+    {
+        using var machine = await EnrolledAsync(client, allow: true);
+        var later = TimeProvider.System.GetUtcNow().AddHours(3);
+        await site.PutJobAsync(
+            machine.Job(("pre-command", WaitForRelease), ("post-command", "touch $HOLDFAST_RESULT"))
+        );
+        using var running = TestProcess.Start(machine.StartInfo("run"));
+        await Wait.UntilAsync(() => File.Exists(machine.Temp["started"]) || running.HasExited);
+
+        await site.PutJobAsync(machine.Job(("zone", "UTC"), ("window", $"{later:HH}:00-{later:HH}:30")));
+
+        (await running.WaitForExitAsync()).FailedWith("did not complete");
+        Assert.Equal(FleetRunState.Interrupted, Assert.Single(await machine.RunsAsync()).State);
+        Assert.True(File.Exists(machine.Temp["failed"]));
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_machine_follows_a_replacement_of_the_CA(string client)
+    {
+        await using var own = new FleetSite();
+        await own.InitializeAsync();
+        using var machine = new TestMachine(own, client);
+        File.WriteAllText(Path.Join(machine.Data, "file"), "data");
+        await machine.EnrollAsync();
+        var old = File.ReadAllText(Path.Join(machine.Home, "ca.pem"));
+
+        await own.AdminAsync("authority", "replace");
+        Assert.Contains(machine.Name, await own.AdminAsync("authority", "show"));
+        (await machine.RunAsync("run")).Succeeded();
+        (await machine.RunAsync("run")).Succeeded();
+        await Wait.UntilAsync(async () => !(await own.AdminAsync("authority", "show")).Contains("waits"));
+
+        await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+        Assert.DoesNotContain(old, File.ReadAllText(Path.Join(machine.Home, "ca.pem")));
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
     public async Task A_value_from_the_server_is_neither_code_nor_an_option(string client)
     {
         using var machine = await EnrolledAsync(client);
-        string[] values = ["--dry-run", "--pre-command=touch ran", "$(touch ran)", "x\" --dry-run \"", "x\\\\", "; touch ran"];
+        string[] values =
+        [
+            "--dry-run",
+            "--pre-command=touch ran",
+            "$(touch ran)",
+            "x\" --dry-run \"",
+            "x\\\\",
+            "; touch ran",
+        ];
         File.WriteAllText(machine.Temp["--dry-run"], "a file");
 
-        var run = await machine.BackUpAsync(machine.Job() with { Exclude = values[1..], Paths = [machine.Data, values[0]] });
+        var run = await machine.BackUpAsync(
+            machine.Job() with
+            {
+                Exclude = values[1..],
+                Paths = [machine.Data, values[0]],
+            }
+        );
 
         Assert.Contains("--dry-run", await site.AdminAsync("ls", machine.Name, await machine.CompletedAsync(run)));
         Assert.False(File.Exists(machine.Temp["ran"]));
@@ -119,11 +200,17 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         using var machine = new TestMachine(site, client);
         using var key = ECDsa.Create();
         var now = TimeProvider.System.GetUtcNow();
-        using var other = new CertificateRequest("CN=other", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        using var other = new CertificateRequest("CN=other", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            now.AddDays(-1),
+            now.AddDays(1)
+        );
         var token = await machine.AddAsync();
         var script = client == "holdfast" ? null : File.ReadAllText(machine.Script);
         if (script is not null)
-            File.WriteAllText(machine.Script, Regex.Replace(script, "-----BEGIN CERTIFICATE-----[^']*", other.ExportCertificatePem()));
+            File.WriteAllText(
+                machine.Script,
+                Regex.Replace(script, "-----BEGIN CERTIFICATE-----[^']*", other.ExportCertificatePem())
+            );
 
         var refused = await machine.InstallAsync(token.Replace(token.Split(',')[2], new string('0', 64)));
 

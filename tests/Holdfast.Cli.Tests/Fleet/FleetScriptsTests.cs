@@ -55,12 +55,17 @@ public sealed class FleetScriptsTests
     [InlineData("0123abcd", "/t", "--delete")]
     [InlineData("0123abcd", "/t", "/a\nb")]
     public void Bad_input_gives_no_restore_command(string snapshot, string target, string path) =>
-        Assert.Throws<HoldfastException>(() => FleetScripts.Restore("m", "holdfast", "linux", new(snapshot, target, [path])));
+        Assert.Throws<HoldfastException>(() =>
+            FleetScripts.Restore("m", "holdfast", "linux", new(snapshot, target, [path]))
+        );
 
     [Fact]
     public void An_edited_configuration_may_have_comments_spaces_and_CRLF()
     {
-        var config = MachineConfig.Parse(Config.Replace("\n", "\r\n") + "# allow restores\n\n allow\t commands ", "config");
+        var config = MachineConfig.Parse(
+            Config.Replace("\n", "\r\n") + "# allow restores\n\n allow\t commands ",
+            "config"
+        );
 
         Assert.Equal(["commands"], config.Allowed);
         Assert.Equal(Config + "allow commands\n", config.Format());
@@ -73,7 +78,10 @@ public sealed class FleetScriptsTests
     [InlineData("password p", "password p\nmachine other", "line 3")]
     [InlineData("https:", "http:", "url")]
     public void A_wrong_configuration_is_refused(string from, string to, string named) =>
-        Assert.Contains(named, Assert.Throws<HoldfastException>(() => MachineConfig.Parse(Config.Replace(from, to), "config")).Message);
+        Assert.Contains(
+            named,
+            Assert.Throws<HoldfastException>(() => MachineConfig.Parse(Config.Replace(from, to), "config")).Message
+        );
 
     [Fact]
     public void A_machines_text_cannot_move_the_cursor_forge_a_line_or_reverse_text() =>
@@ -99,8 +107,12 @@ public sealed class FleetScriptsTests
         using var temp = new TempDirectory();
         File.WriteAllText(temp["old"], "kept");
 
-        var exists = await Assert.ThrowsAsync<HoldfastException>(() => NewFile.WriteAsync(temp["old"], _ => Task.CompletedTask));
-        await Assert.ThrowsAsync<HoldfastException>(() => NewFile.WriteAsync(temp["new"], _ => throw new IOException("lost")));
+        var exists = await Assert.ThrowsAsync<HoldfastException>(() =>
+            NewFile.WriteAsync(temp["old"], _ => Task.CompletedTask)
+        );
+        await Assert.ThrowsAsync<HoldfastException>(() =>
+            NewFile.WriteAsync(temp["new"], _ => throw new IOException("lost"))
+        );
 
         Assert.Equal("file.exists", exists.Code);
         Assert.Equal("kept", File.ReadAllText(Assert.Single(Directory.GetFiles(temp.Path))));

@@ -30,20 +30,34 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
         string[] script =
             client == "holdfast"
                 ? []
-                : ["--restic", restic ?? ClientDataAttribute.Restic, "--restic-sha256", hash ?? ResticHash.Value, "--out", Script];
-        var added = await site.AdminAsync(["add", Name, "--json", "--client", client, $"--replace={name is not null}", .. script]);
+                :
+                [
+                    "--restic",
+                    restic ?? ClientDataAttribute.Restic,
+                    "--restic-sha256",
+                    hash ?? ResticHash.Value,
+                    "--out",
+                    Script,
+                ];
+        var added = await site.AdminAsync([
+            "add",
+            Name,
+            "--json",
+            "--client",
+            client,
+            $"--replace={name is not null}",
+            .. script,
+        ]);
         return JsonElement.Parse(added).GetProperty("token").GetString()!;
     }
 
     public Task<ProcessResult> InstallAsync(string token, bool allow = false) =>
-        RunAsync(
-            [
-                .. client == "holdfast" ? (string[])["enroll", token] : ["install"],
-                .. !allow ? []
-                : client == "powershell" ? (string[])["-AllowCommands", "-AllowRestores"]
-                : ["--allow-commands", "--allow-restores"],
-            ]
-        );
+        RunAsync([
+            .. client == "holdfast" ? (string[])["enroll", token] : ["install"],
+            .. !allow ? []
+            : client == "powershell" ? (string[])["-AllowCommands", "-AllowRestores"]
+            : ["--allow-commands", "--allow-restores"],
+        ]);
 
     public async Task EnrollAsync(bool allow = false) => (await InstallAsync(await AddAsync(), allow)).Succeeded();
 
@@ -54,7 +68,10 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
     public ProcessStartInfo StartInfo(params string[] arguments)
     {
         var installed = Path.Join(Home, FleetScripts.ScriptName(client));
-        var script = client == "holdfast" ? "" : arguments[0] == "install" ? Script : installed;
+        var script =
+            client == "holdfast" ? ""
+            : arguments[0] == "install" ? Script
+            : installed;
         var start = client switch
         {
             "shell" => new ProcessStartInfo("dash", [script, .. arguments]),
@@ -65,12 +82,12 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
         start.Environment["HOLDFAST_FLEET"] = Home;
         start.Environment["HOLDFAST_STATE"] = Temp["state"];
         start.Environment["HOLDFAST_RUN"] = Temp["run"];
-        start.Environment["HOLDFAST_PASSWORD_FILE"] = start.Environment["RESTIC_PASSWORD_FILE"] = Temp["of-another-vault"];
+        start.Environment["HOLDFAST_PASSWORD_FILE"] = start.Environment["RESTIC_PASSWORD_FILE"] = Temp[
+            "of-another-vault"
+        ];
         start.Environment["HOME"] = Temp.CreateSubdirectory("user").FullName;
         start.Environment["POWERSHELL_TELEMETRY_OPTOUT"] = "1";
         start.Environment["POWERSHELL_UPDATECHECK"] = "Off";
-        if (client == "powershell")
-            start.Environment.Remove("DOTNET_ROOT");
         return start;
     }
 
@@ -84,7 +101,8 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
             "files",
             [Data],
             [],
-            keys.Append((Key: "schedule", Value: "every 24h")).ToDictionary(key => key.Key, key => PropertyValue.Of(key.Value)),
+            keys.Append((Key: "schedule", Value: "every 24h"))
+                .ToDictionary(key => key.Key, key => PropertyValue.Of(key.Value)),
             new()
         );
 
@@ -97,7 +115,7 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
 
     public async Task MakeDueAsync(FleetJob job)
     {
-        await site.Api.CallAsync(FleetApi.PutJobs, new(Guid.NewGuid().ToString("N"), [job]), default);
+        await site.PutJobAsync(job);
         await site.AdminAsync("backup", Name);
     }
 
@@ -105,13 +123,20 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
     {
         var ran = await RunAsync("run");
         var runs = await RunsAsync();
-        Assert.True(runs.Count > 0 && (ran.ExitCode == 0) == (runs[0].State == FleetRunState.Completed), $"{ran} {runs.ElementAtOrDefault(0)}");
+        Assert.True(
+            runs.Count > 0 && (ran.ExitCode == 0) == (runs[0].State == FleetRunState.Completed),
+            $"{ran} {runs.ElementAtOrDefault(0)}"
+        );
         return runs[0];
     }
 
     /// <summary>Returns its runs, newest first.</summary>
     public async Task<List<FleetRun>> RunsAsync() =>
-        [.. (await site.Api.CallAsync(FleetApi.GetMachine.At(Name), default)).Runs.OrderByDescending(run => run.Started)];
+        [
+            .. (await site.Api.CallAsync(FleetApi.GetMachine.At(Name), default)).Runs.OrderByDescending(run =>
+                run.Started
+            ),
+        ];
 
     public async Task<string> CompletedAsync(FleetRun run)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Nodes;
 
 namespace Holdfast.Cli.Fleet.Machines;
 
@@ -51,6 +52,9 @@ internal sealed class JobOutput() : TextWriter(CultureInfo.InvariantCulture)
     {
         var line = _line.ToString();
         _line.Clear();
+        // The server takes a run's reason from restic's JSON or from plain text.
+        if (line.StartsWith("""{"type":"urn:holdfast:error:""", StringComparison.Ordinal))
+            line = JsonNode.Parse(line) is { } problem ? $"{problem["detail"]} {problem["hint"]}".TrimEnd() : line;
         if (line.StartsWith("""{"message_type":"status",""", StringComparison.Ordinal))
             Status = line;
         else if (line.StartsWith("""{"message_type":"summary",""", StringComparison.Ordinal))

@@ -81,11 +81,12 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
         CancellationToken cancellationToken
     )
     {
-        var request = MachineEnrollment.Describe(config.Allowed);
+        var trusted = Sha256(directory.Read(MachineDirectory.Authorities));
+        var request = $"{MachineEnrollment.Describe(config.Allowed)}ca-sha256 {trusted}\n";
         var answer = new KeyValueLines(await connection.SendAsync("/v1/poll", request, cancellationToken));
         if (int.TryParse(answer["poll-seconds"], CultureInfo.InvariantCulture, out var seconds))
             _pollInterval = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600));
-        if (answer["ca-sha256"] == Sha256(directory.Read(MachineDirectory.Authorities)))
+        if (answer["ca-sha256"] == trusted)
             return answer;
 
         try
