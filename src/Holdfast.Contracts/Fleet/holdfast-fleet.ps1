@@ -42,7 +42,8 @@ $SnapshotOptions = @(if ($OnWindows) { '--use-fs-snapshot' })
 
 function Protect-Path([string] $Path) {
     if (-not $OnWindows) { & chmod 700 $Path }
-    elseif ($Path -eq $Directory) {
+    elseif ($Path -ne $Directory) { return }
+    else {
         # SYSTEM and Administrators. The files in the directory inherit this.
         & icacls.exe $Path /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' | Out-Null
     }
@@ -66,7 +67,8 @@ function Register-Schedule([string] $Script) {
 }
 
 function Unregister-Schedule {
-    if ($OnWindows) { Get-ScheduledTask | Where-Object TaskName -EQ $TaskName | Unregister-ScheduledTask -Confirm:$false }
+    if (-not $OnWindows) { return }
+    Get-ScheduledTask | Where-Object TaskName -EQ $TaskName | Unregister-ScheduledTask -Confirm:$false
 }
 
 # The command goes into a file, because cmd.exe does not unquote its arguments as other programs do.
@@ -123,7 +125,9 @@ function Get-Allowed { Get-List $State.Config 'allow' | ForEach-Object { $_.Trim
 function Get-Sha256([string] $Name) { (Get-FileHash -LiteralPath (Get-Path $Name) -Algorithm SHA256).Hash.ToLower() }
 
 function Import-Config {
-    if (-not (Test-File 'config')) { throw "Cannot read $(Get-Path 'config'). Run this as an administrator, after 'install'." }
+    if (-not (Test-File 'config')) {
+        throw "Cannot read $(Get-Path 'config'). Run this as an administrator, after 'install'."
+    }
     $State.Config = Read-File 'config'
     if ((Get-Setting 'format') -ne '1') { throw "$(Get-Path 'config') does not have the line 'format 1'." }
 }
@@ -189,7 +193,9 @@ function Send-Request([string] $Path, $Body) {
         $failure = $_.Exception
         while ($failure -isnot [Net.WebException]) { $failure = $failure.InnerException }
         $response = $failure.Response
-        if (-not $response) { return @{ Status = 0; Body = ''; Problem = "No trusted connection to ${url}: $($failure.Message)" } }
+        if (-not $response) {
+            return @{ Status = 0; Body = ''; Problem = "No trusted connection to ${url}: $($failure.Message)" }
+        }
     }
     try {
         $status = [int] $response.StatusCode
@@ -226,7 +232,9 @@ function Install-Restic {
     else { [IO.File]::Copy($download, $Restic, $true) }
     [IO.File]::Delete($download)
     Protect-Path $Restic
-    if ((Get-ResticVersion) -notmatch '^(0\.(1[7-9]|[2-9]\d)\.|[1-9])') { throw "$ResticSource is not restic 0.17 or later." }
+    if ((Get-ResticVersion) -notmatch '^(0\.(1[7-9]|[2-9]\d)\.|[1-9])') {
+        throw "$ResticSource is not restic 0.17 or later."
+    }
 }
 
 function Install-Client {
@@ -260,7 +268,8 @@ function Get-StartInfo([string[]] $Command) {
     $start = New-Object Diagnostics.ProcessStartInfo $Command[0]
     $start.UseShellExecute = $false
     $start.Arguments = ($Command | Select-Object -Skip 1 | ForEach-Object {
-            if ($_ -match '^[\w/-]+\z') { $_ } else { '"' + ($_ -replace '(\\*)"', '$1$1\"' -replace '(\\+)\z', '$1$1') + '"' }
+            if ($_ -match '^[\w/-]+\z') { $_ }
+            else { '"' + ($_ -replace '(\\*)"', '$1$1\"' -replace '(\\+)\z', '$1$1') + '"' }
         }) -join ' '
     $start
 }
@@ -354,11 +363,10 @@ function Invoke-Backup([string] $Job) {
 
 function Invoke-BackupWithHook([string] $Job) {
     $before, $after, $code = (Get-Value $Job 'pre-command'), (Get-Value $Job 'post-command'), 0
-    try {
-        if ($before) { $code = Invoke-Step (Get-StartInfo (Get-ShellCommand $before)) }
-        if ($code -eq 0) { $code = Invoke-Backup $Job }
-        elseif ($code -ne 130) { throw "The pre-command failed with exit code $code." }
-    }
+    if ($before) { $code = Invoke-Step (Get-StartInfo (Get-ShellCommand $before)) }
+    if ($code -eq 130) { return $code }
+    if ($code -ne 0) { throw "The pre-command failed with exit code $code." }
+    try { $code = Invoke-Backup $Job }
     catch {
         Add-Log "$_"
         $code = 1
@@ -375,16 +383,18 @@ function Invoke-Restore([string] $Job) {
     $arguments = 'restore', '--json', "--target=$(Get-Value $Job 'target')"
     $arguments += @(Get-IncludeOption @(Get-List $Job 'path')) + '--' + (Get-Value $Job 'snapshot')
     $code = Invoke-Step (Get-ResticStartInfo $arguments)
-    if ($code -eq 0 -and $State.Summary -notlike '*"total_files"*') { throw 'Nothing in the snapshot matches the paths.' }
+    if ($code -eq 0 -and $State.Summary -notlike '*"total_files"*') {
+        throw 'Nothing in the snapshot matches the paths.'
+    }
     $code
 }
 
 function Invoke-Job([string] $Job) {
     $kind = Get-Value $Job 'kind'
-    $needs = if ($kind -eq 'restore') { 'restores' }
-        elseif ($kind -eq 'command' -or (Get-Value $Job 'pre-command') -or (Get-Value $Job 'post-command')) { 'commands' }
+    $hasHook = (Get-Value $Job 'pre-command') -or (Get-Value $Job 'post-command')
+    $needs = if ($kind -eq 'restore') { 'restores' } elseif ($kind -eq 'command' -or $hasHook) { 'commands' }
     if ($needs -and @(Get-Allowed) -notcontains $needs) {
-        Add-Log "This machine does not allow $needs. To allow them, add the line 'allow $needs' to $(Get-Path 'config')."
+        Add-Log "This machine does not allow $needs. To allow them, add 'allow $needs' to $(Get-Path 'config')."
         return 77
     }
     try {
@@ -436,7 +446,8 @@ function Invoke-DueJob {
             $code = Invoke-Job $job
             # A character takes up to three bytes, and the server accepts 256 KiB.
             $output = (@($Log) + $State.Summary) -join "`n"
-            Write-File 'result' "run $($State.Run)`nexit $code`n$($output.Substring([Math]::Max(0, $output.Length - 80000)))`n"
+            $output = $output.Substring([Math]::Max(0, $output.Length - 80000))
+            Write-File 'result' "run $($State.Run)`nexit $code`n$output`n"
             "Run $($State.Run) ($(Get-Value $job 'kind')) ended with exit code $code."
             if ($code -ne 0) { $failed = $true }
         }
@@ -455,8 +466,11 @@ function Uninstall-Client {
     if (-not $lock) { throw 'A job is running. Try again when it has ended.' }
     try { Unregister-Schedule } finally { $lock.Dispose() }
     if ([IO.Directory]::Exists((Get-Path 'cache'))) { Remove-Item -LiteralPath (Get-Path 'cache') -Recurse -Force }
-    $names = 'config', 'ca.pem', 'download', 'holdfast-fleet.ps1', 'command.cmd', 'result', 'errors.log', 'lock', 'credential'
-    foreach ($path in @($Restic) + @($names | ForEach-Object { Get-Path $_; Get-Path "$_.new" })) { [IO.File]::Delete($path) }
+    [IO.File]::Delete($Restic)
+    $names = 'config', 'ca.pem', 'download', 'holdfast-fleet.ps1', 'command.cmd', 'result', 'errors.log', 'lock'
+    foreach ($name in $names + 'credential') {
+        $name, "$name.new" | ForEach-Object { [IO.File]::Delete((Get-Path $_)) }
+    }
     try { [IO.Directory]::Delete($Directory) } catch [IO.IOException] { Write-Warning "$Directory was kept: $_" }
     'Uninstalled. The backups stay on the server. Revoke this machine there: holdfast fleet revoke NAME'
 }

@@ -77,7 +77,7 @@ load() {
 identity() { echo "$1 $(LC_ALL=C TZ=UTC ps -o lstart= -p "$1" 2>/dev/null)"; }
 lock() {
   if holder=$(readlink "$dir/lock"); then
-    [ "$holder" != "$(identity "${holder%% *}")" ] || return 1
+    if kill -0 "${holder%% *}" 2>/dev/null && [ "$holder" = "$(identity "${holder%% *}")" ]; then return 1; fi
     rm -f "$dir/lock"
   fi
   ln -s "$(identity $$)" "$dir/lock" || return 1
@@ -168,6 +168,7 @@ exec_restic() {
   unset RESTIC_REPOSITORY_FILE RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND
   RESTIC_REPOSITORY="rest:$url$(setting vault)" RESTIC_PASSWORD=$(setting password)
   export RESTIC_REPOSITORY RESTIC_PASSWORD RESTIC_REST_USERNAME="$machine" RESTIC_REST_PASSWORD="$credential"
+  export RESTIC_PROGRESS_FPS=0.2
   exec "$dir/restic" --cacert="$dir/ca.pem" --cache-dir="$dir/cache" --retry-lock=30m "$@"
 }
 
@@ -183,7 +184,7 @@ note() { printf '%s\n' "$*" >>"$dir/output"; }
 
 # Runs a step of a job, reports its progress, and stops it when the server says so. Sets code.
 supervise() {
-  RESTIC_PROGRESS_FPS=0.2 "$@" </dev/null >>"$dir/output" 2>&1 &
+  "$@" </dev/null >>"$dir/output" 2>&1 &
   child=$!
   ticks=0 cancelled=
   while kill -0 "$child" 2>/dev/null; do
@@ -235,8 +236,8 @@ back_up_with_hooks() {
   if [ "$(job pre-command)" ]; then supervise exec_shell "$(job pre-command)"; fi
   case $code in
     0) back_up ;;
-    130) ;;
-    *) note "The pre-command failed with exit code $code." && code=1 ;;
+    130) return 0 ;;
+    *) note "The pre-command failed with exit code $code." && code=1 && return ;;
   esac
   [ "$(job post-command)" ] || return 0
   hook=0 result=failed

@@ -60,7 +60,7 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
 
         Assert.Contains(missing.State, (FleetRunState[])[FleetRunState.Incomplete, FleetRunState.Failed]);
         Assert.All([dump, before], run => Assert.Equal((FleetRunState.Failed, null), (run.State, run.Snapshot)));
-        Assert.True(File.Exists(machine.Temp["failed"]));
+        Assert.False(File.Exists(machine.Temp["failed"]));
         Assert.Equal(FleetRunState.Failed, after.State);
     }
 
@@ -113,9 +113,8 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
     {
         using var machine = await EnrolledAsync(client, allow: true);
         var later = TimeProvider.System.GetUtcNow().AddHours(3);
-        await site.PutJobAsync(
-            machine.Job(("pre-command", WaitForRelease), ("post-command", "touch $HOLDFAST_RESULT"))
-        );
+        var hooked = machine.Job(("post-command", "touch $HOLDFAST_RESULT")).Schedule;
+        await site.PutJobAsync(Dump(machine, "touch started; exec sleep 600") with { Schedule = hooked });
         using var running = TestProcess.Start(machine.StartInfo("run"));
         await Wait.UntilAsync(() => File.Exists(machine.Temp["started"]) || running.HasExited);
 
@@ -138,8 +137,8 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
 
         await own.AdminAsync("authority", "replace");
         Assert.Contains(machine.Name, await own.AdminAsync("authority", "show"));
-        (await machine.RunAsync("run")).Succeeded();
-        (await machine.RunAsync("run")).Succeeded();
+        for (var poll = 0; poll < 4; poll++)
+            (await machine.RunAsync("run")).Succeeded();
         await Wait.UntilAsync(async () => !(await own.AdminAsync("authority", "show")).Contains("waits"));
 
         await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));

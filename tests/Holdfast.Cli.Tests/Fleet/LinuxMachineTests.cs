@@ -60,14 +60,16 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
     public async Task The_service_outlasts_an_outage_and_reports_the_job_that_its_stop_interrupts()
     {
         await _machine.EnrollAsync(allow: true);
+        await site.PutJobAsync(_machine.Job());
         using var service = TestProcess.Start(_machine.StartInfo("run", "--continuous"));
+        await Wait.UntilAsync(async () => await _machine.RunsAsync() is [{ Ended: not null }]);
         await site.WhileDownAsync(() => service.WaitForOutputAsync("fleet.unreachable"));
 
-        await site.PutJobAsync(_machine.Job(("pre-command", "touch started; exec sleep 600")));
+        await _machine.MakeDueAsync(_machine.Job(("pre-command", "touch started; exec sleep 600")));
         await Wait.UntilAsync(() => File.Exists(_machine.Temp["started"]) || service.HasExited);
 
         Assert.Equal(130, (await service.StopAsync()).ExitCode);
-        Assert.Equal(FleetRunState.Interrupted, Assert.Single(await _machine.RunsAsync()).State);
+        Assert.Equal(FleetRunState.Interrupted, (await _machine.RunsAsync())[0].State);
     }
 
     [Fact]

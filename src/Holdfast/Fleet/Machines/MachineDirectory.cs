@@ -95,7 +95,8 @@ internal sealed class MachineDirectory(string path)
             File.Delete(this[name]);
         }
 
-        DurableFolder.TryRemove(path);
+        if (!Directory.EnumerateFileSystemEntries(path).Any())
+            Directory.Delete(path);
     }
 
     public HoldfastException NotEnrolled() =>

@@ -122,9 +122,9 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
         ];
         var hooks = new HookCommands { Before = job["pre-command"], After = job["post-command"] };
         var exit = (int)ExitCode.Unexpected;
+        await hooks.BeforeAsync(surroundings.Interrupted);
         try
         {
-            await hooks.BeforeAsync(surroundings.Interrupted);
             exit = await HoldfastCommandLine.RunAsync(arguments, surroundings);
             if (exit != (int)ExitCode.Ok)
                 return exit;
