@@ -219,6 +219,8 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
             File.WriteAllText(machine.Script, script);
         (await machine.InstallAsync(token)).Succeeded();
         (await machine.InstallAsync(token)).FailedWith("already enrolled");
+        File.WriteAllText(Path.Join(machine.Home, "ca.pem"), other.ExportCertificatePem());
+        (await machine.RunAsync("run")).FailedWith("trusted connection");
     }
 
     [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]

@@ -131,6 +131,15 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
         Assert.DoesNotContain(_machine.Name, await site.AdminAsync("list", "--json"));
     }
 
+    [Fact]
+    public async Task Joining_as_a_client_warns_and_points_to_the_fleet()
+    {
+        string[] join = ["node", "join", "--token=t", "--node=n", "--address=127.0.0.1", "--run-dir", _machine.Data];
+
+        Assert.Contains("holdfast fleet add", (await CommandLineRun.OfAsync([.. join, "--client"])).Error);
+        Assert.DoesNotContain("fleet add", (await CommandLineRun.OfAsync(join)).Error);
+    }
+
     public void Dispose() => _machine.Dispose();
 
     private async Task<string> SettingsAsync()
