@@ -64,6 +64,9 @@ value() { values "$1" "$2" | sed -n 1p; }
 setting() { value "$1" "$dir/config"; }
 allows() { values allow "$dir/config" | grep -q "^ *$1 *\$"; }
 
+# replace FROM TO: a power cut leaves the old file or the new one.
+replace() { sync && mv "$dir/$1" "$dir/$2" && sync; }
+
 load() {
   [ -r "$dir/config" ] || fail "cannot read $dir/config. Run this as root, after 'install'."
   [ "$(setting format)" = 1 ] || fail "$dir/config does not have the line 'format 1'."
@@ -74,7 +77,7 @@ load() {
 identity() { echo "$1 $(LC_ALL=C TZ=UTC ps -o lstart= -p "$1" 2>/dev/null)"; }
 lock() {
   if holder=$(readlink "$dir/lock"); then
-    [ "$holder" != "$(identity "${holder%% *}")" ] || return 1
+    if kill -0 "${holder%% *}" 2>/dev/null && [ "$holder" = "$(identity "${holder%% *}")" ]; then return 1; fi
     rm -f "$dir/lock"
   fi
   ln -s "$(identity $$)" "$dir/lock" || return 1
@@ -154,8 +157,7 @@ enroll() {
     for key in machine vault password; do printf '%s %s\n' $key "$(value $key "$dir/response")"; done
     echo "$allowed"
   } >"$dir/config.new"
-  sync
-  mv "$dir/config.new" "$dir/config"
+  replace config.new config
   rm "$dir/request" "$dir/response"
   echo "Enrolled as $(setting machine)."
   add_schedule
@@ -166,6 +168,7 @@ exec_restic() {
   unset RESTIC_REPOSITORY_FILE RESTIC_PASSWORD_FILE RESTIC_PASSWORD_COMMAND
   RESTIC_REPOSITORY="rest:$url$(setting vault)" RESTIC_PASSWORD=$(setting password)
   export RESTIC_REPOSITORY RESTIC_PASSWORD RESTIC_REST_USERNAME="$machine" RESTIC_REST_PASSWORD="$credential"
+  export RESTIC_PROGRESS_FPS=0.2
   exec "$dir/restic" --cacert="$dir/ca.pem" --cache-dir="$dir/cache" --retry-lock=30m "$@"
 }
 
@@ -181,7 +184,7 @@ note() { printf '%s\n' "$*" >>"$dir/output"; }
 
 # Runs a step of a job, reports its progress, and stops it when the server says so. Sets code.
 supervise() {
-  RESTIC_PROGRESS_FPS=0.2 "$@" </dev/null >>"$dir/output" 2>&1 &
+  "$@" </dev/null >>"$dir/output" 2>&1 &
   child=$!
   ticks=0 cancelled=
   while kill -0 "$child" 2>/dev/null; do
@@ -233,8 +236,8 @@ back_up_with_hooks() {
   if [ "$(job pre-command)" ]; then supervise exec_shell "$(job pre-command)"; fi
   case $code in
     0) back_up ;;
-    130) ;;
-    *) note "The pre-command failed with exit code $code." && code=1 ;;
+    130) return 0 ;;
+    *) note "The pre-command failed with exit code $code." && code=1 && return ;;
   esac
   [ "$(job post-command)" ] || return 0
   hook=0 result=failed
@@ -305,8 +308,7 @@ poll() {
   mv "$dir/response" "$dir/job"
   [ "$(job ca-sha256)" != "$(sha256 "$dir/ca.pem")" ] || return 0
   if request /v1/ca && [ "$(job ca-sha256)" = "$(sha256 "$dir/response")" ]; then
-    sync
-    mv "$dir/response" "$dir/ca.pem"
+    replace response ca.pem
   else
     echo "warning: the server's new CA could not be fetched." >&2
   fi
