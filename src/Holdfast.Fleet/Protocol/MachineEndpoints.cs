@@ -15,9 +15,6 @@ namespace Holdfast.Fleet.Protocol;
 /// <summary>The machine protocol of <c>docs/design/fleet.md</c>.</summary>
 internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
 {
-    // A machine that lacks a CA fetches the list after each poll. One that has stopped fetching has the new CA.
-    private const int PollsToConfirm = 3;
-
     private readonly VaultGateway _gateway = new(fleet.Options, fleet.Vaults);
     private readonly RateLimit _failureLog = new(20, TimeSpan.FromSeconds(10));
 
@@ -99,7 +96,13 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 ? throw FleetErrors.Invalid("os: must be linux, windows or macos.")
             : Claim("client") is not ("holdfast" or "restic")
                 ? throw FleetErrors.Invalid("client: must be holdfast or restic.")
-            : new(Claim("hostname"), Claim("os"), Claim("client"), Claim("version"), keys["allow"].Contains("restores"));
+            : new(
+                Claim("hostname"),
+                Claim("os"),
+                Claim("client"),
+                Claim("version"),
+                keys["allow"].Contains("restores")
+            );
     }
 
     private async Task RouteAsync(HttpContext http)
@@ -111,7 +114,6 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await ServeVaultAsync(http, name, path[$"/vaults/{name}".Length..]);
                 break;
             case ("GET", ["", "v1", "ca"]):
-                Identify(http)?.PollsWithoutFetch = 0;
                 await WriteAsync(http, fleet.Authority.State.Pem);
                 break;
             case ("POST", ["", "v1", "enroll"]):
@@ -121,18 +123,24 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await ExchangeAsync(http, () => ReadKeysAsync(http), Poll);
                 break;
             case ("POST", ["", "v1", "runs", var run, "progress"]):
-                await ExchangeAsync(http, () => ReadAsync(http, FleetLimits.MessageBytes), (machine, line) =>
-                    fleet.Runs.ReportProgress(machine, run, line) ? "" : "cancel yes\n"
+                await ExchangeAsync(
+                    http,
+                    () => ReadAsync(http, FleetLimits.MessageBytes),
+                    (machine, line) => fleet.Runs.ReportProgress(machine, run, line) ? "" : "cancel yes\n"
                 );
                 break;
             case ("POST", ["", "v1", "runs", var run, "result"]):
-                await ExchangeAsync(http, () => ReadAsync(http, FleetLimits.OutputBytes), (machine, output) =>
-                {
-                    if (!long.TryParse(http.Request.Query["exit"], CultureInfo.InvariantCulture, out var exitCode))
-                        throw FleetErrors.Invalid("exit: must be a number.");
-                    fleet.Runs.ReportResult(machine, run, exitCode, output);
-                    return "";
-                });
+                await ExchangeAsync(
+                    http,
+                    () => ReadAsync(http, FleetLimits.OutputBytes),
+                    (machine, output) =>
+                    {
+                        if (!long.TryParse(http.Request.Query["exit"], CultureInfo.InvariantCulture, out var exitCode))
+                            throw FleetErrors.Invalid("exit: must be a number.");
+                        fleet.Runs.ReportResult(machine, run, exitCode, output);
+                        return "";
+                    }
+                );
                 break;
             default:
                 throw new HoldfastException(ErrorKind.NotFound, "fleet.not-found", "There is no such request.");
@@ -156,15 +164,17 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
     {
         var machine = Authenticate(http);
         if (name != machine.Name)
-            throw new HoldfastException(ErrorKind.Forbidden, "fleet.forbidden", "A machine can use only its own vault.");
+            throw new HoldfastException(
+                ErrorKind.Forbidden,
+                "fleet.forbidden",
+                "A machine can use only its own vault."
+            );
         using var use = machine.Vault.Enter(http.Abort);
         Authenticate(http); // A revocation before Enter would not have aborted this request.
         await _gateway.ServeAsync(http, machine, path);
     }
 
-    private Machine Authenticate(HttpContext http) => Identify(http) ?? throw FleetErrors.Unauthenticated();
-
-    private Machine? Identify(HttpContext http)
+    private Machine Authenticate(HttpContext http)
     {
         Span<byte> bytes = stackalloc byte[192];
         if (
@@ -175,7 +185,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             || fleet.Machines.Find(name) is not { } machine
             || machine.Record.CredentialHash != FleetSecret.Hash(credential)
         )
-            return null;
+            throw FleetErrors.Unauthenticated();
         machine.LastContact = Now;
         return machine;
     }
@@ -196,9 +206,8 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         machine.Claims = ClaimsOf(keys);
         var authority = fleet.Authority.State;
         var hash = authority.PemSha256;
-        if (authority.Record.Next is null || machine.Record.TrustedAuthorities == hash)
-            machine.PollsWithoutFetch = 0;
-        else if (++machine.PollsWithoutFetch >= PollsToConfirm)
+        var isUpdated = authority.Record.Next is not null && keys["ca-sha256"].Contains(hash);
+        if (isUpdated && machine.Record.TrustedAuthorities != hash)
             machine.Update(record => record with { TrustedAuthorities = hash });
 
         var seconds = (long)fleet.Options.PollInterval.TotalSeconds;
