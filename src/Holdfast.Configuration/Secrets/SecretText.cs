@@ -25,12 +25,10 @@ public static partial class SecretText
 
     public static string Mask(string text)
     {
-        if (text.Contains("://", StringComparison.Ordinal))
-        {
+        if (text.Contains('@', StringComparison.Ordinal))
             text = UrlCredentials().Replace(text, MaskValue);
+        if (text.Contains("heartbeatUrl", StringComparison.Ordinal))
             text = HeartbeatChange().Replace(text, match => MaskPath(match.Value));
-        }
-
         if (text.Contains('=', StringComparison.Ordinal))
             text = Assignment().Replace(text, MaskValue);
         if (text.Contains("--", StringComparison.Ordinal))

@@ -108,11 +108,12 @@ public sealed class MaskingStream(Stream inner) : Stream
         await inner.WriteAsync(Encoding.UTF8.GetBytes(line), cancellationToken);
     }
 
+    // The text of a property value, such as a policy's pre-command, counts as its parent field.
     private static JsonNode? Mask(JsonNode? node, string field) =>
         node switch
         {
             JsonObject fields => new JsonObject(
-                fields.Select(one => KeyValuePair.Create(one.Key, Mask(one.Value, one.Key)))
+                fields.Select(one => KeyValuePair.Create(one.Key, Mask(one.Value, one.Key == "text" ? field : one.Key)))
             ),
             JsonArray items when field == "command" && items.All(IsText) => new JsonArray([
                 .. SecretText.MaskArguments([.. items.Select(item => (string)item!)]).Select(item => (JsonNode)item),
