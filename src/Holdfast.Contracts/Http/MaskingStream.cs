@@ -108,12 +108,11 @@ public sealed class MaskingStream(Stream inner) : Stream
         await inner.WriteAsync(Encoding.UTF8.GetBytes(line), cancellationToken);
     }
 
-    // The text of a property value, such as a policy's pre-command, counts as its parent field.
     private static JsonNode? Mask(JsonNode? node, string field) =>
         node switch
         {
             JsonObject fields => new JsonObject(
-                fields.Select(one => KeyValuePair.Create(one.Key, Mask(one.Value, one.Key == "text" ? field : one.Key)))
+                fields.Select(one => KeyValuePair.Create(one.Key, Mask(one.Value, one.Key)))
             ),
             JsonArray items when field == "command" && items.All(IsText) => new JsonArray([
                 .. SecretText.MaskArguments([.. items.Select(item => (string)item!)]).Select(item => (JsonNode)item),
@@ -123,7 +122,9 @@ public sealed class MaskingStream(Stream inner) : Stream
             {
                 "url" or "heartbeatUrl" => SecretText.MaskPath((string)node!),
                 "name" or "path" => (string)node!, // Clients send file names back.
-                _ when field.EndsWith("command", StringComparison.Ordinal) => SecretText.MaskCommand((string)node!),
+                _ when field.EndsWith("command", StringComparison.OrdinalIgnoreCase) => SecretText.MaskCommand(
+                    (string)node!
+                ),
                 _ => SecretText.Mask((string)node!),
             },
             _ => node?.DeepClone(),
