@@ -420,7 +420,7 @@ function Send-Result {
 }
 
 function Request-Job {
-    $answer = Send-Request '/v1/poll' (Get-Description)
+    $answer = Send-Request '/v1/poll' "$(Get-Description)ca-sha256 $(Get-Sha256 'ca.pem')`n"
     if ($answer.Problem) { throw $answer.Problem }
     if ((Get-Value $answer.Body 'ca-sha256') -ne (Get-Sha256 'ca.pem')) {
         $authorities = Send-Request '/v1/ca' $null

@@ -302,6 +302,7 @@ report() {
 poll() {
   {
     describe
+    echo "ca-sha256 $(sha256 "$dir/ca.pem")"
     for what in commands restores; do if allows $what; then echo "allow $what"; fi; done
   } >"$dir/request"
   request /v1/poll "$dir/request" || fail "$(refusal)"

@@ -82,7 +82,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     )
     {
         var trusted = Sha256(directory.Read(MachineDirectory.Authorities));
-        var request = MachineEnrollment.Describe(config.Allowed);
+        var request = $"{MachineEnrollment.Describe(config.Allowed)}ca-sha256 {trusted}\n";
         var answer = new KeyValueLines(await connection.SendAsync("/v1/poll", request, cancellationToken));
         if (int.TryParse(answer["poll-seconds"], CultureInfo.InvariantCulture, out var seconds))
             _pollInterval = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600));
