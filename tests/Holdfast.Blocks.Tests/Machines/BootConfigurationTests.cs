@@ -65,7 +65,7 @@ public sealed class BootConfigurationTests
         Assert.Equal(Machine.Volumes, MachineDescription.Parse(Machine.ToJson()).Volumes);
         Assert.Equal(
             "machine.too-new",
-            Assert.Throws<HoldfastException>(() => MachineDescription.Parse("{\"version\":2}"u8.ToArray())).Code
+            Assert.Throws<HoldfastException>(() => MachineDescription.Parse("{\"version\":3}"u8.ToArray())).Code
         );
     }
 }
