@@ -27,7 +27,7 @@ $ResticSha256 = '@RESTIC_SHA256@'
 
 $Utf8 = New-Object Text.UTF8Encoding $false
 $Log = New-Object 'Collections.Generic.Queue[string]'
-$State = @{ Config = $null; Run = $null; Summary = $null; HasErrors = $false }
+$State = @{ Config = $null; Run = $null; Summary = $null; HasErrors = $false; NeedsPostCommand = $false }
 
 #region Windows: the only calls that differ by system
 
@@ -39,6 +39,8 @@ $Directory = if ($env:HOLDFAST_FLEET) { $env:HOLDFAST_FLEET }
 $Restic = Join-Path $Directory $(if ($OnWindows) { 'restic.exe' } else { 'restic' })
 $Os = if ($OnWindows) { 'windows' } else { 'linux' }
 $SnapshotOptions = @(if ($OnWindows) { '--use-fs-snapshot' })
+$AbsolutePath = if ($OnWindows) { '^([A-Za-z]:[\\/]|\\\\)' } else { '^/' }
+$ExcludeOption = if ($OnWindows) { '--iexclude' } else { '--exclude' }
 
 function Protect-Path([string] $Path) {
     if (-not $OnWindows) { & chmod 700 $Path }
@@ -72,15 +74,19 @@ function Unregister-Schedule {
 }
 
 # The command goes into a file, because cmd.exe does not unquote its arguments as other programs do.
-function Get-ShellCommand([string] $Command) {
+function Get-ShellCommand([string] $Command, [switch] $Dump) {
+    if (-not $OnWindows -and $Dump) { return '/bin/bash', '-o', 'pipefail', '-c', '--', $Command }
     if (-not $OnWindows) { return '/bin/sh', '-c', '--', $Command }
     Write-File 'command.cmd' "@echo off`r`nchcp 65001 >nul`r`n$Command`r`nexit /b %errorlevel%`r`n"
     $env:ComSpec, '/d', '/c', (Get-Path 'command.cmd')
 }
 
 function Stop-Child([Diagnostics.Process] $Process) {
+    if ($Process.HasExited) { return }
+    # Windows PowerShell can turn a program's error output into an exception.
+    $ErrorActionPreference = 'Continue'
     if ($OnWindows) { & taskkill.exe /pid $Process.Id /t /f | Out-Null }
-    else { & /bin/sh -c "kill $($Process.Id)" }
+    else { $Process.Kill($true) }
 }
 
 #endregion
@@ -122,7 +128,11 @@ function Get-Setting([string] $Key) { (Get-Value $State.Config $Key).Trim() }
 
 function Get-Allowed { Get-List $State.Config 'allow' | ForEach-Object { $_.Trim() } }
 
-function Get-Sha256([string] $Name) { (Get-FileHash -LiteralPath (Get-Path $Name) -Algorithm SHA256).Hash.ToLower() }
+# Windows PowerShell lacks Get-FileHash if it inherits the module path of PowerShell 7.
+function Get-Sha256([string] $Name) {
+    $hash = [Security.Cryptography.SHA256]::Create().ComputeHash([IO.File]::ReadAllBytes((Get-Path $Name)))
+    -join ($hash | ForEach-Object { $_.ToString('x2') })
+}
 
 function Import-Config {
     if (-not (Test-File 'config')) {
@@ -165,7 +175,7 @@ public static class HoldfastPin
 '@
 
 # Returns Status, Body and Problem. Status is 0 without a trusted connection.
-function Send-Request([string] $Path, $Body) {
+function Send-Request([string] $Path, $Body, [int] $Seconds = 120) {
     if (-not ('HoldfastPin' -as [type])) { Add-Type $PinSource -IgnoreWarnings -WarningAction SilentlyContinue }
     $url = Get-Setting 'url'
     $authorities = [regex]::Matches((Read-File 'ca.pem'), '(?s)BEGIN CERTIFICATE-+(.*?)-+END') |
@@ -173,7 +183,8 @@ function Send-Request([string] $Path, $Body) {
     $request = [Net.WebRequest]::CreateHttp($url + $Path)
     $request.ServerCertificateValidationCallback = [HoldfastPin]::To(@($authorities))
     $request.AllowAutoRedirect = $false
-    $request.Timeout = 120000
+    $request.KeepAlive = $false
+    $request.Timeout = $request.ReadWriteTimeout = $Seconds * 1000
     if (Get-Setting 'machine') {
         $login = $Utf8.GetBytes("$(Get-Setting 'machine'):$(Read-File 'credential')")
         $request.Headers['Authorization'] = "Basic $([Convert]::ToBase64String($login))"
@@ -258,9 +269,10 @@ function Install-Client {
     $answer = Send-Request '/v1/enroll' "secret $($parts[3])`ncredential $(Read-File 'credential')`n$(Get-Description)"
     if ($answer.Problem) { throw $answer.Problem }
     foreach ($key in 'machine', 'vault', 'password') { $State.Config += "$key $(Get-Value $answer.Body $key)`n" }
+    Register-Schedule (Get-Path 'holdfast-fleet.ps1')
+    # Written last, so that a failed installation can be repeated.
     Write-File 'config' $State.Config
     "Enrolled as $(Get-Setting 'machine')."
-    Register-Schedule (Get-Path 'holdfast-fleet.ps1')
 }
 
 # Windows PowerShell passes quotes in arguments on unescaped, so the command line is built here.
@@ -287,15 +299,35 @@ function Get-ResticStartInfo([string[]] $Arguments) {
 }
 
 function Invoke-Restic([string[]] $Arguments) {
-    Import-Config
     $process = [Diagnostics.Process]::Start((Get-ResticStartInfo $Arguments))
     $process.WaitForExit()
     exit $process.ExitCode
 }
 
 # restic takes patterns, and a path must match only itself.
-function Get-IncludeOption([string[]] $Paths) {
-    foreach ($path in $Paths) { '--include=' + ($path -replace '[[*?]', '[$0]') }
+function Get-LiteralPattern([string] $Path) { $Path -replace '[[*?]', '[$0]' }
+
+# restic would skip a path that is not in the snapshot, and exit with 0.
+function Assert-InSnapshot([string] $Snapshot, [string] $Path) {
+    if ($Path -notlike '/*') { throw "The path '$Path' does not begin with /. Write C:\Users as /C/Users." }
+    $start = Get-ResticStartInfo 'ls', '--json', '--', $Snapshot, $Path
+    $start.RedirectStandardOutput = $start.RedirectStandardError = $true
+    $start.StandardOutputEncoding = $start.StandardErrorEncoding = $Utf8
+    $process = [Diagnostics.Process]::Start($start)
+    $errors = $process.StandardError.ReadToEndAsync()
+    $found = $process.StandardOutput.ReadToEnd().Contains('"message_type":"node"')
+    $process.WaitForExit()
+    if ($process.ExitCode) { throw "Cannot read snapshot ${Snapshot}: $($errors.Result)" }
+    if (-not $found) { throw "$Path is not in snapshot $Snapshot. Nothing was restored." }
+}
+
+function Get-RestoreArgument([string] $Snapshot, [string] $Target, [string[]] $Paths) {
+    'restore', "--target=$Target"
+    foreach ($path in $Paths) {
+        Assert-InSnapshot $Snapshot $path
+        "--include=$(Get-LiteralPattern $path)"
+    }
+    '--', $Snapshot
 }
 
 function Add-Log([string] $Line) {
@@ -303,22 +335,46 @@ function Add-Log([string] $Line) {
     if ($Log.Count -gt 1000) { [void] $Log.Dequeue() }
 }
 
-# Runs a step of a job, reports its progress, and stops it when the server says so. Returns its exit code.
-function Invoke-Step([Diagnostics.ProcessStartInfo] $Start, [switch] $Uncancellable) {
+# Returns whether the server cancels the job. The job outlasts a failover of the server.
+function Send-Progress([string] $Status) {
+    try { (Get-Value (Send-Request "/v1/runs/$($State.Run)/progress" $Status 10).Body 'cancel') -eq 'yes' }
+    catch { $false }
+}
+
+# Runs restic, or a hook for at most Limit seconds. Returns its exit code.
+function Invoke-Step([Diagnostics.ProcessStartInfo] $Start, [string] $Hook, [int] $Limit) {
     $Start.RedirectStandardOutput = $Start.RedirectStandardError = $true
     $Start.StandardOutputEncoding = $Start.StandardErrorEncoding = $Utf8
     $Start.EnvironmentVariables['RESTIC_PROGRESS_FPS'] = '0.2'
     $process = [Diagnostics.Process]::Start($Start)
-    $readers = $process.StandardOutput, $process.StandardError
+    try { $stopped = Watch-Step $process $Hook $Limit }
+    finally { Stop-Child $process }
+    if ($stopped) { return $stopped }
+    if (-not $Hook -or $process.ExitCode -eq 0) { return $process.ExitCode }
+    # A pre-command that failed could clean up. One that was killed could not, so the post-command follows it.
+    $State.NeedsPostCommand = $false
+    Add-Log "The $Hook failed with exit code $($process.ExitCode)."
+    1
+}
+
+# Collects a step's output and reports its progress. Returns an exit code if the step must be stopped.
+function Watch-Step([Diagnostics.Process] $Process, [string] $Hook, [int] $Limit) {
+    $readers = $Process.StandardOutput, $Process.StandardError
     $reads = $readers[0].ReadLineAsync(), $readers[1].ReadLineAsync()
     $clock = [Diagnostics.Stopwatch]::StartNew()
-    $status, $due, $cancelled = '', 2, $false
+    $status, $due, $lastAlive = '', 2, 0
     while ($true) {
-        $exited = $process.HasExited
+        $exited, $now = $Process.HasExited, $clock.Elapsed.TotalSeconds
+        if (-not $exited) { $lastAlive = $now }
+        if ($Hook -and $lastAlive -gt $Limit) {
+            Add-Log "The $Hook timed out after $Limit s and was killed."
+            return 1
+        }
+        # A service that a hook started may keep the pipes open, and write to them.
+        if ($Hook -and $now -gt $lastAlive + 3) { return }
         $open = [Threading.Tasks.Task[]] @($reads | Where-Object { $_ })
-        if (-not $open.Count) { if ($process.WaitForExit(1000)) { break } }
-        # A service that a hook started may keep the pipes open.
-        elseif ([Threading.Tasks.Task]::WaitAny($open, 1000) -lt 0 -and $exited) { break }
+        if (-not $open.Count) { if ($Process.WaitForExit(1000)) { return } }
+        elseif ([Threading.Tasks.Task]::WaitAny($open, 1000) -lt 0 -and $exited) { return }
         foreach ($index in 0, 1) {
             if (-not $reads[$index] -or -not $reads[$index].IsCompleted) { continue }
             $line = $reads[$index].Result
@@ -328,15 +384,20 @@ function Invoke-Step([Diagnostics.ProcessStartInfo] $Start, [switch] $Uncancella
             elseif ($line) { Add-Log $line }
             if ($line -like '{"message_type":"error"*') { $State.HasErrors = $true }
         }
-        if ($cancelled -or $clock.Elapsed.TotalSeconds -lt $due) { continue }
-        $answer = Send-Request "/v1/runs/$($State.Run)/progress" $status
+        if ($exited -or $now -lt $due) { continue }
+        # The post-command undoes the pre-command, so it is never cancelled.
+        if ((Send-Progress $status) -and $Hook -ne 'post-command') {
+            Add-Log 'The server cancelled the job.'
+            return 130
+        }
         $due = $clock.Elapsed.TotalSeconds + 10
-        if ($Uncancellable -or (Get-Value $answer.Body 'cancel') -ne 'yes') { continue }
-        $cancelled = $true
-        Add-Log 'The server cancelled the job.'
-        Stop-Child $process
     }
-    if ($cancelled) { 130 } else { $process.ExitCode }
+}
+
+function Test-Link([string] $Path) {
+    $name = $Path -replace '(?<=[^:\\/])[\\/]+\z'
+    $item = Get-Item -LiteralPath $name -Force -ErrorAction SilentlyContinue
+    $item -and $item.LinkType -in 'SymbolicLink', 'Junction'
 }
 
 # Every value from the server follows "=" or "--", so that restic cannot take it for an option.
@@ -346,47 +407,52 @@ function Invoke-Backup([string] $Job) {
     $arguments += @(Get-List $Job 'bandwidth-kib' | ForEach-Object { "--limit-upload=$_" })
     if ((Get-Value $Job 'kind') -eq 'command') {
         $arguments += "--stdin-filename=$(Get-Value $Job 'name')", '--stdin-from-command', '--'
-        $arguments += Get-ShellCommand (Get-Value $Job 'command')
+        $arguments += Get-ShellCommand (Get-Value $Job 'command') -Dump
     }
     else {
+        # A restore must not bring back a revoked credential.
+        $arguments += "$ExcludeOption=$(Get-LiteralPattern $Directory)"
         $arguments += $SnapshotOptions + '--' + @(Get-List $Job 'path')
         foreach ($path in Get-List $Job 'path') {
-            if ([IO.Directory]::Exists($path) -or [IO.File]::Exists($path)) { continue }
-            Add-Log "$path does not exist."
+            if (-not ([IO.Directory]::Exists($path) -or [IO.File]::Exists($path))) { Add-Log "$path does not exist." }
+            elseif ((Test-Link $path) -and (Get-Value $Job 'allow-empty') -ne 'yes') {
+                Add-Log "$path is a link, and only the link is saved. Name its target in the policy."
+            }
+            else { continue }
             $State.HasErrors = $true
         }
     }
     $code = Invoke-Step (Get-ResticStartInfo $arguments)
-    # restic exits with 0 although it skipped a missing path or could not create a shadow copy.
+    # restic exits with 0 although it saved no data of a path or could not create a shadow copy.
     if ($code -eq 0 -and $State.HasErrors) { 3 } else { $code }
 }
 
+function Invoke-Hook([string] $Job, [string] $Hook, [string] $Result) {
+    $command, $limit = (Get-Value $Job $Hook), (Get-Value $Job 'command-timeout-seconds')
+    if (-not $command) { return 0 }
+    $start = Get-StartInfo (Get-ShellCommand $command)
+    $start.EnvironmentVariables['HOLDFAST_RESULT'] = $Result
+    Invoke-Step $start $Hook $(if ($limit) { $limit } else { 600 })
+}
+
 function Invoke-BackupWithHook([string] $Job) {
-    $before, $after, $code = (Get-Value $Job 'pre-command'), (Get-Value $Job 'post-command'), 0
-    if ($before) { $code = Invoke-Step (Get-StartInfo (Get-ShellCommand $before)) }
-    if ($code -eq 130) { return $code }
-    if ($code -ne 0) { throw "The pre-command failed with exit code $code." }
-    try { $code = Invoke-Backup $Job }
-    catch {
-        Add-Log "$_"
-        $code = 1
+    $code, $after, $State.NeedsPostCommand = 1, 0, $true
+    try {
+        $before = Invoke-Hook $Job 'pre-command'
+        $code = if ($before) { $before } else { Invoke-Backup $Job }
     }
-    if (-not $after) { return $code }
-    $start = Get-StartInfo (Get-ShellCommand $after)
-    $start.EnvironmentVariables['HOLDFAST_RESULT'] = if ($code -eq 0) { 'ok' } else { 'failed' }
-    $hook = Invoke-Step $start -Uncancellable
-    if ($hook -ne 0) { Add-Log "The post-command failed with exit code $hook." }
-    if ($hook -ne 0 -and $code -eq 0) { 1 } else { $code }
+    finally {
+        $result = if ($code) { 'failed' } else { 'ok' }
+        if ($State.NeedsPostCommand) { $after = Invoke-Hook $Job 'post-command' $result }
+    }
+    if ($code) { $code } else { $after }
 }
 
 function Invoke-Restore([string] $Job) {
-    $arguments = 'restore', '--json', "--target=$(Get-Value $Job 'target')"
-    $arguments += @(Get-IncludeOption @(Get-List $Job 'path')) + '--' + (Get-Value $Job 'snapshot')
-    $code = Invoke-Step (Get-ResticStartInfo $arguments)
-    if ($code -eq 0 -and $State.Summary -notlike '*"total_files"*') {
-        throw 'Nothing in the snapshot matches the paths.'
-    }
-    $code
+    $target = Get-Value $Job 'target'
+    if ($target -cnotmatch $AbsolutePath) { throw 'The target must be an absolute path.' }
+    $arguments = Get-RestoreArgument (Get-Value $Job 'snapshot') $target @(Get-List $Job 'path')
+    Invoke-Step (Get-ResticStartInfo (@('--json') + $arguments))
 }
 
 function Invoke-Job([string] $Job) {
@@ -450,6 +516,7 @@ function Invoke-DueJob {
             Write-File 'result' "run $($State.Run)`nexit $code`n$output`n"
             "Run $($State.Run) ($(Get-Value $job 'kind')) ended with exit code $code."
             if ($code -ne 0) { $failed = $true }
+            Import-Config
         }
     }
     catch {
@@ -479,14 +546,16 @@ try {
     # Older versions of .NET Framework do not offer TLS 1.2 by default.
     if ($PSVersionTable.PSVersion.Major -lt 6) { [Net.ServicePointManager]::SecurityProtocol = 'Tls12' }
     if ($Operands -and $Action -ne 'restore') { throw "Unknown argument '$($Operands[0])'." }
+    if ($Action -in 'snapshots', 'restore') { Import-Config }
     switch ($Action) {
         'install' { Install-Client }
         'run' { Invoke-DueJob }
         'snapshots' { Invoke-Restic 'snapshots' }
         'restore' {
             if ($Operands.Count -lt 2 -or $Operands -contains '') { throw 'Usage: restore SNAPSHOT TARGET [PATH...]' }
-            $includes = @(Get-IncludeOption @($Operands | Select-Object -Skip 2))
-            Invoke-Restic (@('restore', "--target=$($Operands[1])") + $includes + '--' + $Operands[0])
+            # restic starts in the directory of the process, often System32, and not at PowerShell's location.
+            $target = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath($Operands[1])
+            Invoke-Restic (Get-RestoreArgument $Operands[0] $target @($Operands | Select-Object -Skip 2))
         }
         'uninstall' { Uninstall-Client }
         default { throw 'Give one of: install, run, snapshots, restore, uninstall.' }

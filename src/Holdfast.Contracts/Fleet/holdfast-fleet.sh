@@ -15,7 +15,7 @@ restic_source='@RESTIC@'
 restic_sha256='@RESTIC_SHA256@'
 
 dir=${HOLDFAST_FLEET:-/opt/holdfast-fleet}
-child=
+child='' signalled=''
 
 fail() {
   printf 'error: %s\n' "$*" >&2
@@ -32,6 +32,7 @@ add_schedule() {
     echo "Run this every five minutes, for example from cron: sh $dir/holdfast-fleet.sh run"
     return
   fi
+  # Without AbandonProcessGroup, launchd kills a service that a post-command has started.
   cat >$plist <<PLIST
 <?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0"><dict>
@@ -41,11 +42,14 @@ add_schedule() {
   <key>EnvironmentVariables</key><dict><key>HOLDFAST_FLEET</key><string>$dir</string></dict>
   <key>StartInterval</key><integer>300</integer>
   <key>RunAtLoad</key><true/>
+  <key>AbandonProcessGroup</key><true/>
   <key>StandardErrorPath</key><string>$dir/errors.log</string>
 </dict></plist>
 PLIST
   chmod 644 $plist
-  launchctl bootstrap system $plist || fail "launchd did not load $plist, so no backups will run."
+  launchctl bootstrap system $plist && return
+  rm "$dir/config"
+  fail "launchd did not load $plist, so no backups will run. Fix the cause and run 'install' again."
 }
 
 remove_schedule() {
@@ -81,16 +85,17 @@ lock() {
     rm -f "$dir/lock"
   fi
   ln -s "$(identity $$)" "$dir/lock" || return 1
-  trap '[ -z "$child" ] || { kill "$child"; wait "$child" || true; }; rm -f "$dir/lock"' EXIT
-  trap 'exit 130' HUP INT TERM
+  trap '[ -z "$child" ] || stop_child TERM; rm -f "$dir/lock"' EXIT
+  # A stopped job still runs its post-command and reports its result.
+  trap 'signalled=yes' HUP INT TERM
 }
 
-# request PATH [BODY_FILE]: sets status, and leaves the body in the file "response".
+# request PATH [BODY_FILE [SECONDS]]: sets status, and leaves the body in the file "response".
 request() {
   : >"$dir/response"
   status=$(
     { [ -z "$machine" ] || printf 'user = "%s:%s"\n' "$machine" "$credential"; } |
-      curl -q --config - --silent --show-error --proto =https --max-time 120 \
+      curl -q --config - --silent --show-error --proto =https --max-time "${3:-120}" \
         --cacert "$dir/ca.pem" --capath "$dir/cache" --header 'Content-Type: text/plain' \
         ${2:+--data-binary "@$2"} --output "$dir/response" --write-out '%{http_code}' --url "$url$1"
   ) || status=000
@@ -172,9 +177,11 @@ exec_restic() {
   exec "$dir/restic" --cacert="$dir/ca.pem" --cache-dir="$dir/cache" --retry-lock=30m "$@"
 }
 
-exec_shell() {
+# exec_hook KEY RESULT
+exec_hook() {
   umask 022
-  exec /bin/sh -c -- "$1"
+  export HOLDFAST_RESULT="$2"
+  exec /bin/sh -c -- "$(job "$1")"
 }
 
 # restic takes patterns, and a path must match only itself.
@@ -182,26 +189,57 @@ literal() { printf '%s\n' "$1" | LC_ALL=C sed 's/\\/\\\\/g; s/[[*?]/[&]/g'; }
 
 note() { printf '%s\n' "$*" >>"$dir/output"; }
 
-# Runs a step of a job, reports its progress, and stops it when the server says so. Sets code.
+descendants() {
+  for pid in $(ps -A -o pid= -o ppid= | awk -v parent="$1" '$2 == parent { print $1 }'); do
+    echo "$pid"
+    descendants "$pid"
+  done
+}
+
+# stop_child SIGNAL. restic waits for every process of a dump. Parents go first, so that none can report success.
+stop_child() {
+  others=$(descendants "$child")
+  kill -s "$1" "$child" 2>/dev/null || true
+  for pid in $others; do kill -s KILL "$pid" 2>/dev/null || true; done
+}
+
+# Reports progress, and succeeds if the server cancels the job.
+server_cancels() {
+  tail -c 65536 "$dir/output" | grep -a '^{"message_type":"status"' | tail -n 1 >"$dir/request"
+  request "/v1/runs/$run/progress" "$dir/request" 10 && [ "$(value cancel "$dir/response")" = yes ]
+}
+
+# supervise STEP COMMAND...: runs restic, the pre-command or the post-command. Sets code, and stopped if it ended it.
 supervise() {
+  step=$1 ticks=0 stopped='' signal=KILL started=$(date +%s) limit=$(job command-timeout-seconds)
+  case $limit in '' | *[!0-9]*) limit=600 ;; esac
+  [ "$step" != restic ] || signal=TERM
+  shift
   "$@" </dev/null >>"$dir/output" 2>&1 &
   child=$!
-  ticks=0 cancelled=
-  while kill -0 "$child" 2>/dev/null; do
-    sleep 0.2
-    ticks=$((ticks + 1))
-    if [ $((ticks % 50)) != 10 ] || [ "$cancelled" ]; then continue; fi
-    tail -c 65536 "$dir/output" | grep -a '^{"message_type":"status"' | tail -n 1 >"$dir/request"
-    if request "/v1/runs/$run/progress" "$dir/request" && [ "$(value cancel "$dir/response")" = yes ]; then
-      cancelled=yes
-      note "The server cancelled the job."
-      kill "$child" 2>/dev/null || true
+  while [ -z "$stopped" ] && kill -0 "$child" 2>/dev/null; do
+    if [ "$step" != restic ] && [ $(($(date +%s) - started)) -gt "$limit" ]; then
+      stopped=1 reason="The $step timed out after $limit s and was killed."
+    # The post-command undoes the pre-command, so it is never cancelled.
+    elif [ $((ticks % 50)) = 10 ] && server_cancels && [ "$step" != post-command ]; then
+      stopped=130 reason="The server cancelled the job."
+    else
+      sleep 0.2 || true
     fi
+    if [ "$signalled" ] && [ "$step" != post-command ]; then stopped=130 reason="The script was stopped."; fi
+    ticks=$((ticks + 1))
   done
+  [ -z "$stopped" ] || stop_child $signal
   code=0
   wait "$child" || code=$?
   child=
-  [ -z "$cancelled" ] || code=130
+  if [ "$stopped" ]; then
+    note "$reason"
+    code=$stopped
+  elif [ "$step" != restic ] && [ $code != 0 ]; then
+    note "The $step failed with exit code $code."
+    code=1
+  fi
 }
 
 job() { value "$1" "$dir/job"; }
@@ -217,48 +255,64 @@ back_up() {
   done <"$dir/job"
   missing=
   if [ "$kind" = command ]; then
-    set -- "$@" "--stdin-filename=$(job name)" --stdin-from-command -- /bin/sh -c -- "$(job command)"
+    # Without pipefail, a failed "dump | gzip" would be a completed backup.
+    set -- "$@" "--stdin-filename=$(job name)" --stdin-from-command -- /bin/bash -o pipefail -c -- "$(job command)"
   else
-    set -- "$@" --
+    # A restore must not bring back a revoked credential.
+    set -- "$@" "--exclude=$(literal "$dir")" --
     while IFS= read -r line; do
       case $line in 'path '*) path=${line#* } ;; *) continue ;; esac
       set -- "$@" "$path"
-      [ -e "$path" ] || { missing=yes && note "$path does not exist."; }
+      if [ ! -e "$path" ]; then
+        missing=yes && note "$path does not exist."
+      elif [ -L "${path%/}" ] && [ "$(job allow-empty)" != yes ]; then
+        missing=yes && note "$path is a link, and only the link is saved. Name its target in the policy."
+      fi
     done <"$dir/job"
   fi
-  supervise exec_restic "$@"
-  # restic exits with 0 although it skipped a missing path.
-  if [ $code = 0 ] && [ "$missing" ]; then code=3; fi
+  supervise restic exec_restic "$@"
+  # restic exits with 0 although it saved no data of a path.
+  if [ "$code" = 0 ] && [ "$missing" ]; then code=3; fi
 }
 
 back_up_with_hooks() {
   code=0
-  if [ "$(job pre-command)" ]; then supervise exec_shell "$(job pre-command)"; fi
-  case $code in
-    0) back_up ;;
-    130) return 0 ;;
-    *) note "The pre-command failed with exit code $code." && code=1 && return ;;
-  esac
+  if [ "$(job pre-command)" ]; then supervise pre-command exec_hook pre-command ''; fi
+  # A pre-command that failed could clean up. One that was killed could not, so the post-command follows it.
+  if [ "$code" = 0 ]; then back_up; elif [ -z "$stopped" ]; then return 0; fi
   [ "$(job post-command)" ] || return 0
-  hook=0 result=failed
-  [ $code != 0 ] || result=ok
-  # It undoes the pre-command, so it is never cancelled.
-  (export HOLDFAST_RESULT=$result && exec_shell "$(job post-command)") </dev/null >>"$dir/output" 2>&1 || hook=$?
-  [ $hook != 0 ] || return 0
-  note "The post-command failed with exit code $hook."
-  [ $code != 0 ] || code=1
+  backup_code=$code result=failed
+  [ "$code" != 0 ] || result=ok
+  supervise post-command exec_hook post-command $result
+  [ "$backup_code" = 0 ] || code=$backup_code
+}
+
+# exec_restore OPTION SNAPSHOT TARGET [PATH...]. restic would skip a path that is not in the snapshot, and exit with 0.
+exec_restore() {
+  option=$1 snapshot=$2 target=$3
+  shift 3
+  for path; do
+    case $path in /*) ;; *) fail "the path '$path' does not begin with /." ;; esac
+    listing=$(exec_restic ls --json -- "$snapshot" "$path") || exit
+    case $listing in
+      *'"message_type":"node"'*) ;;
+      *) fail "$path is not in snapshot $snapshot. Nothing was restored." ;;
+    esac
+    shift
+    set -- "$@" "--include=$(literal "$path")"
+  done
+  exec_restic restore "$option" "--target=$target" "$@" -- "$snapshot"
 }
 
 restore_for_server() {
-  set -- restore --json "--target=$(job target)"
+  set -- "$(job snapshot)" "$(job target)"
   while IFS= read -r line; do
-    case $line in 'path '*) set -- "$@" "--include=$(literal "${line#* }")" ;; esac
+    case $line in 'path '*) set -- "$@" "${line#* }" ;; esac
   done <"$dir/job"
-  supervise exec_restic "$@" -- "$(job snapshot)"
-  if [ $code = 0 ] && ! grep -aq '"message_type":"summary".*"total_files"' "$dir/output"; then
-    note "Nothing in the snapshot matches the paths."
-    code=1
-  fi
+  case $2 in
+    /*) supervise restic exec_restore --json "$@" ;;
+    *) note "The target must be an absolute path." && code=1 ;;
+  esac
 }
 
 run_job() {
@@ -321,6 +375,7 @@ run_due_jobs() {
   failed=
   while :; do
     report
+    [ -z "$signalled" ] || exit 130
     poll
     run=$(job run)
     case $run in
@@ -335,14 +390,7 @@ run_due_jobs() {
 restore() {
   if [ $# -lt 2 ] || [ -z "$2" ]; then fail "usage: restore SNAPSHOT TARGET [PATH...]"; fi
   load
-  snapshot=$1 target=$2
-  shift 2
-  for path; do
-    [ "$path" ] || fail "a path is empty."
-    shift
-    set -- "$@" "--include=$(literal "$path")"
-  done
-  exec_restic restore "--target=$target" "$@" -- "$snapshot"
+  exec_restore --json=false "$@"
 }
 
 uninstall() {

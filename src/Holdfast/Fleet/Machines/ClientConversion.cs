@@ -14,6 +14,7 @@ internal sealed class ClientConversion(string stateDirectory, string node)
             $"Replace the items and jobs of node {node} with fleet items in a policy. Its snapshots stay in their vaults.",
             $"Evict it and rotate the cluster key: holdfast node revoke {node}",
             "Replace the cluster's CA, whose key it could read: holdfast cluster authority replace",
+            "Rotate the fleet's secret, then back up the configuration: holdfast fleet rotate-secret",
             "Rotate each vault's password, and the logins of vault servers and S3: holdfast vault rotate",
             "Rotate the passwords of each replicated database: holdfast database rotate",
             "Rotate sealed secrets: holdfast secret list",

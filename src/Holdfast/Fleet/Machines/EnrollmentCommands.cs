@@ -65,18 +65,10 @@ internal static class EnrollmentCommands
                         await ClientConversion.RequireStoppedAsync(run.Socket, cancellationToken);
                     Confirmation.Ask(run, yes, "Leave the cluster? This machine's present jobs will not run again.");
 
-                    // The keys go only when the machine has its new credential. An earlier attempt may have got that.
+                    // The keys go only when the machine has a credential that works.
                     var config =
-                        directory.Has(MachineDirectory.Config)
-                        && directory.ReadConfig() is var known
-                        && known.Url == token.Url
-                            ? known
-                            : await MachineEnrollment.EnrollAsync(
-                                directory,
-                                token,
-                                options.Allowed(run),
-                                cancellationToken
-                            );
+                        await MachineEnrollment.FindWorkingAsync(directory, token, cancellationToken)
+                        ?? await MachineEnrollment.EnrollAsync(directory, token, options.Allowed(run), cancellationToken);
                     if (isService)
                     {
                         await SystemdUnits.SwitchAsync(SystemdUnits.Node, on: false, cancellationToken);
@@ -87,6 +79,7 @@ internal static class EnrollmentCommands
                     var steps = conversion.NextSteps.Select((step, index) => $"\n{index + 1}. {step}");
                     var message =
                         $"Enrolled as {config}, and deleted the cluster's keys from {state}.\n"
+                        + "Its syncs and WAL backups have ended. If PostgreSQL here archives to a spool, turn that off, or the disk will fill.\n"
                         + $"Root on this machine could read every sealed secret. On a cluster node:{string.Concat(steps)}";
                     run.Report.Done(new(message) { Warning = await StartServiceAsync(directory, cancellationToken) });
                 }

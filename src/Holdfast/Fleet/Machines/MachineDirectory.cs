@@ -62,6 +62,9 @@ internal sealed class MachineDirectory(string path)
     /// <summary>Returns null while another process polls or runs a job.</summary>
     public SafeFileHandle? TryLock() => Guard(() => AdvisoryLock.TryAcquireDirectory(path));
 
+    public FleetConnection Connect(MachineConfig config) =>
+        FleetConnection.Open(config.Url, Read(Authorities), $"{config.Machine}:{Read(Credential)}");
+
     /// <summary>Returns the variables with which Holdfast's other commands open this machine's vault.</summary>
     public Dictionary<string, string> VaultVariables(MachineConfig config) =>
         new(StringComparer.Ordinal)

@@ -46,6 +46,25 @@ internal static class MachineEnrollment
         return config;
     }
 
+    /// <summary>Returns an earlier enrollment at the token's server, unless that server refuses its credential.</summary>
+    public static async Task<MachineConfig?> FindWorkingAsync(MachineDirectory directory, FleetEnrollmentToken token, CancellationToken cancellationToken)
+    {
+        var config = directory.Has(MachineDirectory.Config) ? directory.ReadConfig() : null;
+        if (config is null || config.Url != token.Url)
+            return null;
+
+        using var connection = directory.Connect(config);
+        try
+        {
+            await connection.SendAsync($"{config.Vault}config", null, cancellationToken);
+            return config;
+        }
+        catch (HoldfastException error) when (error.Kind == ErrorKind.Forbidden)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns the body of a poll.</summary>
     public static string Describe(IEnumerable<string> allowed) =>
         $"hostname {Dns.GetHostName()}\nos linux\nclient holdfast\nversion {Version.Value}\n"

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Holdfast.Cli.CommandLine;
@@ -16,12 +17,15 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
     private const int NotAllowed = 77;
     private const int Interrupted = 130;
 
+    private const int DefaultHookSeconds = 600;
+    private const int LongestHookSeconds = 24 * 3600;
+
     private static readonly string[] CommandKeys = ["command", "pre-command", "post-command"];
 
     public JobOutput Output { get; } = new();
 
     /// <summary>Returns the <c>--include</c> option that matches only this path.</summary>
-    public static string Include(string path) => "--include=" + PatternCharacter().Replace(path, @"\$0");
+    public static string Include(string path) => $"--include={Literal(path)}";
 
     /// <summary>Returns restic's exit code for the outcome.</summary>
     public async Task<int> RunAsync(Surroundings surroundings, CancellationToken cancellationToken)
@@ -35,36 +39,70 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
             return NotAllowed;
         }
 
+        var hooks = Hooks();
+        var exit = Failed;
         try
         {
-            var inJob = directory.WithVault(surroundings, config) with
-            {
-                In = TextReader.Null,
-                Out = Output,
-                Error = Output,
-                OutIsTerminal = false,
-                CanAsk = false,
-                CanAskSecret = false,
-                Interrupted = cancellationToken,
-            };
-            var exit =
-                job["kind"] == "database"
-                    ? await BackUpDatabaseAsync(inJob)
-                    : await HoldfastCommandLine.RunAsync(Arguments(), inJob);
-            return exit == (int)ExitCode.Ok ? 0
-                : exit == (int)ExitCode.Interrupted ? Interrupted
-                : Output.Summary is null ? Failed
-                : Incomplete;
+            await hooks.BeforeAsync(cancellationToken);
+            exit = await RunCommandAsync(surroundings, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return Interrupted;
+            exit = Interrupted;
+        }
+        catch (Exception error)
+        {
+            ErrorReport.Write(error, Output, json: false);
+            // A pre-command that failed could clean up. One that was killed could not, so the post-command follows it.
+            if (error is HoldfastException { Code: "hook.failed" })
+                return Failed;
+        }
+
+        try
+        {
+            await hooks.AfterAsync(succeeded: exit == 0);
+            return exit;
         }
         catch (HoldfastException error)
         {
             ErrorReport.Write(error, Output, json: false);
-            return Failed;
+            return exit == 0 ? Failed : exit;
         }
+    }
+
+    private async Task<int> RunCommandAsync(Surroundings surroundings, CancellationToken cancellationToken)
+    {
+        var inJob = directory.WithVault(surroundings, config) with
+        {
+            In = TextReader.Null,
+            Out = Output,
+            Error = Output,
+            OutIsTerminal = false,
+            CanAsk = false,
+            CanAskSecret = false,
+            Interrupted = cancellationToken,
+        };
+        var exit = (ExitCode)await HoldfastCommandLine.RunAsync(Arguments(), inJob);
+        if (exit == ExitCode.Ok && job["kind"] == "database")
+            SummarizeDatabase();
+        return exit switch
+        {
+            ExitCode.Ok => 0,
+            ExitCode.Interrupted => Interrupted,
+            _ => Output.Summary is null ? Failed : Incomplete,
+        };
+    }
+
+    private HookCommands Hooks()
+    {
+        if (!int.TryParse(job["command-timeout-seconds"], CultureInfo.InvariantCulture, out var seconds))
+            seconds = DefaultHookSeconds;
+        return new()
+        {
+            Before = job["pre-command"],
+            After = job["post-command"],
+            Limit = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, LongestHookSeconds)),
+        };
     }
 
     private IEnumerable<string> Needs()
@@ -77,23 +115,30 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
 
     private string[] Arguments()
     {
-        string[] backup = ["backup", .. Common(), .. Options("host", "tag", "pre-command", "post-command")];
+        string[] backup = ["backup", .. Common(), .. Options("host", "tag")];
+        var allowEmpty = $"--allow-empty={job["allow-empty"] == "yes"}";
+        // A restore must not bring back a revoked credential.
+        string[] files = [.. backup, allowEmpty, .. Options("exclude"), $"--exclude={Literal(directory.Location)}"];
         return job["kind"] switch
         {
-            "files" => [.. backup, .. Options("exclude"), "--", .. job.All("path")],
-            "machine" => [.. backup, .. Options("exclude"), "--machine"],
+            "files" => [.. files, "--", .. job.All("path")],
+            "machine" => [.. files, "--machine"],
+            "database" => ["database", "backup", .. Common(), .. Options("engine"), $"--data={Required("path")}", "--", Required("name")],
             "image" => [.. backup, $"--image={Required("path")}"],
             "command" =>
             [
                 .. backup,
+                allowEmpty,
                 $"--stdin-filename={Required("name")}",
                 "--stdin-from-command",
                 "--",
-                "/bin/sh",
+                // Without pipefail, a failed "dump | gzip" would be a completed backup.
+                "/bin/bash", "-o", "pipefail",
                 "-c",
                 "--",
                 Required("command"),
             ],
+            "restore" when !Path.IsPathRooted(job["target"]) => throw Invalid("The target must be an absolute path."),
             "restore" =>
             [
                 "restore",
@@ -107,39 +152,14 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
         };
     }
 
-    // 'database backup' has no hooks and no summary line of its own.
-    private async Task<int> BackUpDatabaseAsync(Surroundings surroundings)
+    // 'database backup' has no summary line of its own.
+    private void SummarizeDatabase()
     {
-        string[] arguments =
-        [
-            "database",
-            "backup",
-            .. Common(),
-            .. Options("engine"),
-            $"--data={Required("path")}",
-            "--",
-            Required("name"),
-        ];
-        var hooks = new HookCommands { Before = job["pre-command"], After = job["post-command"] };
-        var exit = (int)ExitCode.Unexpected;
-        await hooks.BeforeAsync(surroundings.Interrupted);
-        try
-        {
-            exit = await HoldfastCommandLine.RunAsync(arguments, surroundings);
-            if (exit != (int)ExitCode.Ok)
-                return exit;
-
-            var result = Output.ToString().Split('\n').Last(line => line.StartsWith('{'));
-            var saved = JsonSerializer.Deserialize(result, DatabasesJson.Default.DatabaseBackupInfo)!;
-            Output.WriteLine(
-                $$"""{"message_type":"summary","total_bytes_processed":{{saved.Bytes}},"snapshot_id":"{{saved.Snapshot}}"}"""
-            );
-            return exit;
-        }
-        finally
-        {
-            await hooks.AfterAsync(exit == (int)ExitCode.Ok);
-        }
+        var result = Output.ToString().Split('\n').Last(line => line.StartsWith('{'));
+        var saved = JsonSerializer.Deserialize(result, DatabasesJson.Default.DatabaseBackupInfo)!;
+        Output.WriteLine(
+            $$"""{"message_type":"summary","total_bytes_processed":{{saved.Bytes}},"snapshot_id":"{{saved.Snapshot}}"}"""
+        );
     }
 
     private string[] Common() =>
@@ -149,6 +169,8 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
         keys.SelectMany(key => job.All(key).Select(value => $"--{key}={value}"));
 
     private string Required(string key) => job[key] ?? throw Invalid($"The job has no '{key}'.");
+
+    private static string Literal(string path) => PatternCharacter().Replace(path, @"\$0");
 
     private static HoldfastException Invalid(string message) => new(ErrorKind.Invalid, "fleet.job-invalid", message);
 

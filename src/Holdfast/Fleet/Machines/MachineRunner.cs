@@ -13,6 +13,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     private static readonly TimeSpan LastReportLimit = TimeSpan.FromSeconds(5);
 
     private TimeSpan _pollInterval = TimeSpan.FromMinutes(1);
+    private string? _unsentResult;
 
     private TimeProvider Time => run.Surroundings.Time;
 
@@ -52,11 +53,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
         List<int> exits = [];
         while (true)
         {
-            using var connection = FleetConnection.Open(
-                config.Url,
-                directory.Read(MachineDirectory.Authorities),
-                $"{config.Machine}:{directory.Read(MachineDirectory.Credential)}"
-            );
+            using var connection = directory.Connect(config);
             await ReportAsync(connection, cancellationToken);
             var job = await PollAsync(connection, config, cancellationToken);
             if (job["run"] is not { } id)
@@ -116,7 +113,17 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
         var exit = await Task.Run(() => job.RunAsync(run.Surroundings, cancel.Token), CancellationToken.None);
         await ended.CancelAsync();
         await reporting;
-        directory.Write(MachineDirectory.Result, $"run {id}\nexit {exit}\n{job.Output}");
+        _unsentResult = $"run {id}\nexit {exit}\n{job.Output}";
+        try
+        {
+            directory.Write(MachineDirectory.Result, _unsentResult);
+        }
+        catch (HoldfastException error)
+        {
+            // On a full disk, the run would otherwise count as interrupted and be repeated at every poll.
+            run.Report.Warn($"The result is kept only in memory. {error.Message}");
+        }
+
         return exit;
     }
 
@@ -152,13 +159,13 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     // A poll would end the run as interrupted, so nothing else happens until the server has the result.
     private async Task ReportAsync(FleetConnection connection, CancellationToken cancellationToken)
     {
-        if (!directory.Has(MachineDirectory.Result))
+        if (_unsentResult is null && !directory.Has(MachineDirectory.Result))
             return;
 
         try
         {
             if (
-                directory.Read(MachineDirectory.Result).Split('\n', 3)
+                (_unsentResult ?? directory.Read(MachineDirectory.Result)).Split('\n', 3)
                 is [['r', 'u', 'n', ' ', .. var id], ['e', 'x', 'i', 't', ' ', .. var exit], var log]
             )
                 await connection.SendAsync($"{RunPath(id)}/result?exit={exit}", log, cancellationToken);
@@ -171,7 +178,9 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
             run.Report.Warn($"A result was rejected. {error.Message}");
         }
 
-        File.Delete(directory[MachineDirectory.Result]);
+        _unsentResult = null;
+        if (directory.Has(MachineDirectory.Result))
+            File.Delete(directory[MachineDirectory.Result]);
     }
 
     private static string RunPath(string id) => $"/v1/runs/{Uri.EscapeDataString(id)}";
