@@ -84,7 +84,10 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     {
         var view = operations.Situation().View;
         var hasRun = Describe(view, name).Last is not null;
-        RoleEffects.OfRunning(RoleMask.Of(view.Roles[name].Value), hasRun).RequireLevel(caller.Who, caller.Level);
+        var role = view.Roles[name].Value;
+        // A mask can change what a job means, so it applies only to the text of the refusal.
+        var impact = RoleEffects.OfRunning(role, hasRun) with { What = RoleEffects.OfRunning(RoleMask.Of(role), hasRun).What };
+        impact.RequireLevel(caller.Who, caller.Level);
         return RunAsync(name, cancellationToken);
     }
 

@@ -18,7 +18,7 @@ public static class RoleEffects
     /// <summary>Gets the acts that a job can perform.</summary>
     public static ImmutableArray<DestructiveAct> JobActs => [SnapshotRestore, SnapshotForget, VaultPrune, VaultRepair];
 
-    // A kind or type of a newer version gets the strictest judgement.
+    // An unreadable job, and a kind or type of a newer version, get the strictest judgement.
     private static Impact Unknown => new(Executes | Overwrites | Deletes, "run a job", JobActs);
 
     /// <summary>The most that a job kind can do; null if its effects are not declared.</summary>
@@ -72,7 +72,7 @@ public static class RoleEffects
     public static Impact OfRunning(RoleSpec role, bool hasRun)
     {
         if (JobReading.Find(role) is not var (job, resource))
-            return new(Controls, $"Run job {role.Name}");
+            return Unknown with { What = $"Run job {role.Name}" };
         var impact = OfJob(role, resource);
         var what = $"Run job {role.Name}{(hasRun ? " again" : "")}: {impact.What}";
         return job.Kind switch

@@ -58,6 +58,24 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
     }
 
     [Fact]
+    public async Task A_value_that_is_masked_for_an_operator_does_not_change_who_may_run_a_job()
+    {
+        const string Caps = "caps: { secret-store: 1 }";
+        await dev.Admin.PostAsync("apply", new StringContent(RestoreJob("capped", Caps)));
+        await dev.Admin.PostAsync(
+            "apply",
+            new StringContent($"{{ kind: Job, name: mild, run: command, command: ['true'], user: {User}, {Caps} }}")
+        );
+        using var oncall = await dev.WithTokenAsync("operator");
+
+        Assert.Equal(
+            (HttpStatusCode.Forbidden, "access.denied"),
+            await oncall.RefusedAsync(HttpMethod.Post, "jobs/capped/run")
+        );
+        Assert.True((await oncall.PostAsync("jobs/mild/run")).TryGetProperty("run", out _));
+    }
+
+    [Fact]
     public async Task Each_run_of_a_restore_job_has_its_own_approval_and_resuming_has_none()
     {
         await RequireAsync("acts=snapshot.restore");

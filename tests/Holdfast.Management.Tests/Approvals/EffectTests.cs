@@ -3,6 +3,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Effects;
@@ -77,6 +78,17 @@ public sealed class EffectTests
     [InlineData($"run: recover, {Vault}, scenario: volume, fingerprint: f, start-by: 2026-01-01", true, "Admin:")]
     public void A_manual_run_is_judged_by_what_the_job_does(string keys, bool hasRun, string expected) =>
         Assert.Equal(expected, Verdict(RoleEffects.OfRunning(Job(keys), hasRun)));
+
+    [Fact]
+    public void An_unreadable_job_gets_the_strictest_judgement()
+    {
+        var unreadable = RoleMask.Of(Job("run: command, command: [sh], caps: { secret-store: 1 }"));
+
+        Assert.Equal(
+            "Admin: snapshot.restore snapshot.forget vault.prune vault.repair",
+            Verdict(RoleEffects.OfRunning(unreadable, hasRun: false))
+        );
+    }
 
     [Theory]
     [InlineData(null, Restore, "")]
