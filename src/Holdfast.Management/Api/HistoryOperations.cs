@@ -31,10 +31,12 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             http.Response.ContentType = HistoryApi.GetScreenshot.ResponseMediaType;
             await http.Response.Body.WriteAsync(png, http.RequestAborted);
         }),
-        HistoryApi.ListEvents.HandledBy((http, _) => repository.Events.ListAsync(
-            Paged(http, new EventsQuery(Text(http, "kind"), Text(http, "role"), Text(http, "node"), Text(http, "text"))), http.RequestAborted)),
-        HistoryApi.ListAudit.HandledBy((http, _) => repository.Audit.ListAsync(
-            Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))), http.RequestAborted)),
+        HistoryApi.ListEvents.HandledBy((http, person) => MaskedSearch.ListAsync(
+            Paged(http, new EventsQuery(Text(http, "kind"), Text(http, "role"), Text(http, "node"), Text(http, "text"))),
+            Text(http, "text"), person.Level, repository.Events.ListAsync, row => row.Message, http.RequestAborted)),
+        HistoryApi.ListAudit.HandledBy((http, person) => MaskedSearch.ListAsync(
+            Paged(http, new AuditQuery(Text(http, "who"), Text(http, "text"))),
+            Text(http, "text"), person.Level, repository.Audit.ListAsync, row => row.What, http.RequestAborted)),
         HistoryApi.ListPlacements.HandledBy((http, _) => repository.Placements.ListAsync(
             Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)),
         SnapshotApi.List.HandledBy(async (http, _) =>
