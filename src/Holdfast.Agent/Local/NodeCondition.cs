@@ -3,7 +3,8 @@ namespace Holdfast.Agent.Local;
 /// <summary>The reasons why this node cannot take full part in its cluster. Each is null when it does not apply.</summary>
 internal sealed class NodeCondition(LocalNode local)
 {
-    private string? _suspended;
+    /// <summary>Gets why this agent refuses requests until it ends.</summary>
+    public string? Suspended { get; private set; }
 
     /// <summary>Gets or sets why the cluster was recovered without this node.</summary>
     public string? LeftBehind { get; set; } = local.Identity.LeftBehind;
@@ -24,13 +25,13 @@ internal sealed class NodeCondition(LocalNode local)
     public string? MemberWaits => LockedOut ?? CopyProblem;
 
     /// <summary>Refuses requests until the next agent starts.</summary>
-    public void Suspend(string reason) => _suspended = reason;
+    public void Suspend(string reason) => Suspended = reason;
 
     /// <summary>Throws unless this node may serve requests about the cluster.</summary>
     /// <exception cref="HoldfastException">Codes <c>node.suspended</c>, <c>node.left-behind</c>, <c>format.too-new</c>.</exception>
     public void RequireAvailable(bool holdsLease)
     {
-        if (_suspended is { } reason)
+        if (Suspended is { } reason)
             throw new HoldfastException(
                 ErrorKind.Unavailable,
                 "node.suspended",

@@ -124,6 +124,7 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             ? BackupSource.Open(backup, request.ClusterKey, request.Replacements, _node.Local)
             : null;
         var result = await _recovery.RecoverAsync(report, http.RequestAborted, source);
+        _node.Condition.Suspend("its agent restarts after the recovery");
         EndAfterResponse(http);
         return result;
     }

@@ -64,6 +64,8 @@ internal sealed class StatusFeature(
     private AgentInfo Describe()
     {
         var (condition, standing) = (node.Condition, leases.Keeper.Standing);
+        if (condition.Suspended is { } suspended)
+            return Info("starting", suspended);
         if (condition.LeftBehind is { } left)
             return Info("left-behind", left);
         if (node.Feed.Outgrown is { } outgrown)

@@ -20,6 +20,7 @@ internal static class MoveStoreCommand
                 var request = new MoveStoreRequest(run.Get(address) ?? throw Arguments.AddressMissing(), database);
                 Confirmation.Ask(run, yes, "All roles will restart. Move the cluster store now?");
                 await ProgressView.FollowAsync(run.Report, "Moving the store…", run.Agent.FollowAsync(AgentApi.MoveStore, request, cancellationToken), cancellationToken);
+                await AgentRestart.WaitAsync(run.Agent, run.Surroundings.Time, cancellationToken);
             });
     }
 }

@@ -29,10 +29,13 @@ internal static class RecoverCommand
                 {
                     run.Agent.AnswerLimit = NodeApiClient.QuorumRecoveryLimit;
                     run.Report.Done(await run.Agent.CallAsync(DisasterRecoveryApi.RestoreQuorum, request, cancellationToken));
-                    return;
+                }
+                else
+                {
+                    await ProgressView.FollowAsync(run.Report, "Recovering…", run.Agent.FollowAsync(AgentApi.Recover, cancellationToken), cancellationToken);
                 }
 
-                await ProgressView.FollowAsync(run.Report, "Recovering…", run.Agent.FollowAsync(AgentApi.Recover, cancellationToken), cancellationToken);
+                await AgentRestart.WaitAsync(run.Agent, run.Surroundings.Time, cancellationToken);
             });
     }
 

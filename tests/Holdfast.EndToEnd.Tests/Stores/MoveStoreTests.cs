@@ -25,7 +25,7 @@ public sealed class MoveStoreTests(OneNodeAndSpares lab) : IClassFixture<OneNode
         await Cluster.CommandAsync(c, "cluster", "backup", "/tmp/solo.backup");
         var yaml = (await Cluster.QueryAsync(c, "role", "show", "beat")).Text("declaration");
 
-        await Cluster.CommandAsync(c, "cluster", "move-store", "--address", c.Address, "--yes");
+        await c.ShellAsync($"holdfast cluster move-store --address {c.Address} --yes && holdfast cluster token"); // A script does not retry.
 
         await OnlineAsync("beat", c, asked: c);
         await OnlineAsync("nap", c, asked: c);
