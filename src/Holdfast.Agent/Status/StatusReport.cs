@@ -354,7 +354,7 @@ internal sealed class StatusReport(
                 "offline",
                 spec.Desired == DesiredState.Online ? "waiting for placement"
                 : spec.WriteBack is null ? "its desired state is offline"
-                : "it is held by a volume recovery"
+                : WriteBackRules.WhyHeld(spec.WriteBack)
             );
         if (status is not null && Impairments.IsPaused(status))
             return (Impairments.Paused, WithMigration(status.Reason, placement.Migration));

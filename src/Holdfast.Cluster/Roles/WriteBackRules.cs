@@ -100,9 +100,13 @@ public static partial class WriteBackRules
     public static HoldfastException Held(RoleSpec role) =>
         Conflict(
             role,
-            $"is held by an unfinished volume recovery{(role.WriteBack!.IsPartial() ? $", and {Changes(role.WriteBack)}" : "")}",
-            $"Finish it with 'holdfast recover volume {role.WriteBack.VolumeName(role.Name.Value)}', or see 'holdfast recover release --help'."
+            $"cannot start or change: {WhyHeld(role.WriteBack!)}",
+            $"Run 'holdfast recover volume {role.WriteBack!.VolumeName(role.Name.Value)}', or see 'holdfast recover release --help'."
         );
+
+    /// <summary>Why a role is stopped, as a clause. A half-written disk outlasts a recovery that is given up.</summary>
+    public static string WhyHeld(WriteBack held) =>
+        held.IsPartial() ? $"{Changes(held)}, until a volume recovery completes" : "a volume recovery is unfinished";
 
     /// <summary>What a hold has done to the role's disks, as a clause.</summary>
     public static string Changes(WriteBack held)

@@ -320,7 +320,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         lab.Spare.Send(stall.Id!.Value, Signal.Kill);
         Assert.Contains("No recovery is unfinished", await lab["c"].ShellAsync("holdfast recover status"));
         await window.GoAsync($"/roles/{Role}", Role);
-        await window.SeesAsync("An unfinished volume recovery");
+        await window.SeesAsync("disk is half-written, until a volume recovery completes");
         await Assertions
             .Expect(window.Page.GetByRole(AriaRole.Button, new() { Name = "Start", Exact = true }))
             .ToHaveCountAsync(0);

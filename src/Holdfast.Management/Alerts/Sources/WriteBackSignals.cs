@@ -16,8 +16,7 @@ internal static class WriteBackSignals
         {
             Trigger = AlertTrigger.RecoveryUnfinished,
             Subject = $"role:{role.Name}",
-            Sentence =
-                $"Role {role.Name} is stopped, because the recovery of its disk {held.Order.Disk} is unfinished.",
+            Sentence = $"Role {role.Name} is stopped: {WriteBackRules.WhyHeld(held)}.",
             Because = held.Error
                 ?? (
                     held.IsPartial() ? "The disk is half-written."
@@ -25,6 +24,6 @@ internal static class WriteBackSignals
                         ? "The snapshot is written, but the recovery was interrupted before it started the role."
                     : "Nothing has been written yet."
                 ),
-            Hint = $"Resume it: holdfast recover volume {held.VolumeName(role.Name)}",
+            Hint = $"Resume the recovery, or start another: holdfast recover volume {held.VolumeName(role.Name)}",
         };
 }

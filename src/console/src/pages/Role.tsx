@@ -40,7 +40,7 @@ export function Role({ role: name }: { role: string }) {
             ['Reason', role.because === role.reason ? null : role.because],
             ['State', <span key="s"><State of={role.state} /> {role.reason}</span>],
             ...(role.health ? [['Database', <Link key="d" to={path`/databases/${name}`}>{words(role.health)}: show members</Link>] satisfies [string, ReactNode]] : []),
-            ['Held by', role.writeBack ? <Link key="w" to="/disaster-recovery">An unfinished volume recovery</Link> : null],
+            ['To start it', role.writeBack ? <Link key="w" to="/disaster-recovery">Complete a volume recovery</Link> : null],
             ['Desired state', role.desired],
             ['Epoch', <span key="e" className="mono">{role.epoch}</span>],
             ['Maintenance', role.maintenance ? `until ${moment(role.maintenance.until)}${role.maintenance.reason ? `: ${role.maintenance.reason}` : ''}` : null],

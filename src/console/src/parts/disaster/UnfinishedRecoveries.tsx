@@ -12,6 +12,7 @@ import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
 import { go } from '../router';
 import { When } from '../When';
+import { recoveryState } from './recoveryState';
 
 /** Each refresh starts a process on every member. */
 const refreshMs = 15_000;
@@ -30,7 +31,7 @@ export function UnfinishedRecoveries({ onResume }: { onResume?: (recovery: Unfin
     {
       title: 'State',
       look: 'tight',
-      cell: ({ running }) => <State of={running ? 'running' : 'failed'} text={running ? 'Running' : 'Interrupted'} />,
+      cell: (row) => <State of={row.running ? 'running' : 'failed'} text={recoveryState(row)} />,
     },
     { title: 'Recovery', cell: (row) => row.plan.title },
     { title: 'Node', look: 'tight', cell: (row) => <NodeLink name={row.node} /> },
