@@ -13,7 +13,10 @@ internal static class SyncTrialCommands
 {
     public static Verb Test()
     {
-        var (verb, subject) = Create("test", "Test the reachability, identity and permissions of each endpoint.");
+        var (verb, subject) = Create(
+            "test",
+            "Test the reachability, identity, permissions and locking of each endpoint."
+        );
         return verb.Does(
             async (run, cancellationToken) =>
             {
