@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using Holdfast.Agent.Local;
+using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
 using Microsoft.AspNetCore.Builder;
@@ -13,7 +14,7 @@ namespace Holdfast.Agent.Doors;
 
 /// <summary>
 /// What this node shows to people and programs: it passes everything on to the node that owns the management service, so that nobody needs to know which
-/// one that is. By itself it answers only what a load balancer asks.
+/// one that is. By itself it answers only what a load balancer asks, and requests for the console's assets.
 /// </summary>
 internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplicationBuilder> builder, TimeProvider time, Events.EventJournal journal)
 {
@@ -56,6 +57,8 @@ internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplic
         // Pages and files of the console begin no trace: there would be nothing in it.
         var spans = new RequestSpans("door", () => local.Name.Value, begins: true);
         app.Use((http, next) => http.Request.Path.StartsWithSegments("/api") ? spans.ServeAsync(http, next) : next(http));
+        // A browser never retries a stylesheet or a script, so they must not depend on another node. Those of another version are forwarded.
+        app.UseWhen(ConsoleFiles.IsAsset, assets => assets.Use(SecurityHeaders.AddAsync).UseConsoleFiles(ConsoleFiles.InstalledDirectory));
         app.Run(http => http.Request.Path.Value switch
         {
             "/health" => HealthAsync(http, local.Feed.Trouble is null, local.Feed.Trouble ?? "This node is connected to the cluster store."),

@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Status;
 using Holdfast.Contracts.Tracing;
@@ -9,7 +10,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Hosting;
@@ -92,7 +92,7 @@ public sealed class ManagementHost
         var app = builder.Build();
         app.Use(SecurityHeaders.AddAsync);
         app.Use(new RequestSpans("management", () => _options.Node).ServeAsync);
-        ServeConsole(app);
+        app.UseConsoleFiles(_options.ConsoleDirectory);
         app.UseRouting();
         routes.Map(app, operations);
         var document = new Lazy<string>(() => OpenApi.Write(operations));
@@ -116,22 +116,11 @@ public sealed class ManagementHost
         return app;
     }
 
-    private void ServeConsole(WebApplication app)
-    {
-        if (_options.ConsoleDirectory is not { } folder || !Directory.Exists(folder)) return;
-        app.UseStaticFiles(new StaticFileOptions
-        {
-            FileProvider = new PhysicalFileProvider(folder),
-            OnPrepareResponse = file => file.Context.Response.Headers.CacheControl = file.Context.Request.Path.StartsWithSegments("/assets") ? "public, max-age=31536000, immutable" : "no-cache", // Their names carry their hashes.
-        });
-    }
-
     // Every page of the console is one file; which one is shown is in the address.
     private Task ConsolePageAsync(HttpContext http)
     {
         var page = _options.ConsoleDirectory is { } folder ? Path.Combine(folder, "index.html") : null;
-        var isAsset = http.Request.Path.StartsWithSegments("/assets");
-        if (!HttpMethods.IsGet(http.Request.Method) || isAsset || page is null || !File.Exists(page))
+        if (!HttpMethods.IsGet(http.Request.Method) || ConsoleFiles.IsAsset(http) || page is null || !File.Exists(page))
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             return http.Response.WriteAsync("Not found. The API is at /api/v1 and is described by /openapi/v1.json.\n", http.RequestAborted);

@@ -3,6 +3,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Tracing;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Http;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Hosting;
 using Holdfast.Workers.Jobs;
@@ -27,7 +28,7 @@ internal static class ManagementEntry
                 RunDirectory = runDirectory,
                 Epoch = Epoch.Parse(epoch),
                 Node = node,
-                ConsoleDirectory = Path.Combine(AppContext.BaseDirectory, "console"),
+                ConsoleDirectory = ConsoleFiles.InstalledDirectory,
                 Database = databaseFile is null ? null : (await File.ReadAllTextAsync(databaseFile, cancellationToken)).Trim(),
             },
             new DeclarationSchema(JobWorkers.Validate), time, cancellationToken);
