@@ -20,8 +20,12 @@ public sealed class MaskedSearchTests(DevService dev) : IClassFixture<DevService
     ];
 
     [Theory]
-    [InlineData("events", "message", "(at, node, kind, message) VALUES (@at, 'a', 'old', @text)")]
-    [InlineData("audit", "what", "(at, who, origin, node, what) VALUES (@at, 'root', 'socket', 'a', @text)")]
+    [InlineData("events", "message", "events (at, node, kind, message) VALUES (@at, 'a', 'old', @text)")]
+    [InlineData(
+        "history/audit",
+        "what",
+        "audit (at, who, origin, node, what) VALUES (@at, 'root', 'socket', 'a', @text)"
+    )]
     public async Task A_viewers_search_does_not_match_a_secret_that_an_older_version_stored(
         string list,
         string field,
@@ -34,7 +38,7 @@ public sealed class MaskedSearchTests(DevService dev) : IClassFixture<DevService
             $"Data Source={ManagementRole.HistoryIn(dev.State)};Pooling=false"
         );
         var at = Stamp.Of(TimeProvider.System.GetUtcNow());
-        await history.ExecuteAsync($"INSERT INTO {list} {insert}", OldRows.Select(text => new { at, text }));
+        await history.ExecuteAsync($"INSERT INTO {insert}", OldRows.Select(text => new { at, text }));
         using var viewer = await dev.WithTokenAsync("viewer");
 
         var first = await viewer.GetAsync($"{list}?text=hunter&limit=1");
