@@ -52,7 +52,7 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         using var machine = await EnrolledAsync(client, allow: true);
 
         var missing = await machine.BackUpAsync(machine.Job() with { Paths = [machine.Data, machine.Temp["absent"]] });
-        var dump = await machine.BackUpAsync(Dump(machine, "echo half; exit 4"));
+        var dump = await machine.BackUpAsync(Dump(machine, "(echo half; exit 4) | gzip"));
         var before = await machine.BackUpAsync(
             machine.Job(("pre-command", "exit 3"), ("post-command", "touch $HOLDFAST_RESULT"))
         );
@@ -62,6 +62,61 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         Assert.All([dump, before], run => Assert.Equal((FleetRunState.Failed, null), (run.State, run.Snapshot)));
         Assert.False(File.Exists(machine.Temp["failed"]));
         Assert.Equal(FleetRunState.Failed, after.State);
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_path_that_is_only_a_link_is_incomplete(string client)
+    {
+        using var machine = await EnrolledAsync(client);
+        File.CreateSymbolicLink(machine.Temp["link"], machine.Data);
+
+        var run = await machine.BackUpAsync(machine.Job() with { Paths = [machine.Temp["link"]] });
+
+        Assert.Equal(FleetRunState.Incomplete, run.State);
+        Assert.Contains(machine.Temp["link"], run.Reason);
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_backup_omits_the_credential_and_restoring_an_absent_path_fails(string client)
+    {
+        using var machine = await EnrolledAsync(client);
+        var job = machine.Job() with { Paths = [machine.Temp.Path], Exclude = ["user"] };
+        var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(job));
+
+        (await machine.RunAsync("restore", snapshot, "back", machine.Home)).FailedWith("in snapshot");
+        (await machine.RunAsync("restore", snapshot, "back")).Succeeded();
+
+        Assert.Equal("data", File.ReadAllText($"{machine.Temp["back"]}{machine.Data}/file"));
+        Assert.False(Path.Exists(machine.Temp["back"] + machine.Home));
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task The_machine_itself_refuses_a_relative_restore_target(string client)
+    {
+        using var machine = await EnrolledAsync(client, allow: true);
+        var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+        await site.AdminAsync("request-restore", machine.Name, snapshot, machine.Temp["back"]);
+        var record = Path.Join(site.DirectoryOf(machine.Name), "machine.json");
+        await site.WhileDownAsync(() =>
+            File.WriteAllTextAsync(record, File.ReadAllText(record).Replace(machine.Temp["back"], "back"))
+        );
+
+        Assert.Contains("absolute path", (await machine.PollAsync()).Reason);
+        Assert.False(Path.Exists(machine.Temp["back"]));
+    }
+
+    [Theory, ClientData("powershell")]
+    public async Task A_typed_target_is_relative_to_the_location_of_PowerShell(string client)
+    {
+        using var machine = await EnrolledAsync(client);
+        await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+        var start = machine.StartInfo("restore");
+        start.ArgumentList.Clear();
+        start.Arguments = "-NoProfile -Command cd user; ../home/holdfast-fleet.ps1 restore latest back";
+
+        (await TestProcess.RunAsync(start)).Succeeded();
+
+        Assert.True(File.Exists($"{machine.Temp["user/back"]}{machine.Data}/file"));
     }
 
     [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
@@ -114,7 +169,7 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         using var machine = await EnrolledAsync(client, allow: true);
         var later = TimeProvider.System.GetUtcNow().AddHours(3);
         var hooked = machine.Job(("post-command", "touch $HOLDFAST_RESULT")).Schedule;
-        await site.PutJobAsync(Dump(machine, "touch started; exec sleep 600") with { Schedule = hooked });
+        await site.PutJobAsync(Dump(machine, "touch started; sleep 600 | gzip") with { Schedule = hooked });
         using var running = TestProcess.Start(machine.StartInfo("run"));
         await Wait.UntilAsync(() => File.Exists(machine.Temp["started"]) || running.HasExited);
 
@@ -266,11 +321,6 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
             DataName = "shop.sql",
         };
 
-    private async Task<TestMachine> EnrolledAsync(string client, bool allow = false)
-    {
-        var machine = new TestMachine(site, client);
-        File.WriteAllText(Path.Join(machine.Data, "file"), "data");
-        await machine.EnrollAsync(allow);
-        return machine;
-    }
+    private Task<TestMachine> EnrolledAsync(string client, bool allow = false) =>
+        TestMachine.EnrolledAsync(site, client, allow);
 }

@@ -16,6 +16,8 @@ public sealed class FleetSite : IAsyncLifetime, IAsyncDisposable
 
     public NodeApiClient Api { get; }
 
+    public string DirectoryOf(string machine) => _temp[$"data/machines/{machine}"];
+
     public async Task InitializeAsync()
     {
         var options = new FleetServerOptions

@@ -37,7 +37,7 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
     }
 
     [RootFact]
-    public async Task A_database_is_backed_up_and_other_commands_find_it()
+    public async Task Each_database_backup_restores_without_any_other_snapshot()
     {
         using var server = PostgresServer.Create();
         await _machine.EnrollAsync(allow: true);
@@ -49,11 +49,42 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
             Engine = "postgresql",
         };
 
-        var snapshot = await _machine.CompletedAsync(await _machine.BackUpAsync(job));
+        server.Ask("create table orders as select generate_series(1, 100)");
+        var first = await _machine.CompletedAsync(await _machine.BackUpAsync(job));
+        server.Ask("insert into orders values (101)");
+        server.Archive();
+        var second = await _machine.CompletedAsync(await _machine.BackUpAsync(job));
 
-        var script = $"{(await _machine.RunAsync("env")).Succeeded()}{ProductProgram.InShell} database list";
-        Assert.Contains(snapshot[..8], (await TestProcess.RunAsync("sh", "-c", script)).Succeeded());
+        Assert.Equal("100", await CountRestoredOrdersAsync(first));
+        File.Delete(Path.Join(site.DirectoryOf(_machine.Name), "vault/snapshots", first));
+        Assert.Equal("101", await CountRestoredOrdersAsync(second));
         Assert.True(File.Exists(_machine.Temp["ok"]));
+    }
+
+    [Fact]
+    public async Task A_result_that_cannot_be_saved_is_still_reported()
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, "holdfast", allow: false);
+        machine.Temp.CreateSubdirectory("home/result");
+
+        Assert.Equal(FleetRunState.Completed, (await machine.BackUpAsync(machine.Job())).State);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_conversion_reuses_an_enrollment_unless_it_is_revoked(bool isRevoked)
+    {
+        WriteNode(isClient: true);
+        var token = await _machine.AddAsync();
+        (await _machine.InstallAsync(token)).Succeeded();
+        if (isRevoked)
+            await site.AdminAsync("revoke", _machine.Name);
+
+        var converted = await _machine.RunAsync("convert", token);
+
+        Assert.Equal(isRevoked, converted.Errors.Contains("holdfast fleet leave"));
+        Assert.Equal(isRevoked, File.Exists(ClusterKey));
     }
 
     [Fact]
@@ -141,6 +172,17 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
     }
 
     public void Dispose() => _machine.Dispose();
+
+    private async Task<string> CountRestoredOrdersAsync(string snapshot)
+    {
+        using var target = new TempDirectory();
+        File.SetUnixFileMode(target.Path, File.GetUnixFileMode(target.Path) | UnixFileMode.OtherExecute);
+        var restore = $"database restore orders --base {snapshot} --immediate --target {target["data"]}";
+        var variables = (await _machine.RunAsync("env")).Succeeded();
+        (await TestProcess.RunAsync("sh", "-c", $"{variables}{ProductProgram.InShell} {restore}")).Succeeded();
+        using var restored = PostgresServer.On(target["data"]);
+        return restored.Ask("select count(*) from orders");
+    }
 
     private async Task<string> SettingsAsync()
     {

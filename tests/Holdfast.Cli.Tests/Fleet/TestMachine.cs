@@ -24,6 +24,15 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
 
     public static string Sha256(string file) => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file)));
 
+    /// <summary>Returns an enrolled machine with one file in <see cref="Data"/>.</summary>
+    public static async Task<TestMachine> EnrolledAsync(FleetSite site, string client, bool allow)
+    {
+        var machine = new TestMachine(site, client);
+        File.WriteAllText(Path.Join(machine.Data, "file"), "data");
+        await machine.EnrollAsync(allow);
+        return machine;
+    }
+
     /// <summary>Adds it on the server, saves its script and returns the token.</summary>
     public async Task<string> AddAsync(string? restic = null, string? hash = null)
     {

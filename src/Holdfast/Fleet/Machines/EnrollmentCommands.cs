@@ -66,9 +66,13 @@ internal static class EnrollmentCommands
                     Confirmation.Ask(run, yes, "Leave the cluster? This machine's present jobs will not run again.");
 
                     // The keys go only when the machine has a credential that works.
-                    var config =
-                        await MachineEnrollment.FindWorkingAsync(directory, token, cancellationToken)
-                        ?? await MachineEnrollment.EnrollAsync(directory, token, options.Allowed(run), cancellationToken);
+                    var config = await MachineEnrollment.FindWorkingAsync(directory, token, cancellationToken)
+                        ?? await MachineEnrollment.EnrollAsync(
+                            directory,
+                            token,
+                            options.Allowed(run),
+                            cancellationToken
+                        );
                     if (isService)
                     {
                         await SystemdUnits.SwitchAsync(SystemdUnits.Node, on: false, cancellationToken);

@@ -47,7 +47,11 @@ internal static class MachineEnrollment
     }
 
     /// <summary>Returns an earlier enrollment at the token's server, unless that server refuses its credential.</summary>
-    public static async Task<MachineConfig?> FindWorkingAsync(MachineDirectory directory, FleetEnrollmentToken token, CancellationToken cancellationToken)
+    public static async Task<MachineConfig?> FindWorkingAsync(
+        MachineDirectory directory,
+        FleetEnrollmentToken token,
+        CancellationToken cancellationToken
+    )
     {
         var config = directory.Has(MachineDirectory.Config) ? directory.ReadConfig() : null;
         if (config is null || config.Url != token.Url)

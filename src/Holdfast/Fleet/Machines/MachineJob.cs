@@ -123,7 +123,16 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
         {
             "files" => [.. files, "--", .. job.All("path")],
             "machine" => [.. files, "--machine"],
-            "database" => ["database", "backup", .. Common(), .. Options("engine"), $"--data={Required("path")}", "--", Required("name")],
+            "database" =>
+            [
+                "database",
+                "backup",
+                .. Common(),
+                .. Options("engine"),
+                $"--data={Required("path")}",
+                "--",
+                Required("name"),
+            ],
             "image" => [.. backup, $"--image={Required("path")}"],
             "command" =>
             [
@@ -133,7 +142,9 @@ internal sealed partial class MachineJob(KeyValueLines job, MachineDirectory dir
                 "--stdin-from-command",
                 "--",
                 // Without pipefail, a failed "dump | gzip" would be a completed backup.
-                "/bin/bash", "-o", "pipefail",
+                "/bin/bash",
+                "-o",
+                "pipefail",
                 "-c",
                 "--",
                 Required("command"),

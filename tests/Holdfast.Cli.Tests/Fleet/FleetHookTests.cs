@@ -1,0 +1,61 @@
+using Holdfast.Contracts.Fleet;
+
+namespace Holdfast.Cli.Tests.Fleet;
+
+/// <summary>A hook never blocks a machine's backups, and what a pre-command stopped is started again.</summary>
+[Tier(Tier.Integration), Area(Area.Management), Slow]
+public sealed class FleetHookTests(FleetSite site) : IClassFixture<FleetSite>
+{
+    // The lock is free only when every process of the command has ended.
+    private const string Hang = "flock held sh -c 'touch started; sleep 600' | cat";
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task Hooks_that_hang_are_killed_with_their_children(string client)
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, client, allow: true);
+
+        var run = await machine.BackUpAsync(
+            machine.Job(
+                ("pre-command", Hang),
+                ("post-command", $": >$HOLDFAST_RESULT; {Hang}"),
+                ("command-timeout", "2s")
+            )
+        );
+
+        Assert.Equal((FleetRunState.Failed, null), (run.State, run.Snapshot));
+        Assert.Contains("timed out after 2 s", run.Reason);
+        await AssertCleanedUpAsync(machine);
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell")]
+    public async Task A_stopped_client_runs_the_post_command_and_reports_the_run(string client)
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, client, allow: true);
+        await machine.MakeDueAsync(machine.Job(("pre-command", Hang), ("post-command", "touch $HOLDFAST_RESULT")));
+        using var running = TestProcess.Start(machine.StartInfo("run"));
+        await Wait.UntilAsync(() => File.Exists(machine.Temp["started"]) || running.HasExited);
+
+        Assert.Equal(130, (await running.StopAsync()).ExitCode);
+
+        Assert.Equal(FleetRunState.Interrupted, Assert.Single(await machine.RunsAsync()).State);
+        await AssertCleanedUpAsync(machine);
+    }
+
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_job_does_not_wait_for_a_service_that_its_hook_started(string client)
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, client, allow: true);
+
+        var run = await machine.BackUpAsync(
+            machine.Job(("post-command", "while [ -e data ]; do echo log; sleep 0.2; done &"))
+        );
+
+        Assert.Equal(FleetRunState.Completed, run.State);
+    }
+
+    private static async Task AssertCleanedUpAsync(TestMachine machine)
+    {
+        Assert.True(File.Exists(machine.Temp["failed"]));
+        (await TestProcess.RunAsync("flock", machine.Temp["held"], "true")).Succeeded();
+    }
+}
