@@ -30,6 +30,14 @@ internal static class FleetErrors
             "Enroll it first."
         );
 
+    public static HoldfastException MachineDamaged(string machine) =>
+        new(
+            ErrorKind.Conflict,
+            "fleet.machine-damaged",
+            $"The fleet server cannot read its record of machine {machine}.",
+            $"See 'holdfast fleet show {machine}' on a cluster node."
+        );
+
     public static HoldfastException VaultBusy(string machine) =>
         new(
             ErrorKind.Unavailable,

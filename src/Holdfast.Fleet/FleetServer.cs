@@ -37,6 +37,7 @@ public sealed class FleetServer : IAsyncDisposable
         _socket = Build(kestrel => kestrel.ListenUnixSocket(fleet.Options.Socket));
         new AdminEndpoints(_socket, fleet, () => Url).Map();
         Maintenance = new(fleet, _port.Logger);
+        fleet.StartupWarnings.ForEach(warning => ServerLog.RecordDamaged(_port.Logger, warning));
     }
 
     /// <summary>Gets where machines reach it, without a trailing slash.</summary>
@@ -46,19 +47,20 @@ public sealed class FleetServer : IAsyncDisposable
 
     internal MaintenanceLoops Maintenance { get; }
 
-    /// <param name="secret">The secret from which the vault passwords are derived.</param>
+    /// <param name="secret">The value of <see cref="FleetServerLink.SecretVariable"/>.</param>
     public static async Task<FleetServer> StartAsync(
         FleetServerOptions options,
         string? secret,
         CancellationToken cancellationToken
     )
     {
-        if (secret is not { Length: >= FleetSecret.MinLength })
+        var secrets = (secret ?? "").Split(',');
+        if (secrets.Any(one => one.Length < WrappedKey.MinSecretLength))
         {
             throw new HoldfastException(
                 ErrorKind.Invalid,
                 "fleet.secret-missing",
-                $"{FleetServerLink.SecretVariable} must have at least {FleetSecret.MinLength} random characters.",
+                $"{FleetServerLink.SecretVariable} must have at least {WrappedKey.MinSecretLength} random characters.",
                 "Run the server as a fleet-server resource, which sets it."
             );
         }
@@ -79,7 +81,7 @@ public sealed class FleetServer : IAsyncDisposable
         {
             var lockPath = Path.Join(options.DataDirectory, "server.lock");
             directoryLock = new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
-            server = new FleetServer(new FleetServices(options, new(secret)), directoryLock);
+            server = new FleetServer(new FleetServices(options, secrets), directoryLock);
             await server.ListenAsync(cancellationToken);
             return server;
         }

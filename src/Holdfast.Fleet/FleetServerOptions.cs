@@ -24,5 +24,8 @@ public sealed record FleetServerOptions
     /// <summary>Gets how long every snapshot is kept after its arrival. The default is 7 days.</summary>
     public TimeSpan MinimumRetention { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>Gets the largest blob that the server reads from a machine's vault. The default is 64 MiB.</summary>
+    public int MaxBlobBytes { get; init; } = 64 << 20;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

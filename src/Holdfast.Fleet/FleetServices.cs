@@ -7,20 +7,26 @@ namespace Holdfast.Fleet;
 /// <summary>Loads the data directory and connects the services that work on it.</summary>
 internal sealed class FleetServices : IDisposable
 {
-    public FleetServices(FleetServerOptions options, FleetSecret secret)
+    public FleetServices(FleetServerOptions options, string[] secrets)
     {
-        (Options, Secret) = (options, secret);
-        Authority = new(options, secret);
-        Machines = new(options.DataDirectory);
-        Jobs = new(options.DataDirectory, options.Time);
-        Vaults = new(secret, options.Time);
+        Options = options;
+        Keys = new(options.DataDirectory, secrets, StartupWarnings);
+        Authority = new(options, Secret);
+        Machines = new(options.DataDirectory, options.Time, StartupWarnings);
+        Jobs = new(options.DataDirectory, options.Time, StartupWarnings);
+        Vaults = new(Secret, new(options.MaxBlobBytes), options.Time);
         Runs = new(Jobs, Vaults, options.Time);
         Enrollment = new(Machines, Vaults, Authority, Runs, options.Time);
     }
 
     public FleetServerOptions Options { get; }
 
-    public FleetSecret Secret { get; }
+    /// <summary>Gets the damage that did not prevent the start.</summary>
+    public List<string> StartupWarnings { get; } = [];
+
+    public MasterKeyStore Keys { get; }
+
+    public FleetSecret Secret => Keys.Key;
 
     public FleetAuthority Authority { get; }
 

@@ -12,4 +12,13 @@ internal static partial class ServerLog // Event ids 6200-6299: fleet server.
 
     [LoggerMessage(6203, LogLevel.Information, "Retention removed snapshot {Snapshot} of {Machine}")]
     public static partial void Forgot(ILogger logger, string snapshot, string machine);
+
+    [LoggerMessage(6204, LogLevel.Warning, "Starting despite a damaged record: {Message}")]
+    public static partial void RecordDamaged(ILogger logger, string message);
+
+    [LoggerMessage(6205, LogLevel.Information, "Retention removed copy {Snapshot} from {Location}")]
+    public static partial void ForgotCopy(ILogger logger, string snapshot, string location);
+
+    [LoggerMessage(6206, LogLevel.Warning, "{Location} refuses deletions, so its expired copies are kept")]
+    public static partial void CopiesKept(ILogger logger, string location);
 }

@@ -166,6 +166,12 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await dialog.GetByLabel("Quota (GiB)").FillAsync("2");
         await window.PressAsync("Save");
         await window.SeesAsync("of 2.00 GiB");
+        var forget = window.Page.GetByRole(AriaRole.Button, new() { Name = "Forget snapshot" }).First;
+        var label = (await forget.GetAttributeAsync("aria-label"))!;
+        await forget.ClickAsync();
+        await dialog.GetByLabel("to confirm").FillAsync(label[^8..]);
+        await dialog.GetByRole(AriaRole.Button, new() { Name = "Forget" }).ClickAsync();
+        await Expect(window.Page.GetByLabel(label)).ToHaveCountAsync(0);
         await window.PressAsync("Revoke");
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Revoke" }).ClickAsync();
         await window.PressAsync("Delete");

@@ -1,7 +1,9 @@
 using System.Net.Http.Json;
+using System.Text.Json;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.Vaults;
+using Holdfast.Agent.Trust;
 using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -16,7 +18,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Fleet;
 
 /// <summary>Forwards <see cref="FleetApi"/> to the fleet server, and gives it calendars and logins (ADR 125).</summary>
-internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAgentFeature, IDisposable
+internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, SealedSecrets secrets) : IAgentFeature, IDisposable
 {
     private const string PeerRoot = "/v1/peer/fleet";
     private static readonly TimeSpan SupplyInterval = TimeSpan.FromSeconds(10);
@@ -100,32 +102,38 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults) : IAge
         }
     }
 
-    private Task ForwardAsync(HttpContext http, Contract contract)
+    private async Task ForwardAsync(HttpContext http, Contract contract)
     {
         var view = View;
         if (FindRole(view) is not { } role)
         {
-            return contract.Path == FleetApi.Get.Path
-                ? NodeApi.AnswerAsync(http, FleetJson.Default.FleetStatus, () =>
-                    Task.FromResult(new FleetStatus(null, []))
-                )
+            var empty = contract.Path == FleetApi.Get.Path
+                ? new FleetStatus(null, [])
                 : throw new HoldfastException(
                     ErrorKind.NotFound,
                     "fleet.no-server",
                     "The cluster has no fleet server.",
                     "Add a resource of type fleet-server to a role."
                 );
+            await NodeApi.AnswerAsync(http, FleetJson.Default.FleetStatus, () => Task.FromResult(empty));
+            return;
         }
 
         var owner = OwnerOf(view, role) ?? throw Unavailable($"role {role.Name} is not running.");
-        var target = TargetBelow(http, "/v1/fleet");
-        return owner.Name == node.Name
-            ? SendAsync(http, _socket.Value, "http://fleet/v1/fleet" + target)
-            : SendAsync(
-                http,
-                _peers.Value,
-                new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target
+        if (contract.Path == FleetApi.RotateSecret.Path)
+        {
+            // The store has every secret before the server does, so the directory opens whatever fails next.
+            var secret = await secrets.AppendRandomAsync(FleetServerType.SecretName, http.RequestAborted);
+            http.Request.Body = new MemoryStream(
+                JsonSerializer.SerializeToUtf8Bytes(new FleetSecretRotation(secret), FleetJson.Default.FleetSecretRotation)
             );
+        }
+
+        var target = TargetBelow(http, "/v1/fleet");
+        if (owner.Name == node.Name)
+            await SendAsync(http, _socket.Value, "http://fleet/v1/fleet" + target);
+        else
+            await SendAsync(http, _peers.Value, new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target);
     }
 
     private async Task SupplyAsync(CancellationToken cancellationToken)

@@ -15,6 +15,9 @@ internal sealed class SealedSecrets(
 {
     private const int Attempts = 5;
 
+    // The list must fit into an environment variable.
+    private const int MaxAppended = 400;
+
     /// <summary>Saves a secret, or deletes it if the value is null.</summary>
     /// <exception cref="HoldfastException">Code <c>store.conflict</c>.</exception>
     /// <exception cref="StoreUnavailableException">The outcome is unknown.</exception>
@@ -74,6 +77,37 @@ internal sealed class SealedSecrets(
             $"Secret {name} was not saved.",
             "Try again."
         );
+    }
+
+    /// <summary>Adds a random value to a secret that is a comma-separated list, and returns that value.</summary>
+    /// <exception cref="HoldfastException">Codes <c>store.conflict</c>, <c>secret.sealed</c>.</exception>
+    public async Task<string> AppendRandomAsync(string name, CancellationToken cancellationToken)
+    {
+        var (path, value) = (RegistryKeys.Secrets + name, RandomNumberGenerator.GetHexString(64, lowercase: true));
+        for (var attempt = 1; attempt <= Attempts; attempt++)
+        {
+            // The revision is read before the list, so that a concurrent addition is never overwritten.
+            var stored = await registry.FindAsync(path, RegistryJson.Default.SealedSecret, cancellationToken);
+            var list = await GetOrCreateAsync(name, cancellationToken);
+            if (list.Contains(value, StringComparison.Ordinal))
+                return value;
+            if (list.AsSpan().Count(',') >= MaxAppended)
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "secret.invalid",
+                    $"Secret {name} was rotated {MaxAppended} times, which is the limit."
+                );
+            var (key, revision) = await currentKey(cancellationToken);
+            await registry.Store.CommitAsync(
+                new(
+                    [new(path, stored?.Revision ?? 0), new(RegistryKeys.ClusterKey, revision)],
+                    [new(path, NodeKeys.SealedRecord(key, Encoding.UTF8.GetBytes($"{list},{value}"), name))]
+                ),
+                cancellationToken
+            );
+        }
+
+        throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Secret {name} was not saved.", "Try again.");
     }
 
     /// <summary>Decrypts a secret; null if there is none.</summary>

@@ -181,6 +181,10 @@ public enum AlertTrigger
     [JsonStringEnumMemberName("fleet-vault-problem")]
     FleetVaultProblem,
 
+    /// <summary>A restore that the server gave to a fleet machine did not complete. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("fleet-restore-failed")]
+    FleetRestoreFailed,
+
     /// <summary>The fleet server does not answer, or refuses the jobs of the policies. Needs record format 3.</summary>
     [JsonStringEnumMemberName("fleet-server-problem")]
     FleetServerProblem,

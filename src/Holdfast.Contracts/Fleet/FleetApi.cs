@@ -42,6 +42,15 @@ public static class FleetApi
     public static Contract<FleetSnapshotList> ListSnapshots =>
         new(Data, "/fleet/machines/{name}/snapshots", "Lists a machine's snapshots, by arrival, newest first.");
 
+    public static Contract<Done> Forget =>
+        new(
+            Data,
+            "DELETE /fleet/machines/{name}/snapshots/{id}",
+            Deletes,
+            [SnapshotForget],
+            "Deletes a snapshot of a fleet machine, and schedules a prune."
+        );
+
     public static Contract<FleetFileList> ListFiles =>
         new(Data, "/fleet/machines/{name}/snapshots/{id}/files", "Lists a directory of a snapshot.", Inspects)
         {
@@ -74,6 +83,9 @@ public static class FleetApi
 
     public static Contract<Done> ReplaceAuthority =>
         new(Group, "POST /fleet/authority/replace", Configures, [], "Starts replacing the fleet server's CA.");
+
+    public static Contract<Done> RotateSecret =>
+        new(Data, "POST /fleet/secret/rotate", Configures, [], "Rotates the secret that opens the fleet's directory.");
 
     public static Contract<FleetJobList, Done> PutJobs =>
         new(Group, "PUT /fleet/jobs", Executes | Deletes, [RetentionLower], "Replaces the jobs of all policies.")

@@ -20,4 +20,5 @@ namespace Holdfast.Contracts.Fleet;
 [JsonSerializable(typeof(FleetJobList))]
 [JsonSerializable(typeof(FleetClusterData))]
 [JsonSerializable(typeof(FleetLoginNames))]
+[JsonSerializable(typeof(FleetSecretRotation))]
 public sealed partial class FleetJson : JsonSerializerContext;

@@ -10,7 +10,7 @@ public static class FleetServerLink
     public const int SinceFormat = 3;
     public const int DefaultPort = 7410;
 
-    /// <summary>The variable with the secret from which the server derives its keys and vault passwords.</summary>
+    /// <summary>The variable with the cluster's secrets for the fleet, oldest first and separated by commas.</summary>
     public const string SecretVariable = "HOLDFAST_FLEET_SECRET";
 
     /// <summary>PUT takes a <see cref="FleetClusterData"/> and returns <see cref="FleetLoginNames"/>.</summary>
@@ -25,6 +25,8 @@ public static class FleetServerLink
             "url" when !IsValidUrl(text) => $"'{text}' is not a URL such as https://backup.example.com:7410.",
             "quota" when !ByteSize.TryParse(text, out var bytes) || bytes is < 1 << 20 or > 1L << 60 =>
                 $"'{text}' is not a size of at least 1M, such as 500G.",
+            "max-blob-size" when !ByteSize.TryParse(text, out var bytes) || bytes is < 16 << 20 or > 1 << 30 =>
+                $"'{text}' is not a size from 16M to 1G.",
             "poll-interval" when !Durations.TryParse(text, out var span) || span.TotalSeconds is < 1 or > 3600 =>
                 $"'{text}' is not a duration from 1s to 1h.",
             "minimum-retention" when !Durations.TryParse(text, out var span) || span.TotalHours < 1 =>
@@ -44,6 +46,9 @@ public sealed record FleetClusterData(
     IReadOnlyList<NamedCalendar> Calendars,
     IReadOnlyDictionary<string, VaultLogin> Logins
 );
+
+/// <summary>What the agent adds to <see cref="FleetApi.RotateSecret"/>: a secret that the cluster store has.</summary>
+public sealed record FleetSecretRotation(string Secret);
 
 /// <summary>The locations and password references of the off-site vaults that the fleet's jobs name.</summary>
 public sealed record FleetLoginNames(IReadOnlyList<string> Names);

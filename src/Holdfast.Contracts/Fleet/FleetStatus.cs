@@ -26,10 +26,15 @@ public enum FleetMachineState
     /// <summary>It has made no contact for longer than its limit.</summary>
     Silent,
     Revoked,
+
+    /// <summary>The server cannot read its record, so it is locked out.</summary>
+    Damaged,
 }
 
 /// <summary>A fleet machine. Hostname, Os, Client and Version are its own claims.</summary>
 /// <param name="Errors">What is wrong now: failed runs, retention, checks, copies and the quota.</param>
+/// <param name="VaultErrors">Those of the errors that concern the vault or the server's records.</param>
+/// <param name="FailedRestore">The last restore, for a day after it ended without success.</param>
 public sealed record FleetMachine(
     string Name,
     FleetMachineState State,
@@ -42,7 +47,9 @@ public sealed record FleetMachine(
     DateTimeOffset? LastContact,
     long VaultBytes,
     IReadOnlyList<FleetJobStatus> Jobs,
-    IReadOnlyList<string> Errors
+    IReadOnlyList<string> Errors,
+    IReadOnlyList<string>? VaultErrors = null,
+    FleetRun? FailedRestore = null
 );
 
 /// <param name="QuotaBytes">Null for the server's default.</param>
@@ -56,13 +63,15 @@ public sealed record FleetMachineSettings(
 /// <param name="LastBackup">When the server handed out the last run that reported success and left a snapshot.</param>
 /// <param name="RpoMet">Null if the job has no RPO.</param>
 /// <param name="LastRun">The open run, or else the last one.</param>
+/// <param name="Obstacle">Why the server does not give the job to this machine.</param>
 public sealed record FleetJobStatus(
     string Job,
     string Policy,
     DateTimeOffset? LastBackup,
     bool? RpoMet,
     DateTimeOffset? NextDue,
-    FleetRun? LastRun
+    FleetRun? LastRun,
+    string? Obstacle = null
 );
 
 [JsonConverter(typeof(CamelCaseEnum<FleetRunState>))]

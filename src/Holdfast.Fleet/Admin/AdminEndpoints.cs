@@ -5,6 +5,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Fleet.Browsing;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Maintenance;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -43,12 +44,21 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         MapAsync(FleetApi.ListFiles, http =>
             _browser.ListFilesAsync(MachineOf(http), Part(http, "id"), PathOf(http), http.RequestAborted)
         );
+        MapAsync(FleetApi.Forget, ForgetAsync);
         MapRaw(FleetApi.Download, DownloadAsync);
         Map(FleetApi.DescribeRestore, (http, request) => PlanRestore(MachineOf(http), request).Commands);
         Map(FleetApi.Restore, (http, request) =>
-            new(RunService.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
+            new(fleet.Runs.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
         );
         Map(FleetApi.ReplaceAuthority, _ => ReplaceAuthority());
+        MapAsync(FleetApi.RotateSecret, async http =>
+        {
+            fleet.Keys.Rotate((await BodyAsync(http, FleetJson.Default.FleetSecretRotation)).Secret);
+            return new Done(
+                "The fleet's secret was rotated. Back up the cluster's configuration now: "
+                    + "earlier backups of it no longer open the fleet's vaults."
+            );
+        });
         Map(FleetApi.PutJobs, (_, list) =>
         {
             fleet.Jobs.Replace(list);
@@ -80,6 +90,18 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
     }
 
     private Machine MachineOf(HttpContext http) => fleet.Machines.Get(Part(http, "name"));
+
+    private async Task<Done> ForgetAsync(HttpContext http)
+    {
+        // Not 'latest', which could mean another snapshot by the time of an approval.
+        var (machine, prefix) = (MachineOf(http), Part(http, "id"));
+        if (prefix.Length < 8)
+            throw FleetErrors.Invalid("Give at least 8 digits of the ID of the snapshot to delete.");
+        var id = _browser.Resolve(machine, prefix);
+        await new SnapshotRemoval(fleet.Vaults).ForgetAsync(machine, id, http.RequestAborted);
+        return new($"Snapshot {id[..8]} of {machine.Name} was deleted, but not its off-site copies. "
+ + "The vault is pruned when it is idle.");
+    }
 
     private Task DownloadAsync(HttpContext http)
     {

@@ -7,6 +7,8 @@ namespace Holdfast.Fleet.Admin;
 /// <summary>Describes the fleet from memory, without reading any machine's files.</summary>
 internal sealed class StatusReport(FleetServices fleet)
 {
+    private static readonly TimeSpan RestoreShown = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RebuildShown = TimeSpan.FromDays(7);
     private readonly DateTimeOffset _started = fleet.Options.Time.GetUtcNow();
 
     public FleetStatus Describe(string url)
@@ -27,7 +29,10 @@ internal sealed class StatusReport(FleetServices fleet)
     public FleetMachineDetail Detail(Machine machine)
     {
         lock (machine.Sync)
-            return new(Describe(machine), [.. machine.ReadRuns().Prepend(Running(machine)).OfType<FleetRun>()]);
+        {
+            var runs = machine.Damage is null ? machine.ReadRuns() : [];
+            return new(Describe(machine), [.. runs.Prepend(Running(machine)).OfType<FleetRun>()]);
+        }
     }
 
     private static FleetRun? Running(Machine machine) =>
@@ -48,10 +53,28 @@ internal sealed class StatusReport(FleetServices fleet)
             ? $"{run.Job}: {run.Reason}"
             : null;
 
+    private static List<string> VaultErrors(Machine machine, DateTimeOffset now)
+    {
+        var state = machine.Record.Maintenance;
+        string?[] errors =
+        [
+            machine.Damage,
+            now - state.Rebuild?.Time < RebuildShown ? state.Rebuild?.Error : null,
+            machine.Vault.UploadError,
+            state.Prune?.Error is { } prune ? $"Retention: {prune}" : null,
+            state.Check?.Error is { } check ? $"Check: {check}" : null,
+            state.Copy?.Error is { } copy ? $"Off-site copy: {copy}" : null,
+            state.Offsite?.Error is { } offsite ? $"Off-site vault: {offsite}" : null,
+        ];
+        return [.. errors.OfType<string>()];
+    }
+
     private FleetMachine Describe(Machine machine)
     {
         var (record, claims, now) = (machine.Record, machine.Claims, fleet.Options.Time.GetUtcNow());
         var jobs = fleet.Jobs.For(machine);
+        var vaultErrors = VaultErrors(machine, now);
+        var failedRestore = record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown ? run : null;
         List<string?> errors =
         [
             .. jobs.Select(job =>
@@ -59,12 +82,9 @@ internal sealed class StatusReport(FleetServices fleet)
                 : record.IsRevoked ? null
                 : Failure(RunService.ProgressOf(record, job.Name).LastRun)
             ),
-            now - record.LastRestore?.Ended < TimeSpan.FromDays(1) ? Failure(record.LastRestore) : null,
+            Failure(failedRestore),
             record.Enrolled is null && record.Token?.Expires <= now ? "The enrollment token has expired." : null,
-            machine.Vault.UploadError,
-            record.Maintenance.Prune?.Error is { } prune ? $"Retention: {prune}" : null,
-            record.Maintenance.Check?.Error is { } check ? $"Check: {check}" : null,
-            record.Maintenance.Copy?.Error is { } copy ? $"Off-site copy: {copy}" : null,
+            .. vaultErrors,
         ];
         return new(
             machine.Name,
@@ -78,7 +98,8 @@ internal sealed class StatusReport(FleetServices fleet)
             machine.LastContact,
             machine.Vault.Bytes,
             [.. jobs.Select(job => Describe(machine, job, now))],
-            [.. errors.OfType<string>()]
+            [.. errors.OfType<string>()],
+ vaultErrors, failedRestore
         );
     }
 
@@ -91,7 +112,7 @@ internal sealed class StatusReport(FleetServices fleet)
             progress.LastBackup,
             job.Job.RpoSeconds is { } rpo ? now - progress.LastBackup <= TimeSpan.FromSeconds(rpo) : null,
             machine.Record.CredentialHash is null ? null : fleet.Runs.NextStart(machine, job, now),
-            machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun
+            machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun, fleet.Jobs.ObstacleOf(job, machine)
         );
     }
 
@@ -101,7 +122,7 @@ internal sealed class StatusReport(FleetServices fleet)
 
         // No machine could make contact while the server was down.
         var couldPoll = now - _started > 2 * fleet.Options.PollInterval;
-        return machine.Record.IsRevoked ? FleetMachineState.Revoked
+        return machine.Damage is not null ? FleetMachineState.Damaged : machine.Record.IsRevoked ? FleetMachineState.Revoked
             : machine.Record.Enrolled is null ? FleetMachineState.Pending
             : couldPoll && now - machine.LastContact > limit ? FleetMachineState.Silent
             : FleetMachineState.Active;

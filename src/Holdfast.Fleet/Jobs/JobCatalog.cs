@@ -14,11 +14,19 @@ internal sealed class JobCatalog
     private readonly TimeProvider _time;
     private ScheduledJob[] _jobs = [];
 
-    public JobCatalog(string dataDirectory, TimeProvider time)
+    public JobCatalog(string dataDirectory, TimeProvider time, List<string> warnings)
     {
         (_path, _time, Changed) = (Path.Join(dataDirectory, "jobs.json"), time, time.GetUtcNow());
-        if (RecordFile.Read(_path, FleetJson.Default.FleetJobList) is { } list)
-            (_jobs, Revision) = ([.. list.Jobs.Select(ScheduledJob.Read)], list.Revision);
+        try
+        {
+            if (RecordFile.TryRead(_path, FleetJson.Default.FleetJobList, warnings) is { } list)
+                (_jobs, Revision) = (Validate(list), list.Revision);
+        }
+        catch (HoldfastException error) when (error.Kind == ErrorKind.Invalid)
+        {
+            // Without jobs, nothing expires. The management service sends them again.
+            warnings.Add($"{_path}: {error.Message}");
+        }
     }
 
     public string? Revision { get; private set; }
@@ -34,11 +42,7 @@ internal sealed class JobCatalog
 
     public void Replace(FleetJobList list)
     {
-        if (list is not { Revision: not null, Jobs: not null })
-            throw FleetErrors.Invalid("The list needs revision and jobs.");
-        ScheduledJob[] jobs = [.. list.Jobs.Select(ScheduledJob.Read)];
-        if (jobs.CountBy(job => job.Name).FirstOrDefault(name => name.Value > 1).Key is { } repeated)
-            throw FleetErrors.Invalid($"There are several fleet jobs named {repeated}.");
+        var jobs = Validate(list);
         lock (_lock)
         {
             RecordFile.Write(_path, list, FleetJson.Default.FleetJobList);
@@ -64,5 +68,15 @@ internal sealed class JobCatalog
         return job.Backup.Calendars.FirstOrDefault(name => Calendars.Find(name) is null) is { } missing
             ? $"The fleet server does not have the calendar {missing}."
             : null;
+    }
+
+    private static ScheduledJob[] Validate(FleetJobList list)
+    {
+        if (list is not { Revision: not null, Jobs: not null })
+            throw FleetErrors.Invalid("The list needs revision and jobs.");
+        ScheduledJob[] jobs = [.. list.Jobs.Select(ScheduledJob.Read)];
+        return jobs.CountBy(job => job.Name).FirstOrDefault(name => name.Value > 1).Key is { } repeated
+            ? throw FleetErrors.Invalid($"There are several fleet jobs named {repeated}.")
+            : jobs;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
@@ -23,7 +24,7 @@ internal static class ResticOutput
         if (run.Job is null && exitCode is 0 or 3)
         {
             return exitCode == 0
-                ? new(FleetRunState.Completed, "The restore completed.")
+                ? new(FleetRunState.Completed, "The machine reported that the restore completed.")
                 : new(FleetRunState.Incomplete, Explain("Some files could not be restored.", output));
         }
 
@@ -70,7 +71,10 @@ internal static class ResticOutput
             : Text(json, "message")
             where !string.IsNullOrWhiteSpace(message)
             select message;
-        return UntrustedText.Line($"{reason} {messages.FirstOrDefault()}", FleetLimits.ReasonLength);
+
+        // Viewers and alert channels get the reason, and a dump command may print its password.
+        var last = SecretText.Mask(UntrustedText.Line(messages.FirstOrDefault() ?? "", 4 * FleetLimits.ReasonLength));
+        return UntrustedText.Line($"{reason} {last}", FleetLimits.ReasonLength);
     }
 
     private static IEnumerable<string> Lines(string output) =>

@@ -12,6 +12,8 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
     /// <summary>The job name that runs of a restore show.</summary>
     public const string RestoreJob = "restore";
 
+    private static readonly TimeSpan RestoreLifetime = TimeSpan.FromDays(1);
+
     public static JobProgress ProgressOf(MachineRecord record, string job) =>
         record.Jobs.GetValueOrDefault(job) ?? new();
 
@@ -27,6 +29,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         lock (machine.Sync)
         {
             Interrupt(machine, "The machine polled again without reporting a result.");
+            ExpireRestore(machine);
             if (machine.Vault.IsExclusive || machine.Record.Maintenance.IsPruning)
                 return "";
 
@@ -100,6 +103,21 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         }
     }
 
+    /// <summary>Cancels a restore that waited so long that nobody expects it to overwrite files any more.</summary>
+    public void ExpireRestore(Machine machine)
+    {
+        lock (machine.Sync)
+        {
+            var now = time.GetUtcNow();
+            if (machine.Record is not { Restore: not null, RestoreRequested: { } since } || now - since < RestoreLifetime)
+                return;
+            const string Reason = "The restore was cancelled, because the machine did not start it within a day.";
+            var run = new FleetRun(NewRunId(), RestoreJob, FleetRunState.Failed, Reason, since, now);
+            machine.AddRun(run, "");
+            machine.Update(record => record with { Restore = null, LastRestore = run });
+        }
+    }
+
     public string RequestRun(Machine machine)
     {
         var jobs = catalog.For(machine).Where(job => !job.Job.Suspended && catalog.ObstacleOf(job, machine) is null);
@@ -123,7 +141,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         return $"Machine {machine.Name} runs {string.Join(", ", names)} at its next poll.";
     }
 
-    public static string RequestRestore(Machine machine, FleetRestoreRequest request)
+    public string RequestRestore(Machine machine, FleetRestoreRequest request)
     {
         machine.Update(record =>
             record.CredentialHash is null ? throw FleetErrors.NotEnrolled(machine.Name)
@@ -141,9 +159,9 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                     $"Machine {machine.Name} has not started its previous restore yet.",
                     "Wait for its next poll."
                 )
-            : record with { Restore = request }
+            : record with { Restore = request, RestoreRequested = time.GetUtcNow() }
         );
-        return $"Machine {machine.Name} restores snapshot {request.Snapshot[..8]} at its next poll.";
+        return $"Machine {machine.Name} restores snapshot {request.Snapshot[..8]} at its next poll, if that is within a day.";
     }
 
     /// <exception cref="HoldfastException">A value has a control character.</exception>

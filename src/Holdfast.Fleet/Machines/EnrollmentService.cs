@@ -53,6 +53,8 @@ internal sealed class EnrollmentService(
                 request.ResticSha256
             );
             var machine = machines.Find(name) ?? await machines.CreateAsync(name, vaults.CreateAsync);
+            if (request.Replace)
+                machine.DiscardDamagedRecord();
             var expires = time.GetUtcNow().AddSeconds(request.LifetimeSeconds ?? Day);
             machine.Update(record =>
                 record.Enrolled is not null && !request.Replace
@@ -126,7 +128,7 @@ internal sealed class EnrollmentService(
             var machine = machines.Get(name);
             lock (machine.Sync)
             {
-                if (!machine.Record.IsRevoked && machine.Record.Enrolled is not null)
+                if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
                 {
                     throw new HoldfastException(
                         ErrorKind.Conflict,
@@ -166,7 +168,7 @@ internal sealed class EnrollmentService(
         return from machine in machines.All
             let record = machine.Record
             where
-                (record.CredentialHash is not null && record.TrustedAuthorities != hash)
+                machine.Damage is not null ||                 (record.CredentialHash is not null && record.TrustedAuthorities != hash)
                 || (record.Token is { IsUsed: false } token && now < token.Expires)
             select machine.Name;
     }

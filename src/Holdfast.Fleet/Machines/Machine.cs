@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Storage;
 
@@ -7,8 +8,11 @@ namespace Holdfast.Fleet.Machines;
 /// <summary>A machine's directory, and its state in memory. Every change is made under <see cref="Sync"/>.</summary>
 internal sealed class Machine
 {
-    public Machine(string directory, MachineRecord record, MachineContact? contact)
+    private readonly TimeProvider _time;
+
+    public Machine(string directory, MachineRecord record, MachineContact? contact, TimeProvider time, string? damage = null)
     {
+        (_time, Damage) = (time, damage);
         (Name, Directory, Record) = (Path.GetFileName(directory), directory, record);
         var isCurrent = contact?.Time >= record.Enrolled;
         (LastContact, Claims) = isCurrent ? (contact!.Time, contact.Claims) : (record.Enrolled, record.Claims);
@@ -22,6 +26,9 @@ internal sealed class Machine
     public Lock Sync { get; } = new();
 
     public MachineRecord Record { get; private set; }
+
+    /// <summary>Gets why <see cref="Record"/> is only a placeholder; null if the record was read.</summary>
+    public string? Damage { get; private set; }
 
     public MachineVault Vault { get; }
 
@@ -50,6 +57,8 @@ internal sealed class Machine
     {
         lock (Sync)
         {
+            if (Damage is not null)
+                throw FleetErrors.MachineDamaged(Name);
             var changed = change(Record);
             RecordFile.Write(RecordPath(Directory), changed, StoredJson.Default.MachineRecord);
             Record = changed;
@@ -64,25 +73,51 @@ internal sealed class Machine
     {
         lock (Sync)
         {
+            DiscardDamagedRecord();
             Record = Record with { IsRevoked = true, CredentialHash = null, Token = null, Restore = null };
             Vault.AbortRequests();
             Update(record => record);
         }
     }
 
+    /// <summary>Replaces an unreadable record with that of a revoked machine.</summary>
+    public void DiscardDamagedRecord()
+    {
+        lock (Sync)
+        {
+            if (Damage is null)
+                return;
+            if (Record.Id.Length == 0)
+                throw FleetErrors.MachineDamaged(Name);
+            var lastArrival = ReadArrivals().LastOrDefault()?.Time;
+            RecordFile.SetAside(RecordPath(Directory));
+            Damage = null;
+            Update(record => record with { LastArrival = lastArrival });
+        }
+    }
+
     /// <summary>Reads the arrivals, oldest first. They are not kept in memory, because there can be many.</summary>
     public ImmutableList<Arrival> ReadArrivals() =>
-        RecordFile.Read(ArrivalsPath, StoredJson.Default.ImmutableListArrival) ?? [];
+        ReadOrRebuild(
+            ArrivalsPath,
+            StoredJson.Default.ImmutableListArrival,
+            isExpected: Record.LastArrival is not null,
+            () => [.. Vault.ListSnapshots().Select(Vault.RecoverArrival).OrderBy(arrival => arrival.Time)],
+            "The earlier snapshots are kept until you delete them."
+        );
 
     public void UpdateArrivals(Func<ImmutableList<Arrival>, ImmutableList<Arrival>> change)
     {
         lock (Sync)
-            RecordFile.Write(ArrivalsPath, change(ReadArrivals()), StoredJson.Default.ImmutableListArrival);
+            WriteArrivals(change(ReadArrivals()));
     }
+
+    public void WriteArrivals(ImmutableList<Arrival> arrivals) =>
+        RecordFile.Write(ArrivalsPath, arrivals, StoredJson.Default.ImmutableListArrival);
 
     /// <summary>Reads the finished runs, newest first.</summary>
     public ImmutableList<FleetRun> ReadRuns() =>
-        RecordFile.Read(RunsPath, StoredJson.Default.ImmutableListFleetRun) ?? [];
+        ReadOrRebuild(RunsPath, StoredJson.Default.ImmutableListFleetRun, isExpected: false, () => [], "The earlier runs are no longer listed.");
 
     public void AddRun(FleetRun run, string output)
     {
@@ -102,6 +137,32 @@ internal sealed class Machine
             ? File.ReadAllText(LogPath(found))
         : Record.Run?.Id == runId ? ""
         : throw FleetErrors.RunNotFound(Name);
+
+    private ImmutableList<T> ReadOrRebuild<T>(
+        string path,
+        JsonTypeInfo<ImmutableList<T>> type,
+        bool isExpected,
+        Func<ImmutableList<T>> rebuild,
+        string consequence
+    )
+    {
+        lock (Sync)
+        {
+            List<string> warnings = [];
+            var list = RecordFile.TryRead(path, type, warnings);
+            if (list is not null || (warnings.Count == 0 && !isExpected))
+                return list ?? [];
+
+            list = rebuild();
+            if (Damage is not null)
+                return list;
+            var notice = new TaskResult(_time.GetUtcNow(), $"{path} was damaged or missing. {consequence}");
+            UpdateMaintenance(record => record with { Rebuild = notice });
+            RecordFile.SetAside(path);
+            RecordFile.Write(path, list, type);
+            return list;
+        }
+    }
 
     private string LogPath(FleetRun run) => Path.Join(Directory, "logs", $"{run.Id}.log");
 }

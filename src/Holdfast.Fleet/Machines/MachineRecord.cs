@@ -21,6 +21,7 @@ internal sealed record MachineRecord(
     MachineClaims? Claims = null,
     OpenRun? Run = null,
     FleetRestoreRequest? Restore = null,
+    DateTimeOffset? RestoreRequested = null,
     FleetRun? LastRestore = null,
     DateTimeOffset? LastArrival = null,
     string? TrustedAuthorities = null
@@ -51,13 +52,18 @@ internal sealed record JobProgress(
 /// <param name="IsPruning">Set during a prune, so that the lock of a server that crashed is removed.</param>
 /// <param name="Copied">The last arrival that the off-site vaults have.</param>
 /// <param name="CopiedRevision">The revision of the jobs at that copy.</param>
+/// <param name="Offsite">The last check and prune of the off-site vaults.</param>
+/// <param name="Rebuild">The last loss of the machine's arrivals or runs.</param>
 internal sealed record MaintenanceRecord(
     bool IsPruning = false,
     TaskResult? Prune = null,
     TaskResult? Check = null,
     TaskResult? Copy = null,
     DateTimeOffset? Copied = null,
-    string? CopiedRevision = null
+    string? CopiedRevision = null,
+    TaskResult? Offsite = null,
+    TaskResult? Rebuild = null,
+    bool IsPruneRequested = false
 );
 
 internal sealed record TaskResult(DateTimeOffset Time, string? Error);
@@ -65,4 +71,5 @@ internal sealed record TaskResult(DateTimeOffset Time, string? Error);
 /// <summary>The server's own knowledge of a snapshot, in <c>arrivals.json</c>.</summary>
 /// <param name="Run">The run that was open when it arrived.</param>
 /// <param name="State">The outcome of that run, if it reported this snapshot.</param>
-internal sealed record Arrival(string Id, DateTimeOffset Time, OpenRun? Run = null, FleetRunState? State = null);
+/// <param name="IsRecovered">Whether its record was lost. Its time and job are unknown, so it never expires.</param>
+internal sealed record Arrival(string Id, DateTimeOffset Time, OpenRun? Run = null, FleetRunState? State = null, bool IsRecovered = false);

@@ -1,3 +1,4 @@
+using Holdfast.Vault.Backends;
 using Holdfast.Vault.Serving;
 
 namespace Holdfast.Fleet.Machines;
@@ -13,6 +14,8 @@ internal sealed class MachineVault(string machine, string directory, long knownB
     private long _files;
 
     public string Directory => directory;
+
+    public string SnapshotDirectory => Path.Join(directory, "snapshots");
 
     public long Bytes => _quota?.Used ?? knownBytes;
 
@@ -41,6 +44,13 @@ internal sealed class MachineVault(string machine, string directory, long knownB
                 return _quota ?? Recount();
         }
     }
+
+    public HashSet<string> ListSnapshots() =>
+        [.. new DirectoryInfo(SnapshotDirectory).EnumerateFiles().Select(file => file.Name).Where(VaultLayout.IsName)];
+
+    /// <summary>Estimates the arrival of a snapshot of which the server has no record.</summary>
+    public Arrival RecoverArrival(string id) =>
+        new(id, File.GetLastWriteTimeUtc(Path.Join(SnapshotDirectory, id)), IsRecovered: true);
 
     public void CountFile() => Interlocked.Increment(ref _files);
 

@@ -8,7 +8,7 @@ using Holdfast.Vault.Repository;
 namespace Holdfast.Fleet.Machines;
 
 /// <summary>Creates and opens the vaults of machines.</summary>
-internal sealed class VaultOpener(FleetSecret secret, TimeProvider time)
+internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, TimeProvider time)
 {
     // The password is 256 random bits, so a costly key derivation would add nothing.
     private static readonly VaultInitOptions InitOptions = new() { KeyDerivation = new(1024, 8, 1) };
@@ -22,9 +22,11 @@ internal sealed class VaultOpener(FleetSecret secret, TimeProvider time)
 
     public async Task<VaultRepository> OpenAsync(Machine machine, CancellationToken cancellationToken)
     {
+        if (machine.Record.Id.Length == 0)
+            throw FleetErrors.MachineDamaged(machine.Name);
         using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
         var backend = new DirectoryBackend(machine.Vault.Directory);
-        return await VaultRepository.OpenAsync(backend, password, cancellationToken);
+        return await VaultRepository.OpenAsync(backend, password, new() { ReadLimits = limits }, cancellationToken);
     }
 
     /// <summary>Records an upload. A snapshot that is uploaded again keeps its first arrival.</summary>
@@ -33,24 +35,20 @@ internal sealed class VaultOpener(FleetSecret secret, TimeProvider time)
         lock (machine.Sync)
         {
             var arrival = new Arrival(id, time.GetUtcNow(), machine.Record.Run);
-            machine.Update(record => record with { LastArrival = arrival.Time });
             machine.UpdateArrivals(known => known.Exists(other => other.Id == id) ? known : known.Add(arrival));
+            machine.Update(record => record with { LastArrival = arrival.Time });
         }
     }
 
     /// <summary>
-    /// Returns the arrivals of the snapshots that the vault has. A snapshot without one, as after a crash, arrives now.
+    /// Returns the arrivals of the snapshots that the vault has. One that is missing, as after a crash, is estimated.
     /// A snapshot that is gone no longer counts as a backup.
     /// </summary>
     public ImmutableList<Arrival> ReconcileArrivals(Machine machine)
     {
         lock (machine.Sync)
         {
-            var present = Directory
-                .EnumerateFiles(Path.Join(machine.Vault.Directory, "snapshots"))
-                .Select(path => Path.GetFileName(path))
-                .Where(VaultLayout.IsName)
-                .ToHashSet();
+            var present = machine.Vault.ListSnapshots();
             var known = machine.ReadArrivals();
 
             // During a run, a new file may belong to an upload that is about to record its arrival.
@@ -61,7 +59,9 @@ internal sealed class VaultOpener(FleetSecret secret, TimeProvider time)
 
             var now = time.GetUtcNow();
             var arrivals = known.RemoveAll(arrival => !present.Remove(arrival.Id));
-            arrivals = arrivals.AddRange(present.Select(id => new Arrival(id, now)));
+            arrivals = arrivals.AddRange(present.Select(machine.Vault.RecoverArrival).OrderBy(one => one.Time));
+            if (machine.Damage is not null)
+                return arrivals;
             machine.Update(record =>
                 record with
                 {
@@ -72,7 +72,7 @@ internal sealed class VaultOpener(FleetSecret secret, TimeProvider time)
                     ),
                 }
             );
-            machine.UpdateArrivals(_ => arrivals);
+            machine.WriteArrivals(arrivals);
             return arrivals;
         }
     }

@@ -20,7 +20,7 @@ internal static class ArrivalRetention
     )
     {
         List<Arrival> expired = [];
-        foreach (var group in arrivals.GroupBy(arrival => arrival.Run?.Job))
+        foreach (var group in arrivals.Where(arrival => !arrival.IsRecovered).GroupBy(arrival => arrival.Run?.Job))
         {
             // A snapshot from outside a run is kept if any job would keep it. One whose job is gone is always kept.
             var judges = jobs.Where(job => group.Key is null || job.Name == group.Key).ToList();

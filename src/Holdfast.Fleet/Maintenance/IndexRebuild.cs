@@ -50,9 +50,8 @@ internal static class IndexRebuild
             suspect.UnionWith(blobs);
         }
 
-        if (suspect.Count > 0)
-            await SalvageAsync(vault, suspect, [.. sound.Values.SelectMany(blobs => blobs).Select(HandleOf)], stop);
-        await vault.SaveIndexAsync(sound.Values, [], stop);
+        var unread = suspect.Count == 0 ? [] : await SalvageAsync(vault, suspect, [.. sound.Values.SelectMany(blobs => blobs).Select(HandleOf)], stop);
+        await vault.SaveIndexAsync([.. sound.Values, .. unread.GroupBy(blob => blob.Pack, (_, blobs) => blobs.ToList())], [], stop);
         await held.EnsureHeldAsync(stop);
         foreach (var entry in oldFiles)
             await vault.Backend.RemoveAsync(entry.File, stop);
@@ -61,7 +60,8 @@ internal static class IndexRebuild
     private static BlobHandle HandleOf(PackedBlob blob) => new(blob.Kind, blob.Id);
 
     /// <summary>Copies the intact blobs of suspect packs to new packs, and indexes them.</summary>
-    private static async Task SalvageAsync(
+    /// <returns>The blobs that are too large to read and have no other copy. They may be real, so they stay.</returns>
+    private static async Task<List<PackedBlob>> SalvageAsync(
         VaultRepository vault,
         HashSet<PackedBlob> suspect,
         HashSet<BlobHandle> safe,
@@ -82,6 +82,7 @@ internal static class IndexRebuild
             }
 
             await writer.SaveAsync(blob.Kind, intact, stop);
+            safe.Add(HandleOf(blob));
 
             ValueTask Keep(PackedBlob _, ReadOnlyMemory<byte> content)
             {
@@ -91,5 +92,6 @@ internal static class IndexRebuild
         }
 
         await writer.FlushAsync(stop);
+        return [.. suspect.Where(blob => vault.ReadLimits?.RefusalOf(blob) is not null && !safe.Contains(HandleOf(blob)))];
     }
 }

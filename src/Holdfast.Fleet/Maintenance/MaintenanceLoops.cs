@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Offsite;
 using Holdfast.Fleet.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -43,6 +44,8 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
         {
             if (machine.Record.Run is not null && Now - machine.LastContact > RunSilence)
                 Try("Ending a run", () => fleet.Runs.Interrupt(machine, "The machine made no contact for a day."));
+            if (machine.Record.Restore is not null)
+                Try("Cancelling a restore", () => fleet.Runs.ExpireRestore(machine));
         }
     }
 
@@ -51,7 +54,7 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
         foreach (var machine in WithBackups)
         {
             var state = machine.Record.Maintenance;
-            if ((state.IsPruning ? Now : Due(machine, state.Prune, job => job.Prune)) is not { } due || due > Now)
+            if ((state.IsPruning || state.IsPruneRequested ? Now : Due(machine, state.Prune, job => job.Prune)) is not { } due || due > Now)
                 continue;
 
             // A machine that was overdue only because the server was down still gets time to finish its backup.
@@ -71,9 +74,7 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task CheckAsync(CancellationToken stop)
     {
-        foreach (
-            var machine in WithBackups.Where(one => Due(one, one.Record.Maintenance.Check, job => job.Check) <= Now)
-        )
+        foreach (var machine in WithBackups.Where(IsCheckDue))
         {
             if (
                 await RunAsync(machine, "Check", () => new VaultCheck(fleet).TryRunAsync(machine, stop), stop) is
@@ -85,6 +86,8 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task CopyAsync(CancellationToken stop)
     {
+        if ((Now - fleet.Jobs.Changed).Duration() < LoginDelay)
+            return;
         foreach (var machine in WithBackups.Where(IsCopyDue))
         {
             if (
@@ -93,13 +96,27 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
             )
                 Save(machine, record => record with { Copy = result });
         }
+
+        // In this loop, so that a prune never locks a copy out; one machine a round, so that copies do not wait long.
+        var offsite = new OffsiteMaintenance(fleet, logger);
+        if (
+            WithBackups.Where(IsOffsiteDue).MinBy(one => one.Record.Maintenance.Offsite?.Time ?? default) is { } next
+            && await RunAsync(next, "Off-site check", () => offsite.RunAsync(next, stop), stop) is { } outcome
+        )
+            Save(next, record => record with { Offsite = outcome });
     }
+
+    // A prune may have removed what a check complained about.
+    private bool IsCheckDue(Machine machine) =>
+        (machine.Record.Maintenance is { Check: { Error: not null } failed, Prune: { Error: null } pruned } && pruned.Time > failed.Time)
+        || Due(machine, machine.Record.Maintenance.Check, job => job.Check) <= Now;
+
+    private bool IsOffsiteDue(Machine machine) =>
+        machine.Record.Maintenance is { Copy: not null } state && Due(machine, state.Offsite, job => job.Check) <= Now;
 
     private bool IsCopyDue(Machine machine)
     {
         var state = machine.Record.Maintenance;
-        if ((Now - fleet.Jobs.Changed).Duration() < LoginDelay)
-            return false;
         if (state.Copy is { Error: not null } failed)
             return (Now - failed.Time).Duration() >= CopyRetry;
         return fleet.Jobs.For(machine).Any(job => job.Job.Copies?.Count > 0)

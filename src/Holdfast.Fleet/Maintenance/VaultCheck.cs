@@ -1,5 +1,6 @@
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Fleet.Maintenance;
 
@@ -13,15 +14,10 @@ internal sealed class VaultCheck(FleetServices fleet)
         using var use = machine.Vault.Enter();
         await using var vault = await fleet.Vaults.OpenAsync(machine, stop);
         fleet.Vaults.ReconcileArrivals(machine);
-        var options = new CheckOptions
-        {
-            Read = ReadSubset.Parse("10%"),
-            History = ReadHistory.Open(Path.Join(machine.Directory, "checked"), vault.Config.Id),
-        };
-        var report = await new Checker(vault, fleet.Options.Time).CheckAsync(options, stop);
+        var report = await CheckAsync(machine, vault, stop);
         var isRepeat = machine.IsCheckRepeated;
         machine.IsCheckRepeated = false;
-        if (report.Problems.Where(problem => problem.Kind == ProblemKind.Error).ToList() is not [var first, ..] errors)
+        if (report.IsSound)
             return true;
 
         // A snapshot that arrived after the index was read looks damaged. A machine gets this excuse once in a row.
@@ -31,7 +27,24 @@ internal sealed class VaultCheck(FleetServices fleet)
             return false;
         }
 
+        throw ErrorOf(report);
+    }
+
+    public Task<CheckReport> CheckAsync(Machine machine, VaultRepository vault, CancellationToken stop)
+    {
+        var options = new CheckOptions
+        {
+            Read = ReadSubset.Parse("10%"),
+            History = ReadHistory.Open(Path.Join(machine.Directory, "checked"), vault.Config.Id),
+        };
+        return new Checker(vault, fleet.Options.Time).CheckAsync(options, stop);
+    }
+
+    public static HoldfastException ErrorOf(CheckReport report)
+    {
+        var errors = report.Problems.Where(problem => problem.Kind == ProblemKind.Error).ToList();
+        var first = errors[0];
         var more = errors.Count > 1 ? $" There are {errors.Count - 1} more errors." : "";
-        throw new HoldfastException(ErrorKind.Conflict, first.Code, $"{first.File}: {first.Message}.{more}");
+        return new(ErrorKind.Conflict, first.Code, $"{first.File}: {first.Message.TrimEnd('.')}.{more}");
     }
 }

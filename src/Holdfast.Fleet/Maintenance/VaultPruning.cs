@@ -1,7 +1,6 @@
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
-using Holdfast.Linux.Files;
-using Holdfast.Vault.Backends;
+using Holdfast.Vault.Checking;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repository;
@@ -15,6 +14,7 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
     /// <summary>How long a machine can delay a prune with runs, locks and requests.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(7);
 
+    private const int MaxNamed = 10;
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
 
     /// <returns>False if the vault is in use, so that the prune must wait.</returns>
@@ -56,7 +56,7 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
     private async Task PruneAsync(Machine machine, CancellationToken stop)
     {
         var hasCrashed = machine.Record.Maintenance.IsPruning;
-        machine.UpdateMaintenance(record => record with { IsPruning = true });
+        machine.UpdateMaintenance(record => record with { IsPruning = true, IsPruneRequested = false });
         try
         {
             VaultGateway.RemoveLocks(machine, _ => true);
@@ -67,7 +67,7 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
             await IndexRebuild.RunAsync(vault, held, stop);
             await ForgetAsync(machine, vault, stop);
             var pruner = new Pruner(vault, TimeProvider.System);
-            await pruner.RunAsync(await pruner.PlanAsync(new(), [], stop), held, stop);
+            await pruner.RunAsync(await PlanAsync(pruner, vault, stop), held, stop);
             machine.Vault.UploadError = null;
         }
         finally
@@ -84,20 +84,42 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
         // A machine is often revoked because it was compromised, and then its older backups are the valuable ones.
         if (machine.Record.IsRevoked)
             return;
-        var pinned = (await SnapshotPins.ListAsync(vault, stop)).SelectMany(pin => pin.Snapshots).ToHashSet();
+        var inUse = await SnapshotRemoval.FindInUseAsync(machine, vault, stop);
         var expired = ArrivalRetention.Expired(
             fleet.Vaults.ReconcileArrivals(machine),
             fleet.Jobs.For(machine),
             fleet.Options.MinimumRetention,
             fleet.Options.Time.GetUtcNow()
         );
-        foreach (var arrival in expired.Where(arrival => !pinned.Contains(arrival.Id)))
-        {
-            await vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, arrival.Id), stop);
-            ServerLog.Forgot(logger, arrival.Id, machine.Name);
-        }
+        var ids = expired.Select(arrival => arrival.Id).Except(inUse).ToList();
+        await new SnapshotRemoval(fleet.Vaults).RemoveAsync(machine, vault, ids, stop);
+        ids.ForEach(id => ServerLog.Forgot(logger, id, machine.Name));
+    }
 
-        DurableFolder.Sync(Path.Join(machine.Vault.Directory, "snapshots"), ifSupported: true);
-        fleet.Vaults.ReconcileArrivals(machine);
+    /// <summary>Plans the prune, or names the snapshots that prevent it.</summary>
+    private static async Task<PreparedPrune> PlanAsync(Pruner pruner, VaultRepository vault, CancellationToken stop)
+    {
+        try
+        {
+            return await pruner.PlanAsync(new(), [], stop);
+        }
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+        {
+            var report = await new Checker(vault, TimeProvider.System).CheckAsync(new(), stop);
+            var ids = (
+                from problem in report.Problems
+                where problem.Code is "check.snapshot-damaged" or "check.snapshot-affected"
+                select Path.GetFileName(problem.File)[..8]
+            ).ToList();
+            if (ids.Count == 0)
+                throw;
+            var names = string.Join(", ", ids.Take(MaxNamed)) + (ids.Count > MaxNamed ? " and others" : "");
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"No space is freed while these snapshots cannot be read: {names}. "
+ + $"Fix the cause, or forget them. {error.Message}"
+            );
+        }
     }
 }

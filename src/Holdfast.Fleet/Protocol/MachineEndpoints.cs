@@ -183,9 +183,10 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             || !Convert.TryFromBase64String(header.Parameter ?? "", bytes, out var length)
             || Encoding.UTF8.GetString(bytes[..length]).Split(':') is not [var name, var credential]
             || fleet.Machines.Find(name) is not { } machine
-            || machine.Record.CredentialHash != FleetSecret.Hash(credential)
         )
             throw FleetErrors.Unauthenticated();
+        if (machine.Record.CredentialHash != FleetSecret.Hash(credential))
+            throw machine.Damage is null ? FleetErrors.Unauthenticated() : FleetErrors.MachineDamaged(name);
         machine.LastContact = Now;
         return machine;
     }

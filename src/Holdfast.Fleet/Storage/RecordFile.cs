@@ -36,16 +36,36 @@ internal static class RecordFile
         {
             return null;
         }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "fleet.record-damaged",
-                $"{path} is damaged: {error.Message}",
-                "Restore the file from a copy.",
-                error
-            );
+            throw Damaged(path, error.Message);
         }
+    }
+
+    /// <summary>Reads a record that can be rebuilt.</summary>
+    /// <returns>Null if the file does not exist, or is damaged; the latter adds a warning.</returns>
+    public static T? TryRead<T>(string path, JsonTypeInfo<T> type, List<string> warnings)
+        where T : class
+    {
+        try
+        {
+            return Read(path, type);
+        }
+        catch (HoldfastException error) when (error.Code == "fleet.record-damaged")
+        {
+            warnings.Add(error.Message);
+            return null;
+        }
+    }
+
+    public static HoldfastException Damaged(string path, string cause) =>
+        new(ErrorKind.Conflict, "fleet.record-damaged", $"{path} is damaged: {cause}", "Restore the file from a copy.");
+
+    /// <summary>Keeps a damaged record that is about to be replaced.</summary>
+    public static void SetAside(string path)
+    {
+        if (File.Exists(path))
+            File.Move(path, $"{path}.damaged", overwrite: true);
     }
 
     public static void Write<T>(string path, T value, JsonTypeInfo<T> type)

@@ -6,10 +6,11 @@ using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet.Storage;
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(ServerRecord))]
 [JsonSerializable(typeof(MachineRecord))]
 [JsonSerializable(typeof(ImmutableList<Arrival>))]
 [JsonSerializable(typeof(ImmutableList<FleetRun>))]
 [JsonSerializable(typeof(Dictionary<string, MachineContact>))]
+[JsonSerializable(typeof(WrappedKey))]
 internal sealed partial class StoredJson : JsonSerializerContext;

@@ -6,7 +6,7 @@ using Holdfast.Fleet.Storage;
 namespace Holdfast.Fleet.Trust;
 
 /// <param name="Next">The CA that replaces <paramref name="Authority"/> once every machine trusts it.</param>
-internal sealed record ServerRecord(string SecretFingerprint, StoredAuthority Authority, StoredAuthority? Next = null);
+internal sealed record ServerRecord(StoredAuthority Authority, StoredAuthority? Next = null);
 
 /// <param name="Pem">The CAs that machines must trust.</param>
 /// <param name="Fingerprint">Identifies the CA that signed <paramref name="Certificate"/>.</param>
@@ -28,32 +28,15 @@ internal sealed class FleetAuthority
     private readonly FleetServerOptions _options;
     private readonly FleetSecret _secret;
 
-    /// <exception cref="HoldfastException"><c>fleet.wrong-secret</c>.</exception>
+    /// <exception cref="HoldfastException"><c>fleet.record-damaged</c>.</exception>
     public FleetAuthority(FleetServerOptions options, FleetSecret secret)
     {
         (_options, _secret) = (options, secret);
         var record = RecordFile.Read(FilePath, StoredJson.Default.ServerRecord);
         if (record is null && Directory.Exists(Path.Join(options.DataDirectory, "machines")))
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "fleet.record-damaged",
-                $"{FilePath} is missing, but the directory has machines.",
-                "Restore the file from a copy."
-            );
-        }
+            throw RecordFile.Damaged(FilePath, "It is missing, but the directory has machines.");
 
-        if (record is not null && record.SecretFingerprint != secret.Fingerprint)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "fleet.wrong-secret",
-                $"{options.DataDirectory} was created with another fleet secret, so its vaults cannot be opened.",
-                "Restore the configuration backup of the cluster that created it, or use an empty directory."
-            );
-        }
-
-        State = record is null ? Save(new(secret.Fingerprint, NewAuthority())) : Open(record);
+        State = record is null ? Save(new(NewAuthority())) : Open(record);
     }
 
     public AuthorityState State { get; private set; }

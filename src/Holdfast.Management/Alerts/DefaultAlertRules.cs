@@ -60,6 +60,7 @@ public static class DefaultAlertRules
         Rule("sso-unavailable", AlertTrigger.SsoUnavailable, AlertSeverity.Warning) with { For = TimeSpan.FromMinutes(5) },
         Rule("fleet-machine-silent", AlertTrigger.FleetMachineSilent, AlertSeverity.Warning),
         Rule("fleet-vault-problem", AlertTrigger.FleetVaultProblem, AlertSeverity.Warning),
+        Rule("fleet-restore-failed", AlertTrigger.FleetRestoreFailed, AlertSeverity.Warning),
         Rule("fleet-server-problem", AlertTrigger.FleetServerProblem, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(1) },
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];

@@ -87,6 +87,8 @@ internal sealed class RequestJudge(
                 + $"{files.Snapshot} to {files.Target} on fleet machine {request.Name("name")}, overwriting existing files";
         if (request.Is(FleetApi.PutMachine))
             return $"Change the labels and limits of fleet machine {request.Name("name")}";
+        if (request.Is(FleetApi.Forget))
+            return $"Delete snapshot {request.Name("id")} of fleet machine {request.Name("name")}";
         if (request.Is(FleetApi.Delete))
             return $"Delete fleet machine {request.Name("name")} and all its backups";
         if (request.BodyFor(AccessApi.Grant) is { } grant)

@@ -116,6 +116,8 @@ internal static class FleetCoverage
     private static CoverageGap? GapOf(FleetMachine machine, FleetJobStatus? oldest, DateTimeOffset now)
     {
         var run = $"holdfast fleet backup {machine.Name}";
+        if (machine.State == FleetMachineState.Damaged)
+            return new(CoverageGap.NoRestorePoint, "Its record is damaged.", $"holdfast fleet show {machine.Name}");
         if (machine.State == FleetMachineState.Pending && oldest?.LastBackup is null)
             return new(CoverageGap.NoRestorePoint, "It has not enrolled yet.", $"holdfast fleet show {machine.Name}");
         if (oldest is null)

@@ -92,10 +92,8 @@ internal static class FleetPolicyReport
         var obstacles =
             from machine in fleet.Expected
             from job in machine.Jobs
-            where job.Policy == policy.Name
-            let obstacle = MachineErrors.ObstacleOf(machine, job)
-            where obstacle is not null
-            select $"Machine {machine.Name} cannot run job {obstacle}";
+            where job.Policy == policy.Name && job.Obstacle is not null
+            select $"Machine {machine.Name} cannot run job {job.Job}: {job.Obstacle}";
         if (obstacles.FirstOrDefault() is { } first)
             return (PolicyStatus.Blocked, first);
         return With(FleetRunState.Incomplete) is [_, ..] incomplete

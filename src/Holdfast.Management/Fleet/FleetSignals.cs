@@ -51,6 +51,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
             .. Limited(fleet.Expected.Select(Silent), "are silent"),
             .. Limited(fleet.Expected.Select(RpoMissed), "miss their RPO"),
             .. Limited(fleet.Expected.Select(FailedRun), "had a failed or incomplete backup"),
+            .. Limited(fleet.Expected.Select(FailedRestore), "had a failed or incomplete restore"),
             .. Limited(fleet.Machines.Select(VaultProblem), "have a problem with their vault"),
         ];
     }
@@ -156,8 +157,20 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
     private static bool HasFailed(FleetJobStatus job) =>
         job.LastRun?.State is FleetRunState.Failed or FleetRunState.Incomplete;
 
+    private AlertSignal? FailedRestore(FleetMachine machine) =>
+        machine.FailedRestore is { } run
+            ? Signal(
+                machine,
+                machine.Jobs,
+                AlertTrigger.FleetRestoreFailed,
+                "did not complete a restore",
+                run.Reason,
+                $"See its runs with 'holdfast fleet show {machine.Name}'."
+            )
+            : null;
+
     private AlertSignal? VaultProblem(FleetMachine machine) =>
-        MachineErrors.OfVault(machine) is [_, ..] errors
+        machine.VaultErrors is [_, ..] errors
             ? Signal(
                 machine,
                 machine.Jobs,

@@ -21,6 +21,10 @@ internal static class PackVerifier
     public static async Task<IReadOnlyList<VaultProblem>> VerifyAsync(VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed, CancellationToken cancellationToken)
     {
         if (length > Array.MaxLength) return [Problems.PackDamaged(pack, $"a pack of {length} bytes exceeds the maximum pack size")];
+        foreach (var blob in listed)
+        {
+            if (vault.ReadLimits?.RefusalOf(blob) is { } refusal) return [Problems.BlobDamaged(blob, refusal)];
+        }
 
         List<VaultProblem> damaged = [];
         IReadOnlyList<VaultProblem> ofHeader = [];

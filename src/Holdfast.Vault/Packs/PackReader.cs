@@ -7,7 +7,7 @@ using Holdfast.Vault.Repository;
 namespace Holdfast.Vault.Packs;
 
 /// <summary>Reads packs from a back end.</summary>
-internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec codec)
+internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec codec, ReadLimits? limits = null)
 {
     // The header of a pack of content-defined chunks fits: one request instead of two.
     private const int EagerHeaderBytes = 4 * 1024;
@@ -22,6 +22,7 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
 
     public async Task<byte[]> LoadAsync(PackedBlob blob, CancellationToken cancellationToken)
     {
+        if (limits?.RefusalOf(blob) is { } refusal) throw VaultErrors.BlobDamaged(backend, blob, refusal);
         var box = BlobMemory.Rent((int)blob.Length);
         try
         {
@@ -67,10 +68,18 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
         Array.Sort(sorted, static (a, b) => a.Offset.CompareTo(b.Offset));
         for (var first = 0; first < sorted.Length;)
         {
+            if (limits?.RefusalOf(sorted[first]) is { } refusal)
+            {
+                var blob = sorted[first++];
+                await receive(blob, await damaged(blob, VaultErrors.BlobDamaged(backend, blob, refusal)));
+                continue;
+            }
+
             var start = sorted[first].Offset;
             long end = (long)start + sorted[first].Length;
             var next = first + 1;
-            while (next < sorted.Length && sorted[next].Offset <= end + MaxGapBytes && (long)sorted[next].Offset + sorted[next].Length - start <= _maxRangeBytes)
+            while (next < sorted.Length && sorted[next].Offset <= end + MaxGapBytes && (long)sorted[next].Offset + sorted[next].Length - start <= _maxRangeBytes
+                && limits?.RefusalOf(sorted[next]) is null)
             {
                 end = Math.Max(end, (long)sorted[next].Offset + sorted[next].Length);
                 next++;

@@ -22,7 +22,7 @@ internal sealed class UnpackedCodec(MasterKey key, Zstd zstd, int version)
     }
 
     /// <summary>What is wrong with the file, or null and its content. The box is used up: the content lies in it, or in lent memory that is to be returned.</summary>
-    public string? Open(Memory<byte> box, out ReadOnlyMemory<byte> plain, out byte[]? lent)
+    public string? Open(Memory<byte> box, out ReadOnlyMemory<byte> plain, out byte[]? lent, int maxBytes = MaxBytes)
     {
         (plain, lent) = (default, null);
         if (box.Length < Sealer.Overhead) return NotSealed;
@@ -36,7 +36,7 @@ internal sealed class UnpackedCodec(MasterKey key, Zstd zstd, int version)
         }
 
         if (inner.Span[0] != ZstdFormat) return $"unknown compression format ({inner.Span[0]})";
-        var length = zstd.TryDecompress(inner.Span[1..], MaxBytes, out var content);
+        var length = zstd.TryDecompress(inner.Span[1..], maxBytes, out var content);
         if (length < 0) return "it cannot be decompressed";
         (plain, lent) = (content.AsMemory(0, length), content);
         return null;

@@ -27,6 +27,10 @@ public sealed record VaultOptions
     /// <value>The default is null: all of the index is in memory.</value>
     public string? IndexSpillDirectory { get; init; }
 
+    /// <summary>Gets the limits for a vault whose writer is not trusted.</summary>
+    /// <value>The default is null: only the limits of the format apply.</value>
+    public ReadLimits? ReadLimits { get; init; }
+
     /// <summary>Gets how locks are taken.</summary>
     public LockPolicy Locking { get; init; } = LockPolicy.Default;
 

@@ -31,6 +31,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         Backend = backend;
         Config = config;
         Locking = options.Locking;
+        ReadLimits = options.ReadLimits;
         Index = new(options.IndexSpillDirectory);
         Keys = new(backend, key, keyName, options);
         _key = key;
@@ -38,7 +39,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         var compresses = config.Version >= 2;
         _blobs = new(key, _zstd, compresses && options.Compression != CompressionMode.Off, compresses);
         _unpacked = new(key, _zstd, config.Version);
-        _packs = new(backend, key, _blobs);
+        _packs = new(backend, key, _blobs, ReadLimits);
         _sink = new(backend, key, _blobs, Index, new(SavePacksAsync, options.IndexInterval, options.Time), options.Uploads ?? backend.WritesAtOnce);
     }
 
@@ -50,6 +51,8 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
 
     /// <summary>Gets how its locks are taken.</summary>
     public LockPolicy Locking { get; }
+
+    internal ReadLimits? ReadLimits { get; }
 
     /// <summary>Gets its keys.</summary>
     public VaultKeys Keys { get; }
@@ -240,7 +243,8 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     private ReadOnlyMemory<byte> Open(VaultFile file, byte[] box, out byte[]? lent)
     {
         if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(SHA256.HashData(box)) != file.Name) throw VaultErrors.Damaged(Backend, file, "its SHA-256 checksum does not match its name");
-        return _unpacked.Open(box, out var plain, out lent) is { } wrong ? throw VaultErrors.Damaged(Backend, file, wrong) : plain;
+        var maxBytes = ReadLimits is null ? UnpackedCodec.MaxBytes : ReadLimits.MaxFileBytes(file.Kind, box.Length);
+        return _unpacked.Open(box, out var plain, out lent, maxBytes) is { } wrong ? throw VaultErrors.Damaged(Backend, file, wrong) : plain;
     }
 
     private async Task<byte[]?> LoadCopyAsync(PackedBlob bad, CancellationToken cancellationToken)

@@ -18,6 +18,7 @@ internal static class FleetServeCommand
         var quota = Text("--quota", "SIZE", "The default quota of a machine. The default is 1T.");
         var poll = Text("--poll-interval", "DURATION", "How often machines poll. The default is 1m.");
         var minimum = Text("--minimum-retention", "DURATION", "How long every snapshot is kept. The default is 7d.");
+        var blob = Text("--max-blob-size", "SIZE", "The largest blob that the server reads. The default is 64M.");
         var listen = new Option<string[]>("--listen")
         {
             Description = "Where to listen: ADDRESS:PORT.",
@@ -37,6 +38,7 @@ internal static class FleetServeCommand
             quota,
             poll,
             minimum,
+            blob,
         };
         verb.Hidden = true;
         return verb.Does(
@@ -59,6 +61,8 @@ internal static class FleetServeCommand
                     options = options with { PollInterval = interval };
                 if (Durations.TryParse(Checked(minimum, run.Get(minimum)) ?? "", out var period))
                     options = options with { MinimumRetention = period };
+                if (ByteSize.TryParse(Checked(blob, run.Get(blob)) ?? "", out var blobBytes))
+                    options = options with { MaxBlobBytes = (int)blobBytes };
                 return ServeAsync(options, run, cancellationToken);
             }
         );

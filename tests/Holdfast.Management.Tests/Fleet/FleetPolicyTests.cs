@@ -151,7 +151,7 @@ public sealed class FleetPolicyTests
             {
                 JobsError = "refused",
             },
-            View(Machine("a", Job) with { Errors = ["office-files: needs Holdfast."] }),
+            View(Machine("a", Job with { Obstacle = "It needs Holdfast." })),
             FleetView.None,
             FleetView.Unknown("down"),
         ];

@@ -33,12 +33,12 @@ public sealed class FleetWatchTests
                 Machine("late", Job with { RpoMet = false }),
                 Failed with
                 {
-                    Errors = ["office-files: x", "restore: y"],
+                    FailedRestore = Run(FleetRunState.Failed),
                 },
                 Machine("partial", Job with { LastRun = Run(FleetRunState.Incomplete) }),
                 Machine("full", Job) with
                 {
-                    Errors = ["The vault has reached its quota."],
+                    VaultErrors = ["The vault has reached its quota."],
                 },
                 Machine("retired", Job with { RpoMet = false }) with
                 {
@@ -53,6 +53,7 @@ public sealed class FleetWatchTests
                 (AlertTrigger.RpoBroken, "fleet:late"),
                 (AlertTrigger.JobFailed, "fleet:a"),
                 (AlertTrigger.JobFailed, "fleet:partial"),
+                (AlertTrigger.FleetRestoreFailed, "fleet:a"),
                 (AlertTrigger.FleetVaultProblem, "fleet:full"),
             ],
             signals.Select(signal => (signal.Trigger, signal.Subject))

@@ -73,8 +73,32 @@ public sealed class EnrollmentTests : FleetServerTest
         await StopAsync();
 
         await RefusedAsync("fleet.wrong-secret", () => FleetServer.StartAsync(Options, Secret + "0", default));
-        await File.WriteAllTextAsync(Folder["data/machines/pc/machine.json"], """{"format":2}""");
+        await File.WriteAllTextAsync(Folder["data/server.json"], """{"format":2}""");
         await RefusedAsync("fleet.record-too-new", RestartAsync);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_rotation_the_old_secret_opens_nothing_and_machines_need_no_change(bool isInterrupted)
+    {
+        var (machine, next) = (await EnrollAsync(), new string('n', 64));
+        var snapshot = await machine.UploadSnapshotAsync("data");
+        var copy = await File.ReadAllBytesAsync(Folder["data/key-copy.json"]);
+
+        Server.Services.Keys.Rotate(next);
+        Secrets = $"{Secret},{next},{new string('u', 64)}";
+        if (isInterrupted)
+        {
+            await File.WriteAllBytesAsync(Folder["data/key-copy.json"], copy);
+            await RestartAsync();
+        }
+
+        await StopAsync();
+        await RefusedAsync("fleet.wrong-secret", () => FleetServer.StartAsync(Options, Secret, default));
+        await RestartAsync();
+        await machine.UploadSnapshotAsync("more");
+        Assert.Equal("data"u8.ToArray(), await DownloadAsync(snapshot, "/file"));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ namespace Holdfast.Management.Tests.FleetServers;
 public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]
-    public async Task The_agent_runs_the_server_and_a_new_declaration_gets_the_same_sealed_secret()
+    public async Task The_agent_runs_the_server_and_a_new_declaration_gets_the_rotated_sealed_secret()
     {
         using var data = new TempDirectory();
         Assert.Contains("fleet.no-server", await dev.RunAsync(3, ["fleet", "add", "pc"]), StringComparison.Ordinal);
@@ -20,6 +20,11 @@ public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevServic
 
         await DeclareAsync(data, "https://first.example:7410");
         await dev.RunAsync(0, ["fleet", "add", "pc"]);
+        var key = await File.ReadAllTextAsync(data["key.json"]);
+        await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => dev.RunAsync(0, ["fleet", "rotate-secret", "--yes"])));
+        Assert.NotEqual(key, await File.ReadAllTextAsync(data["key.json"]));
+        var refusal = await dev.RunAsync(3, ["fleet", "forget", "pc", "12345678", "--yes"]);
+        Assert.Contains("snapshot.not-found", refusal, StringComparison.Ordinal);
         await DeclareAsync(data, "https://second.example:7410");
 
         Assert.Equal("pc", Assert.Single((await GetAsync()).Machines).Name);

@@ -25,6 +25,10 @@ public abstract class FleetServerTest : IAsyncLifetime
 
     protected NodeApiClient Admin { get; private set; } = null!;
 
+    protected string Secrets { get; set; } = Secret;
+
+    protected int MaxBlobBytes { get; set; } = 64 << 20;
+
     protected DateTimeOffset Now => _clock.Now;
 
     protected FleetServerOptions Options =>
@@ -33,7 +37,7 @@ public abstract class FleetServerTest : IAsyncLifetime
             DataDirectory = Folder.CreateSubdirectory("data").FullName,
             Listen = [new IPEndPoint(IPAddress.Loopback, _port)],
             Socket = Folder["socket"],
-            Time = _clock,
+            Time = _clock, MaxBlobBytes = MaxBlobBytes,
         };
 
     public static FleetJob Job(string schedule = "every 1d", params (string Rule, string Value)[] keep) =>
@@ -79,8 +83,15 @@ public abstract class FleetServerTest : IAsyncLifetime
     protected async Task RestartAsync()
     {
         await StopAsync();
-        _server = await FleetServer.StartAsync(Options, Secret, default);
+        _server = await FleetServer.StartAsync(Options, Secrets, default);
         _port = new Uri(_server.Url).Port;
+    }
+
+    protected async Task PruneAsync()
+    {
+        Advance(days: 8);
+        await Server.Maintenance.PruneAsync(default);
+        Assert.Equal(new(Now, null), Server.Services.Machines.Get("pc").Record.Maintenance.Prune);
     }
 
     protected Task PutJobsAsync(params FleetJob[] jobs) =>

@@ -18,7 +18,7 @@ namespace Holdfast.Management.Tests.FleetServers;
 public sealed class MaintenanceTests : FleetServerTest
 {
     private const string WindowsMetadata = """
-        "generic_attributes":{"windows.creation_time":{"LowDateTime":4294967295,"HighDateTime":31112345},"windows.file_attributes":8224,"windows.security_descriptor":"AQAUvBQ+/w=="}
+        "extended_attributes":[{"name":"ZONE","value":"AP8="}],"generic_attributes":{"windows.creation_time":{"LowDateTime":4294967295,"HighDateTime":31112345},"windows.file_attributes":8224,"windows.security_descriptor":"AQAUvBQ+/w=="}
         """;
 
     [Fact]
@@ -185,9 +185,9 @@ public sealed class MaintenanceTests : FleetServerTest
 
         await PruneAsync();
         await Server.Maintenance.CopyAsync(default);
-        Assert.StartsWith("Off-site copy: ", Assert.Single((await StatusAsync()).Errors), StringComparison.Ordinal);
+        Assert.StartsWith("Off-site copy: ", (await StatusAsync()).Errors[0], StringComparison.Ordinal);
         Server.Services.Jobs.Accept(new([], new Dictionary<string, VaultLogin> { [reference] = new("", "off-site") }));
-        Advance(days: 0.1);
+        Advance(days: 1);
         await Server.Maintenance.CopyAsync(default);
 
         Assert.Empty((await StatusAsync()).Errors);
@@ -215,7 +215,8 @@ public sealed class MaintenanceTests : FleetServerTest
             default
         );
         await local.FlushAsync(default);
-        Assert.Contains(WindowsMetadata, await ReadTreeAsync(local, repaired!.Tree), StringComparison.Ordinal);
+        Assert.NotEqual(tree, repaired!.Tree);
+        Assert.Contains(WindowsMetadata, await ReadTreeAsync(local, repaired.Tree), StringComparison.Ordinal);
     }
 
     private static string[] Packs(TestMachine machine) =>
@@ -225,12 +226,5 @@ public sealed class MaintenanceTests : FleetServerTest
     {
         await vault.LoadIndexAsync(default);
         return Encoding.UTF8.GetString(await vault.LoadAsync(BlobKind.Tree, tree, default));
-    }
-
-    private async Task PruneAsync()
-    {
-        Advance(days: 8);
-        await Server.Maintenance.PruneAsync(default);
-        Assert.Equal(new(Now, null), Server.Services.Machines.Get("pc").Record.Maintenance.Prune);
     }
 }

@@ -166,6 +166,55 @@ public sealed class RunTests : FleetServerTest
         Assert.Empty((await machine.PollAsync())["run"]);
     }
 
+    [Theory]
+    [InlineData("linux", "restored")]
+    [InlineData("linux", "")]
+    [InlineData("windows", "C:restored")]
+    [InlineData("windows", @"\restored")]
+    public async Task A_restore_needs_an_absolute_target(string system, string target)
+    {
+        var (machine, request) = await AllowRestoresAsync(system);
+
+        await RefusedAsync("fleet.restore-invalid", () => Admin.CallAsync(FleetApi.Restore.At("pc"), request with { Target = target }, default));
+
+        Assert.Empty((await machine.PollAsync())["run"]);
+    }
+
+    [Fact]
+    public async Task A_failed_restore_is_reported_without_its_password_until_one_succeeds()
+    {
+        var (machine, request) = await AllowRestoresAsync("linux");
+
+        await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
+        await machine.ReportAsync(await machine.StartRunAsync(), 1, "cannot open https://pc:hunter2@server/");
+        Assert.DoesNotContain("hunter2", (await StatusAsync()).FailedRestore!.Reason, StringComparison.Ordinal);
+        await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
+        await machine.ReportAsync(await machine.StartRunAsync(), 0, "");
+
+        Assert.Null((await StatusAsync()).FailedRestore);
+    }
+
+    [Fact]
+    public async Task A_waiting_restore_keeps_its_snapshot_and_is_cancelled_after_a_day()
+    {
+        var (machine, request) = await AllowRestoresAsync("linux");
+        await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
+
+        await RefusedAsync("snapshot.in-use", () => Admin.CallAsync(FleetApi.Forget.At("pc", request.Snapshot), default));
+        Advance(days: 1);
+
+        Assert.Empty((await machine.PollAsync())["run"]);
+        Assert.Contains("cancelled", (await StatusAsync()).FailedRestore!.Reason, StringComparison.Ordinal);
+    }
+
+    private async Task<(TestMachine, FleetRestoreRequest)> AllowRestoresAsync(string system)
+    {
+        var machine = await EnrollAsync();
+        machine.Claims = $"os {system}\nclient restic\nallow restores\n";
+        await machine.PollAsync();
+        return (machine, new(await machine.UploadSnapshotAsync("data"), "/restored"));
+    }
+
     private static FleetJob With(string key, string value) =>
         Job() with
         {

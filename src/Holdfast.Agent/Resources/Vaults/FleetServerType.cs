@@ -15,7 +15,10 @@ internal sealed class FleetServerType : IResourceType
     /// <summary>The name of its sealed secret. No user can refer to it, because their names have no dot.</summary>
     public const string SecretName = "fleet.master";
 
-    private static readonly string[] Options = ["url", "quota", "poll-interval", "minimum-retention"];
+    private static readonly string[] Options = ["url", "quota", "poll-interval", "minimum-retention", "max-blob-size"];
+
+    // Half of the node's memory, so that no vault can exhaust it.
+    private const string HeapLimit = "DOTNET_GCHeapHardLimitPercent=0x32";
 
     public string Name => FleetServerLink.ResourceType;
 
@@ -43,6 +46,11 @@ internal sealed class FleetServerType : IResourceType
         Key("quota", "The size limit of a machine's vault, unless the machine has its own. The default is 1T."),
         Key("poll-interval", "How often an idle machine asks for a job, from 1s to 1h. The default is 1m."),
         Key("minimum-retention", "How long every snapshot is kept after its arrival, from 1h. The default is 7d."),
+        Key(
+            "max-blob-size",
+            "The largest blob that the server reads from a machine's vault, from 16M to 1G. A directory's listing is "
+                + "one blob. The default is 64M: roughly 100,000 files, or 500 GB, directly in one directory."
+        ),
         Key("user", "An account that only the fleet server uses, and that can write to path. The default is root."),
     ];
 
@@ -147,7 +155,7 @@ internal sealed class FleetServerType : IResourceType
             var directory = Directory.CreateDirectory(Path.GetDirectoryName(socket)!, Private).FullName;
             if (Environment.IsPrivilegedProcess)
                 Account.Find(resource.RequiredText("user"))?.Give(directory);
-            return [$"{FleetServerLink.SecretVariable}={secret}"];
+            return [$"{FleetServerLink.SecretVariable}={secret}", HeapLimit];
         }
     }
 

@@ -1,8 +1,9 @@
-import { Alert } from '@mantine/core';
+import { Alert, Group, Text } from '@mantine/core';
 import { path } from '../api/client';
 import { useCan } from '../api/features';
-import type { FleetJobStatus, FleetMachine as Machine, FleetSnapshot } from '../api/fleet';
+import { touches, type FleetJobStatus, type FleetMachine as Machine, type FleetSnapshot } from '../api/fleet';
 import { useGet } from '../api/hooks';
+import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { DataTable, type Column } from '../parts/DataTable';
 import { Facts } from '../parts/Facts';
@@ -114,10 +115,37 @@ function Snapshots({ machine }: { machine: string }) {
           {
             title: '',
             when: canBrowse,
-            cell: (row) => <Link to={path`/fleet/${machine}/snapshots/${row.id}`}>Browse</Link>,
+            cell: (row) => (
+              <Group gap="sm" wrap="nowrap">
+                <Link to={path`/fleet/${machine}/snapshots/${row.id}`}>Browse</Link>
+                <ForgetButton machine={machine} id={row.id} />
+              </Group>
+            ),
+            look: 'tight',
           },
         ]}
       />
     </Panel>
+  );
+}
+
+function ForgetButton({ machine, id }: { machine: string; id: string }) {
+  const title = `Forget snapshot ${id.slice(0, 8)}`;
+  return (
+    <Act
+      needs="DELETE /fleet/machines/{name}/snapshots/{id}"
+      params={{ name: machine, id }}
+      touches={touches}
+      size="compact-xs"
+      label={title}
+      confirm={{
+        title,
+        verb: 'Forget',
+        typed: id.slice(0, 8),
+        children: <Text size="sm">This deletes the snapshot from the vault of {machine}. It cannot be undone.</Text>,
+      }}
+    >
+      Forget
+    </Act>
   );
 }

@@ -9,6 +9,7 @@ export const stateTones: Record<FleetMachine['state'], Tone> = {
   active: 'ok',
   silent: 'bad',
   revoked: 'calm',
+  damaged: 'bad',
 };
 
 /** A machine is restored from all of its jobs, so the oldest backup counts. Null while one job has none. */

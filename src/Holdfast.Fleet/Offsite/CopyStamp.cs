@@ -1,0 +1,38 @@
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Machines;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Fleet.Offsite;
+
+/// <summary>Records an arrival in its off-site copy: the time, and the tag <c>hf:fleet=MACHINE/STATE/JOB</c>.</summary>
+internal static class CopyStamp
+{
+    private const string Prefix = "hf:fleet=";
+
+    /// <summary>Also removes the machine's tags that would steer retention. A database restore needs the others.</summary>
+    public static Snapshot Apply(Snapshot snapshot, Arrival arrival, string machineId) =>
+        snapshot with
+        {
+            Time = arrival.Time,
+            Original = null,
+            Tags =
+            [
+                .. ReservedTags.WithoutTrash(snapshot.Tags).Where(tag => tag != ReservedTags.Hold && !tag.StartsWith(Prefix, StringComparison.Ordinal)),
+                $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
+            ],
+        };
+
+    /// <returns>Null unless it is a reported backup of this machine, rather than of an earlier one of its name.</returns>
+    public static Arrival? Read(Snapshot copy, string machineId)
+    {
+        foreach (var tag in copy.Tags)
+        {
+            if (tag.Split('/', 3) is [var owner, var outcome, var job] && owner == OwnerOf(machineId) && Enum.TryParse<FleetRunState>(outcome, out var state))
+                return new(copy.LastingId, copy.Time, new("", job, copy.Time, IsManual: false), state);
+        }
+
+        return null;
+    }
+
+    private static string OwnerOf(string machineId) => Prefix + machineId[..12];
+}

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Fleet;
+
+namespace Holdfast.Cli.Fleet;
+
+/// <summary><c>holdfast fleet forget</c> and <c>rotate-secret</c>.</summary>
+internal static class FleetMaintenanceCommands
+{
+    public static Verb Forget()
+    {
+        var (name, yes) = (FleetCommands.Name(), Confirmation.Option());
+        var snapshot = new Argument<string>("SNAPSHOT") { Description = "At least 8 digits of the snapshot's ID." };
+        return new Verb("forget", "Delete a snapshot of a machine, such as a damaged one that stops its prune.", "holdfast fleet forget web1 1a2b3c4d")
+        {
+            name,
+            snapshot,
+            yes,
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                var (machine, id) = (run.Get(name), run.Get(snapshot));
+                Confirmation.Ask(run, yes, $"Delete snapshot {id} of {machine}? This cannot be undone.");
+                run.Report.Done(await run.Agent.CallAsync(FleetApi.Forget.At(machine, id), cancellationToken));
+            }
+        );
+    }
+
+    public static Verb RotateSecret()
+    {
+        var yes = Confirmation.Option();
+        return new Verb("rotate-secret", "Rotate the sealed secret that opens the fleet server's directory. Machines need no change.", "holdfast fleet rotate-secret")
+        {
+            yes,
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                Confirmation.Ask(run, yes, "Rotate the fleet's secret? Earlier configuration backups will not open the fleet's vaults.");
+                run.Report.Done(await run.Agent.CallAsync(FleetApi.RotateSecret, cancellationToken));
+            }
+        );
+    }
+}
