@@ -1,7 +1,6 @@
 """Times the fleet page in Chromium, through its DevTools pipe."""
 
 import json
-import shutil
 import subprocess
 import time
 from pathlib import Path
@@ -32,7 +31,7 @@ class Browser:
     def __init__(self, profile: Path, cookie: str) -> None:
         options = "--headless --no-sandbox --disable-gpu --no-proxy-server --disable-background-networking"
         options += " --ignore-certificate-errors --window-size=1280,800 --remote-debugging-pipe"
-        program = shutil.which("chromium-headless-shell") or "chromium"
+        program = "chromium-headless-shell"
         self.process = subprocess.Popen(
             ["sh", "-c", f'exec "$@" {options} 3<&0 4>&1 >/dev/null 2>&1', "sh", program, f"--user-data-dir={profile}"],
             stdin=subprocess.PIPE,

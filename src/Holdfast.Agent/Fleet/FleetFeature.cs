@@ -18,7 +18,9 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Fleet;
 
 /// <summary>Forwards <see cref="FleetApi"/> to the fleet server, and gives it calendars and logins (ADR 125).</summary>
-internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, SealedSecrets secrets) : IAgentFeature, IDisposable
+internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, SealedSecrets secrets)
+    : IAgentFeature,
+        IDisposable
 {
     private const string PeerRoot = "/v1/peer/fleet";
     private static readonly TimeSpan SupplyInterval = TimeSpan.FromSeconds(10);
@@ -107,14 +109,15 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
         var view = View;
         if (FindRole(view) is not { } role)
         {
-            var empty = contract.Path == FleetApi.Get.Path
-                ? new FleetStatus(null, [])
-                : throw new HoldfastException(
-                    ErrorKind.NotFound,
-                    "fleet.no-server",
-                    "The cluster has no fleet server.",
-                    "Add a resource of type fleet-server to a role."
-                );
+            var empty =
+                contract.Path == FleetApi.Get.Path
+                    ? new FleetStatus(null, [])
+                    : throw new HoldfastException(
+                        ErrorKind.NotFound,
+                        "fleet.no-server",
+                        "The cluster has no fleet server.",
+                        "Add a resource of type fleet-server to a role."
+                    );
             await NodeApi.AnswerAsync(http, FleetJson.Default.FleetStatus, () => Task.FromResult(empty));
             return;
         }
@@ -125,7 +128,10 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
             // The store has every secret before the server does, so the directory opens whatever fails next.
             var secret = await secrets.AppendRandomAsync(FleetServerType.SecretName, http.RequestAborted);
             http.Request.Body = new MemoryStream(
-                JsonSerializer.SerializeToUtf8Bytes(new FleetSecretRotation(secret), FleetJson.Default.FleetSecretRotation)
+                JsonSerializer.SerializeToUtf8Bytes(
+                    new FleetSecretRotation(secret),
+                    FleetJson.Default.FleetSecretRotation
+                )
             );
         }
 
@@ -133,7 +139,11 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
         if (owner.Name == node.Name)
             await SendAsync(http, _socket.Value, "http://fleet/v1/fleet" + target);
         else
-            await SendAsync(http, _peers.Value, new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target);
+            await SendAsync(
+                http,
+                _peers.Value,
+                new UriBuilder("https", owner.Address, owner.ApiPort, PeerRoot).Uri + target
+            );
     }
 
     private async Task SupplyAsync(CancellationToken cancellationToken)

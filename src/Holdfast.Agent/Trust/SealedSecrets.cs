@@ -107,7 +107,12 @@ internal sealed class SealedSecrets(
             );
         }
 
-        throw new HoldfastException(ErrorKind.Conflict, "store.conflict", $"Secret {name} was not saved.", "Try again.");
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "store.conflict",
+            $"Secret {name} was not saved.",
+            "Try again."
+        );
     }
 
     /// <summary>Decrypts a secret; null if there is none.</summary>

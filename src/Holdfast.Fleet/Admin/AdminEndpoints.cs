@@ -99,8 +99,10 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
             throw FleetErrors.Invalid("Give at least 8 digits of the ID of the snapshot to delete.");
         var id = _browser.Resolve(machine, prefix);
         await new SnapshotRemoval(fleet.Vaults).ForgetAsync(machine, id, http.RequestAborted);
-        return new($"Snapshot {id[..8]} of {machine.Name} was deleted, but not its off-site copies. "
- + "The vault is pruned when it is idle.");
+        return new(
+            $"Snapshot {id[..8]} of {machine.Name} was deleted, but not its off-site copies. "
+                + "The vault is pruned when it is idle."
+        );
     }
 
     private Task DownloadAsync(HttpContext http)

@@ -74,7 +74,10 @@ internal sealed class StatusReport(FleetServices fleet)
         var (record, claims, now) = (machine.Record, machine.Claims, fleet.Options.Time.GetUtcNow());
         var jobs = fleet.Jobs.For(machine);
         var vaultErrors = VaultErrors(machine, now);
-        var failedRestore = record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown ? run : null;
+        var failedRestore =
+            record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown
+                ? run
+                : null;
         List<string?> errors =
         [
             .. jobs.Select(job =>
@@ -99,7 +102,8 @@ internal sealed class StatusReport(FleetServices fleet)
             machine.Vault.Bytes,
             [.. jobs.Select(job => Describe(machine, job, now))],
             [.. errors.OfType<string>()],
- vaultErrors, failedRestore
+            vaultErrors,
+            failedRestore
         );
     }
 
@@ -112,7 +116,8 @@ internal sealed class StatusReport(FleetServices fleet)
             progress.LastBackup,
             job.Job.RpoSeconds is { } rpo ? now - progress.LastBackup <= TimeSpan.FromSeconds(rpo) : null,
             machine.Record.CredentialHash is null ? null : fleet.Runs.NextStart(machine, job, now),
-            machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun, fleet.Jobs.ObstacleOf(job, machine)
+            machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun,
+            fleet.Jobs.ObstacleOf(job, machine)
         );
     }
 
@@ -122,7 +127,8 @@ internal sealed class StatusReport(FleetServices fleet)
 
         // No machine could make contact while the server was down.
         var couldPoll = now - _started > 2 * fleet.Options.PollInterval;
-        return machine.Damage is not null ? FleetMachineState.Damaged : machine.Record.IsRevoked ? FleetMachineState.Revoked
+        return machine.Damage is not null ? FleetMachineState.Damaged
+            : machine.Record.IsRevoked ? FleetMachineState.Revoked
             : machine.Record.Enrolled is null ? FleetMachineState.Pending
             : couldPoll && now - machine.LastContact > limit ? FleetMachineState.Silent
             : FleetMachineState.Active;

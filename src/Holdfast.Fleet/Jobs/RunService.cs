@@ -109,7 +109,10 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         lock (machine.Sync)
         {
             var now = time.GetUtcNow();
-            if (machine.Record is not { Restore: not null, RestoreRequested: { } since } || now - since < RestoreLifetime)
+            if (
+                machine.Record is not { Restore: not null, RestoreRequested: { } since }
+                || now - since < RestoreLifetime
+            )
                 return;
             const string Reason = "The restore was cancelled, because the machine did not start it within a day.";
             var run = new FleetRun(NewRunId(), RestoreJob, FleetRunState.Failed, Reason, since, now);

@@ -168,7 +168,8 @@ internal sealed class EnrollmentService(
         return from machine in machines.All
             let record = machine.Record
             where
-                machine.Damage is not null ||                 (record.CredentialHash is not null && record.TrustedAuthorities != hash)
+                machine.Damage is not null
+                || (record.CredentialHash is not null && record.TrustedAuthorities != hash)
                 || (record.Token is { IsUsed: false } token && now < token.Expires)
             select machine.Name;
     }

@@ -10,7 +10,13 @@ internal sealed class Machine
 {
     private readonly TimeProvider _time;
 
-    public Machine(string directory, MachineRecord record, MachineContact? contact, TimeProvider time, string? damage = null)
+    public Machine(
+        string directory,
+        MachineRecord record,
+        MachineContact? contact,
+        TimeProvider time,
+        string? damage = null
+    )
     {
         (_time, Damage) = (time, damage);
         (Name, Directory, Record) = (Path.GetFileName(directory), directory, record);
@@ -117,7 +123,13 @@ internal sealed class Machine
 
     /// <summary>Reads the finished runs, newest first.</summary>
     public ImmutableList<FleetRun> ReadRuns() =>
-        ReadOrRebuild(RunsPath, StoredJson.Default.ImmutableListFleetRun, isExpected: false, () => [], "The earlier runs are no longer listed.");
+        ReadOrRebuild(
+            RunsPath,
+            StoredJson.Default.ImmutableListFleetRun,
+            isExpected: false,
+            () => [],
+            "The earlier runs are no longer listed."
+        );
 
     public void AddRun(FleetRun run, string output)
     {

@@ -72,4 +72,10 @@ internal sealed record TaskResult(DateTimeOffset Time, string? Error);
 /// <param name="Run">The run that was open when it arrived.</param>
 /// <param name="State">The outcome of that run, if it reported this snapshot.</param>
 /// <param name="IsRecovered">Whether its record was lost. Its time and job are unknown, so it never expires.</param>
-internal sealed record Arrival(string Id, DateTimeOffset Time, OpenRun? Run = null, FleetRunState? State = null, bool IsRecovered = false);
+internal sealed record Arrival(
+    string Id,
+    DateTimeOffset Time,
+    OpenRun? Run = null,
+    FleetRunState? State = null,
+    bool IsRecovered = false
+);

@@ -84,10 +84,11 @@ internal sealed class MachineRegistry
     public void SaveContacts() =>
         RecordFile.Write(
             ContactsPath,
-            All.DistinctBy(machine => machine.Record.Id).ToDictionary(
-                machine => machine.Record.Id,
-                machine => new MachineContact(machine.LastContact, machine.Claims, machine.Vault.Bytes)
-            ),
+            All.DistinctBy(machine => machine.Record.Id)
+                .ToDictionary(
+                    machine => machine.Record.Id,
+                    machine => new MachineContact(machine.LastContact, machine.Claims, machine.Vault.Bytes)
+                ),
             StoredJson.Default.DictionaryStringMachineContact
         );
 
@@ -100,7 +101,11 @@ internal sealed class MachineRegistry
         var path = Machine.RecordPath(directory);
         try
         {
-            return (RecordFile.Read(path, StoredJson.Default.MachineRecord) ?? throw RecordFile.Damaged(path, "It is missing."), null);
+            return (
+                RecordFile.Read(path, StoredJson.Default.MachineRecord)
+                    ?? throw RecordFile.Damaged(path, "It is missing."),
+                null
+            );
         }
         catch (Exception error) when (error is HoldfastException or IOException or UnauthorizedAccessException)
         {
@@ -109,7 +114,10 @@ internal sealed class MachineRegistry
                 error is HoldfastException { Code: "fleet.record-too-new" } newer ? newer.Hint
                 : id is null ? "Restore the file from a copy or move its directory away, then restart the fleet server."
                 : "The backups are kept. Enroll the machine again as its replacement, with its labels and quota.";
-            return (new(id ?? "", new(), [], [], new(), IsRevoked: true, Enrolled: created), $"{error.Message} {remedy}");
+            return (
+                new(id ?? "", new(), [], [], new(), IsRevoked: true, Enrolled: created),
+                $"{error.Message} {remedy}"
+            );
         }
     }
 

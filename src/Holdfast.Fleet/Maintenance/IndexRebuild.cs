@@ -50,8 +50,20 @@ internal static class IndexRebuild
             suspect.UnionWith(blobs);
         }
 
-        var unread = suspect.Count == 0 ? [] : await SalvageAsync(vault, suspect, [.. sound.Values.SelectMany(blobs => blobs).Select(HandleOf)], stop);
-        await vault.SaveIndexAsync([.. sound.Values, .. unread.GroupBy(blob => blob.Pack, (_, blobs) => blobs.ToList())], [], stop);
+        var unread =
+            suspect.Count == 0
+                ? []
+                : await SalvageAsync(
+                    vault,
+                    suspect,
+                    [.. sound.Values.SelectMany(blobs => blobs).Select(HandleOf)],
+                    stop
+                );
+        await vault.SaveIndexAsync(
+            [.. sound.Values, .. unread.GroupBy(blob => blob.Pack, (_, blobs) => blobs.ToList())],
+            [],
+            stop
+        );
         await held.EnsureHeldAsync(stop);
         foreach (var entry in oldFiles)
             await vault.Backend.RemoveAsync(entry.File, stop);
@@ -92,6 +104,9 @@ internal static class IndexRebuild
         }
 
         await writer.FlushAsync(stop);
-        return [.. suspect.Where(blob => vault.ReadLimits?.RefusalOf(blob) is not null && !safe.Contains(HandleOf(blob)))];
+        return
+        [
+            .. suspect.Where(blob => vault.ReadLimits?.RefusalOf(blob) is not null && !safe.Contains(HandleOf(blob))),
+        ];
     }
 }

@@ -54,7 +54,11 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
         foreach (var machine in WithBackups)
         {
             var state = machine.Record.Maintenance;
-            if ((state.IsPruning || state.IsPruneRequested ? Now : Due(machine, state.Prune, job => job.Prune)) is not { } due || due > Now)
+            if (
+                (state.IsPruning || state.IsPruneRequested ? Now : Due(machine, state.Prune, job => job.Prune))
+                    is not { } due
+                || due > Now
+            )
                 continue;
 
             // A machine that was overdue only because the server was down still gets time to finish its backup.
@@ -108,7 +112,10 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     // A prune may have removed what a check complained about.
     private bool IsCheckDue(Machine machine) =>
-        (machine.Record.Maintenance is { Check: { Error: not null } failed, Prune: { Error: null } pruned } && pruned.Time > failed.Time)
+        (
+            machine.Record.Maintenance is { Check: { Error: not null } failed, Prune: { Error: null } pruned }
+            && pruned.Time > failed.Time
+        )
         || Due(machine, machine.Record.Maintenance.Check, job => job.Check) <= Now;
 
     private bool IsOffsiteDue(Machine machine) =>

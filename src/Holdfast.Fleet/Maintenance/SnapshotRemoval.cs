@@ -10,7 +10,11 @@ namespace Holdfast.Fleet.Maintenance;
 internal sealed class SnapshotRemoval(VaultOpener vaults)
 {
     /// <summary>The snapshots that a requested restore or a pin needs. The machine's own pins do not count.</summary>
-    public static async Task<HashSet<string>> FindInUseAsync(Machine machine, VaultRepository vault, CancellationToken stop)
+    public static async Task<HashSet<string>> FindInUseAsync(
+        Machine machine,
+        VaultRepository vault,
+        CancellationToken stop
+    )
     {
         var used = (await LockFiles.ListAsync(vault, stop))
             .Where(file => !machine.Record.Locks.ContainsKey(file.Name))

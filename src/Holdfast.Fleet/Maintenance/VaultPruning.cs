@@ -118,7 +118,7 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
                 error.Kind,
                 error.Code,
                 $"No space is freed while these snapshots cannot be read: {names}. "
- + $"Fix the cause, or forget them. {error.Message}"
+                    + $"Fix the cause, or forget them. {error.Message}"
             );
         }
     }

@@ -17,7 +17,9 @@ internal static class CopyStamp
             Original = null,
             Tags =
             [
-                .. ReservedTags.WithoutTrash(snapshot.Tags).Where(tag => tag != ReservedTags.Hold && !tag.StartsWith(Prefix, StringComparison.Ordinal)),
+                .. ReservedTags
+                    .WithoutTrash(snapshot.Tags)
+                    .Where(tag => tag != ReservedTags.Hold && !tag.StartsWith(Prefix, StringComparison.Ordinal)),
                 $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
             ],
         };
@@ -27,7 +29,11 @@ internal static class CopyStamp
     {
         foreach (var tag in copy.Tags)
         {
-            if (tag.Split('/', 3) is [var owner, var outcome, var job] && owner == OwnerOf(machineId) && Enum.TryParse<FleetRunState>(outcome, out var state))
+            if (
+                tag.Split('/', 3) is [var owner, var outcome, var job]
+                && owner == OwnerOf(machineId)
+                && Enum.TryParse<FleetRunState>(outcome, out var state)
+            )
                 return new(copy.LastingId, copy.Time, new("", job, copy.Time, IsManual: false), state);
         }
 

@@ -19,8 +19,17 @@ internal sealed class OffsiteCopy(FleetServices fleet)
             .Max();
 
     /// <summary>The arrivals that belong in each off-site vault.</summary>
-    public static ILookup<JobVault, Arrival> Targets(IReadOnlyList<ScheduledJob> jobs, IReadOnlyList<Arrival> arrivals) =>
-        (from job in jobs from vault in job.Job.Copies ?? [] from arrival in arrivals where Covers(job, arrival) select (vault, arrival))
+    public static ILookup<JobVault, Arrival> Targets(
+        IReadOnlyList<ScheduledJob> jobs,
+        IReadOnlyList<Arrival> arrivals
+    ) =>
+        (
+            from job in jobs
+            from vault in job.Job.Copies ?? []
+            from arrival in arrivals
+            where Covers(job, arrival)
+            select (vault, arrival)
+        )
             .Distinct()
             .ToLookup(one => one.vault, one => one.arrival);
 

@@ -70,11 +70,18 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
         var copies = await SnapshotFiles.ListForRemovalAsync(vault, stop);
         var arrivals = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().Distinct();
         var expired = ArrivalRetention
-            .Expired([.. arrivals], fleet.Jobs.For(machine), fleet.Options.MinimumRetention, fleet.Options.Time.GetUtcNow())
+            .Expired(
+                [.. arrivals],
+                fleet.Jobs.For(machine),
+                fleet.Options.MinimumRetention,
+                fleet.Options.Time.GetUtcNow()
+            )
             .Select(arrival => arrival.Id)
             .Except(machine.Vault.ListSnapshots())
             .ToHashSet();
-        var removable = copies.Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null).ToList();
+        var removable = copies
+            .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)
+            .ToList();
         foreach (var copy in removable)
         {
             await SnapshotFiles.RemoveAsync(vault, copy, stop);

@@ -22,7 +22,10 @@ internal sealed class OffsiteVault : IAsyncDisposable
     {
         var parent = vault.Location.EndsWith(':') ? vault.Location : vault.Location.TrimEnd('/') + "/";
         (_registered, _url) = (vault.Location, VaultUrl.Parse($"{parent}fleet/{machine}"));
-        _connect = new() { Environment = VaultLogin.EnvironmentOf(logins, vault.Location, Environment.GetEnvironmentVariable) };
+        _connect = new()
+        {
+            Environment = VaultLogin.EnvironmentOf(logins, vault.Location, Environment.GetEnvironmentVariable),
+        };
         _password =
             !SealedPassword.IsReference(vault.PasswordFile) ? VaultPassword.FromFile(vault.PasswordFile)
             : logins.TryGetValue(vault.PasswordFile, out var login) ? new VaultPassword(login.Password)
@@ -38,7 +41,11 @@ internal sealed class OffsiteVault : IAsyncDisposable
         await using var backend = VaultBackends.Open(VaultUrl.Parse(_registered), _connect);
         await using var registered = await VaultRepository.OpenAsync(backend, _password, stop);
         if (source is not null && !await ExistsAsync(stop))
-            await registered.CreateWithSameKeyAsync(_backend, new() { ChunkerPolynomial = source.ChunkerPolynomial }, stop);
+            await registered.CreateWithSameKeyAsync(
+                _backend,
+                new() { ChunkerPolynomial = source.ChunkerPolynomial },
+                stop
+            );
         try
         {
             await registered.MirrorKeysAsync(_backend, stop);

@@ -36,7 +36,8 @@ internal static class RecordFile
         {
             return null;
         }
-        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        catch (Exception error)
+            when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
             throw Damaged(path, error.Message);
         }

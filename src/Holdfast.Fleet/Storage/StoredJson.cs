@@ -6,7 +6,11 @@ using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet.Storage;
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(ServerRecord))]
 [JsonSerializable(typeof(MachineRecord))]
 [JsonSerializable(typeof(ImmutableList<Arrival>))]

@@ -13,7 +13,11 @@ internal sealed record WrappedKey(byte[] Nonce, byte[] Ciphertext, byte[] Tag)
     public static WrappedKey Create(string key, string clusterSecret)
     {
         var plain = Encoding.UTF8.GetBytes(key);
-        var wrapped = new WrappedKey(RandomNumberGenerator.GetBytes(NonceBytes), new byte[plain.Length], new byte[TagBytes]);
+        var wrapped = new WrappedKey(
+            RandomNumberGenerator.GetBytes(NonceBytes),
+            new byte[plain.Length],
+            new byte[TagBytes]
+        );
         using var cipher = CipherOf(clusterSecret);
         cipher.Encrypt(wrapped.Nonce, plain, wrapped.Ciphertext, wrapped.Tag);
         return wrapped;

@@ -12,7 +12,11 @@ internal static class FleetMaintenanceCommands
     {
         var (name, yes) = (FleetCommands.Name(), Confirmation.Option());
         var snapshot = new Argument<string>("SNAPSHOT") { Description = "At least 8 digits of the snapshot's ID." };
-        return new Verb("forget", "Delete a snapshot of a machine, such as a damaged one that stops its prune.", "holdfast fleet forget web1 1a2b3c4d")
+        return new Verb(
+            "forget",
+            "Delete a snapshot of a machine, such as a damaged one that stops its prune.",
+            "holdfast fleet forget web1 1a2b3c4d"
+        )
         {
             name,
             snapshot,
@@ -30,13 +34,21 @@ internal static class FleetMaintenanceCommands
     public static Verb RotateSecret()
     {
         var yes = Confirmation.Option();
-        return new Verb("rotate-secret", "Rotate the sealed secret that opens the fleet server's directory. Machines need no change.", "holdfast fleet rotate-secret")
+        return new Verb(
+            "rotate-secret",
+            "Rotate the sealed secret that opens the fleet server's directory. Machines need no change.",
+            "holdfast fleet rotate-secret"
+        )
         {
             yes,
         }.Does(
             async (run, cancellationToken) =>
             {
-                Confirmation.Ask(run, yes, "Rotate the fleet's secret? Earlier configuration backups will not open the fleet's vaults.");
+                Confirmation.Ask(
+                    run,
+                    yes,
+                    "Rotate the fleet's secret? Earlier configuration backups will not open the fleet's vaults."
+                );
                 run.Report.Done(await run.Agent.CallAsync(FleetApi.RotateSecret, cancellationToken));
             }
         );

@@ -37,7 +37,8 @@ public abstract class FleetServerTest : IAsyncLifetime
             DataDirectory = Folder.CreateSubdirectory("data").FullName,
             Listen = [new IPEndPoint(IPAddress.Loopback, _port)],
             Socket = Folder["socket"],
-            Time = _clock, MaxBlobBytes = MaxBlobBytes,
+            Time = _clock,
+            MaxBlobBytes = MaxBlobBytes,
         };
 
     public static FleetJob Job(string schedule = "every 1d", params (string Rule, string Value)[] keep) =>

@@ -100,7 +100,16 @@ public sealed class ForgedSnapshotTests : FleetServerTest
     {
         await using var vault = await (await EnrollAsync()).OpenAsync();
 
-        await SnapshotFiles.SaveAsync(vault, new() { Time = Now, Tree = BlobId.Of([]), Paths = [new string('a', 500_000)] }, default);
+        await SnapshotFiles.SaveAsync(
+            vault,
+            new()
+            {
+                Time = Now,
+                Tree = BlobId.Of([]),
+                Paths = [new string('a', 500_000)],
+            },
+            default
+        );
 
         Assert.Contains("cannot be decompressed", await FailToPruneAsync(), StringComparison.Ordinal);
     }

@@ -63,7 +63,11 @@ public sealed class OffsiteTests : FleetServerTest
         await PruneAsync();
         await Server.Maintenance.CopyAsync(default);
 
-        Assert.StartsWith("Off-site vault: ", Assert.Single((await StatusAsync()).VaultErrors!), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Off-site vault: ",
+            Assert.Single((await StatusAsync()).VaultErrors!),
+            StringComparison.Ordinal
+        );
         Assert.Equal(snapshots, await CopiedAsync());
     }
 
@@ -120,7 +124,13 @@ public sealed class OffsiteTests : FleetServerTest
         await CreateAsync();
         await File.WriteAllTextAsync(Folder["users"], VaultUsers.Line("site", "login"));
         var server = await VaultServer.StartAsync(
-            new() { Listen = [new(IPAddress.Loopback, 0)], DataDirectory = directory, UsersFile = Folder["users"], AppendOnly = isAppendOnly },
+            new()
+            {
+                Listen = [new(IPAddress.Loopback, 0)],
+                DataDirectory = directory,
+                UsersFile = Folder["users"],
+                AppendOnly = isAppendOnly,
+            },
             default
         );
         await DeclareAsync(server);
@@ -131,14 +141,23 @@ public sealed class OffsiteTests : FleetServerTest
     {
         using var password = new VaultPassword(_password);
         var backend = new DirectoryBackend(Folder["offsite/site"]);
-        await using var vault = await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = Cheap }, default);
+        await using var vault = await VaultRepository.InitAsync(
+            backend,
+            password,
+            new() { KeyDerivation = Cheap },
+            default
+        );
     }
 
     private async Task DeclareAsync(VaultServer server)
     {
         var (location, reference) = ($"rest:{server.Addresses[0]}site/", SealedPassword.NewReference());
         await PutJobsAsync(Job("every 1d", ("daily", "1")) with { Copies = [new(location, reference)] });
-        Dictionary<string, VaultLogin> logins = new() { [location] = new("site", "login"), [reference] = new("", _password) };
+        Dictionary<string, VaultLogin> logins = new()
+        {
+            [location] = new("site", "login"),
+            [reference] = new("", _password),
+        };
         Server.Services.Jobs.Accept(new([], logins));
         Advance(days: 0.01);
     }

@@ -175,7 +175,9 @@ public sealed class RunTests : FleetServerTest
     {
         var (machine, request) = await AllowRestoresAsync(system);
 
-        await RefusedAsync("fleet.restore-invalid", () => Admin.CallAsync(FleetApi.Restore.At("pc"), request with { Target = target }, default));
+        await RefusedAsync("fleet.restore-invalid", () =>
+            Admin.CallAsync(FleetApi.Restore.At("pc"), request with { Target = target }, default)
+        );
 
         Assert.Empty((await machine.PollAsync())["run"]);
     }
@@ -200,7 +202,9 @@ public sealed class RunTests : FleetServerTest
         var (machine, request) = await AllowRestoresAsync("linux");
         await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
 
-        await RefusedAsync("snapshot.in-use", () => Admin.CallAsync(FleetApi.Forget.At("pc", request.Snapshot), default));
+        await RefusedAsync("snapshot.in-use", () =>
+            Admin.CallAsync(FleetApi.Forget.At("pc", request.Snapshot), default)
+        );
         Advance(days: 1);
 
         Assert.Empty((await machine.PollAsync())["run"]);
