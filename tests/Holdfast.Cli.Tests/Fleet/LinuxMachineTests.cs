@@ -177,7 +177,8 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
     {
         using var target = new TempDirectory();
         File.SetUnixFileMode(target.Path, File.GetUnixFileMode(target.Path) | UnixFileMode.OtherExecute);
-        var restore = $"database restore orders --base {snapshot} --immediate --target {target["data"]}";
+        var restore =
+            $"database restore orders --base {snapshot} --until-snapshot {snapshot} --target {target["data"]}";
         var variables = (await _machine.RunAsync("env")).Succeeded();
         (await TestProcess.RunAsync("sh", "-c", $"{variables}{ProductProgram.InShell} {restore}")).Succeeded();
         using var restored = PostgresServer.On(target["data"]);
