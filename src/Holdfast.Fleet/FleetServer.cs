@@ -7,6 +7,7 @@ using Holdfast.Fleet.Protocol;
 using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -128,6 +129,8 @@ public sealed class FleetServer : IAsyncDisposable
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(2));
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(configure);
+        builder.WebHost.UseSockets(sockets => sockets.MaxReadBufferSize = 4 * LargeSegmentPool.SegmentBytes);
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LargeSegmentPool>();
         return builder.Build();
     }
 

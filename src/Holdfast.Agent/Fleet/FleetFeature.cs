@@ -99,7 +99,7 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
         catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
         {
             if (!http.Response.HasStarted && !stop.IsCancellationRequested)
-                throw Unavailable(error.Message);
+                throw Unavailable(error is OperationCanceledException ? "its node did not answer." : error.Message);
             http.Abort(); // Half a download must not look complete.
         }
     }

@@ -12,7 +12,7 @@ public sealed record FleetJobList(string Revision, IReadOnlyList<FleetJob> Jobs)
 /// <param name="Machines">A pattern of names with * and ?; null for any.</param>
 /// <param name="Label">A label that the machine must have; null for any.</param>
 /// <param name="Kind">files, command, machine, image or database.</param>
-/// <param name="Schedule">The job keys schedule, zone, days, not-on, window, blackout, jitter, bandwidth, pre-command and post-command.</param>
+/// <param name="Schedule">Job keys, such as schedule, window, bandwidth and pre-command.</param>
 /// <param name="Command">The command whose output a job of kind command saves.</param>
 /// <param name="DataName">The file name of that output, or the name of a database.</param>
 /// <param name="CheckSchedule">When the server checks the machine's vault; null for its default.</param>
@@ -33,5 +33,5 @@ public sealed record FleetJob(
     string? DataName = null,
     string? Engine = null,
     string? CheckSchedule = null,
-    IReadOnlyList<JobVault>? Copies = null
+    IReadOnlyList<JobVault>? Copies = null, bool AllowEmpty = false
 );

@@ -35,6 +35,8 @@ public enum FleetMachineState
 /// <param name="Errors">What is wrong now: failed runs, retention, checks, copies and the quota.</param>
 /// <param name="VaultErrors">Those of the errors that concern the vault or the server's records.</param>
 /// <param name="FailedRestore">The last restore, for a day after it ended without success.</param>
+/// <param name="QuotaBytes">Its own quota, or else the server's default.</param>
+/// <param name="LastCheck">When the last check of its vault ended.</param>
 public sealed record FleetMachine(
     string Name,
     FleetMachineState State,
@@ -49,7 +51,7 @@ public sealed record FleetMachine(
     IReadOnlyList<FleetJobStatus> Jobs,
     IReadOnlyList<string> Errors,
     IReadOnlyList<string>? VaultErrors = null,
-    FleetRun? FailedRestore = null
+    FleetRun? FailedRestore = null, long? QuotaBytes = null, DateTimeOffset? LastCheck = null, bool CheckFailed = false
 );
 
 /// <param name="QuotaBytes">Null for the server's default.</param>

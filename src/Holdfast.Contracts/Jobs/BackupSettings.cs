@@ -50,7 +50,7 @@ public sealed record BackupSettings(
                 "For example: 7d."
             );
 
-    private static TimeSpan? ParseTimeout(string text) =>
+    public static TimeSpan? ParseTimeout(string text) =>
         Durations.TryParse(text, out var limit) && limit > TimeSpan.Zero && limit <= TimeSpan.FromDays(1)
             ? limit
             : throw new HoldfastException(

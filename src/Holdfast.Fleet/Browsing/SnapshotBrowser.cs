@@ -44,6 +44,9 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
             );
     }
 
+    /// <summary>The run during which a snapshot arrived, which tells its kind.</summary>
+    public static OpenRun? RunOf(Machine machine, string id) => machine.ReadArrivals().Find(one => one.Id == id)?.Run;
+
     public async Task<FleetSnapshotList> ListSnapshotsAsync(Machine machine, CancellationToken cancellationToken)
     {
         using var use = machine.Vault.Enter();
@@ -107,7 +110,10 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
     {
         using var use = machine.Vault.Enter();
         await using var vault = await vaults.OpenAsync(machine, cancellationToken);
-        var node = await FindAsync(vault, Resolve(machine, snapshot), path, cancellationToken);
+        var id = Resolve(machine, snapshot);
+        if (RunOf(machine, id)?.Kind == "image")
+            throw FleetErrors.Invalid("An image cannot be downloaded. Restore it on the machine or its replacement.");
+        var node = await FindAsync(vault, id, path, cancellationToken);
         if (node is { Type: NodeType.Directory, Subtree: { } subtree })
             await ZipExport.WriteAsync(vault, subtree, begin(), cancellationToken);
         else if (node is { Type: NodeType.File, Content: not null })

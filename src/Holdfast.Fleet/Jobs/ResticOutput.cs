@@ -12,6 +12,7 @@ internal sealed record RunOutcome(FleetRunState State, string Reason, string? Sn
 internal static class ResticOutput
 {
     private const int ShortIdLength = 8;
+    private const string NoData = "No data was backed up. Check the source and its mount, or set allow-empty in the policy's item.";
 
     public static (long? Done, long? Total) ReadProgress(string output) =>
         Last(output, "status") is { } status
@@ -45,9 +46,12 @@ internal static class ResticOutput
             return new(FleetRunState.Failed, "The reported snapshot did not arrive in the vault during this run.");
 
         var bytes = Number(summary!.Value, "total_bytes_processed");
+        var amount = run.Kind switch { "files" => Number(summary.Value, "total_files_processed"), "command" => bytes, _ => null };
+        if (exitCode == 0 && amount == 0 && !run.AllowEmpty)
+            return new(FleetRunState.Incomplete, NoData, snapshot, bytes);
         return exitCode == 0
             ? new(FleetRunState.Completed, "The backup completed.", snapshot, bytes)
-            : new(FleetRunState.Incomplete, Explain("Some files could not be read.", output), snapshot, bytes);
+            : new(FleetRunState.Incomplete, Explain("The backup is incomplete.", output), snapshot, bytes);
     }
 
     private static string Describe(long exitCode) =>

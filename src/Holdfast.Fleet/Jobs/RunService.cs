@@ -46,7 +46,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 return "";
 
             var progress = ProgressOf(machine.Record, next.Name);
-            var run = new OpenRun(NewRunId(), next.Name, now, progress.IsRequested);
+            var run = new OpenRun(NewRunId(), next.Name, now, progress.IsRequested, next.Job.Kind, next.Job.DataName, next.Job.AllowEmpty);
             var started = RunPlanner.Start(SpecOf(machine, next), progress, now, catalog.Calendars);
             machine.Update(record => record with { Run = run, Jobs = record.Jobs.SetItem(next.Name, started) });
             return $"run {run.Id}\nhost {machine.Name}\n{next.Lines}";
@@ -144,26 +144,39 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         return $"Machine {machine.Name} runs {string.Join(", ", names)} at its next poll.";
     }
 
+    public static void RequireRestorable(Machine machine)
+    {
+        if (machine.Record.CredentialHash is null)
+            throw FleetErrors.NotEnrolled(machine.Name);
+        if (machine.Claims?.AllowsRestores != true)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.restore-not-allowed",
+                $"Machine {machine.Name} does not allow restores by the server.",
+                "Run the restore command on the machine, or allow restores in its local configuration."
+            );
+        }
+
+        if (machine.Record.Restore is not null)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.restore-pending",
+                $"Machine {machine.Name} has not started its previous restore yet.",
+                "Wait for its next poll."
+            );
+        }
+    }
+
     public string RequestRestore(Machine machine, FleetRestoreRequest request)
     {
-        machine.Update(record =>
-            record.CredentialHash is null ? throw FleetErrors.NotEnrolled(machine.Name)
-            : machine.Claims?.AllowsRestores != true
-                ? throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "fleet.restore-not-allowed",
-                    $"Machine {machine.Name} does not allow restores by the server.",
-                    "Run the restore command on the machine, or allow restores in its local configuration."
-                )
-            : record.Restore is not null
-                ? throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "fleet.restore-pending",
-                    $"Machine {machine.Name} has not started its previous restore yet.",
-                    "Wait for its next poll."
-                )
-            : record with { Restore = request, RestoreRequested = time.GetUtcNow() }
-        );
+        lock (machine.Sync)
+        {
+            RequireRestorable(machine);
+            machine.Update(record => record with { Restore = request, RestoreRequested = time.GetUtcNow() });
+        }
+
         return $"Machine {machine.Name} restores snapshot {request.Snapshot[..8]} at its next poll, if that is within a day.";
     }
 

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Vault.Backends;
@@ -101,6 +102,7 @@ internal sealed record ScheduledJob(
     private static string LinesOf(FleetJob job)
     {
         var bandwidth = job.Schedule.GetValueOrDefault("bandwidth")?.Text;
+        var timeout = job.Schedule.GetValueOrDefault("command-timeout")?.Text is { } text ? BackupSettings.ParseTimeout(text) : null;
         return new MessageWriter()
             .Add("kind", job.Kind)
             .AddAll("path", job.Paths)
@@ -112,6 +114,8 @@ internal sealed record ScheduledJob(
             .Add("command", job.Command)
             .Add("pre-command", Hook("pre-command"))
             .Add("post-command", Hook("post-command"))
+            .Add("command-timeout-seconds", (long?)timeout?.TotalSeconds)
+            .Add("allow-empty", job.AllowEmpty ? "yes" : null)
             .ToString();
 
         string? Hook(string key) =>

@@ -119,21 +119,14 @@ internal sealed class EnrollmentService(
         runs.Interrupt(machine, "The machine was revoked.");
     }
 
-    public async Task DeleteAsync(string name)
-    {
-        string removed;
-        await _gate.WaitAsync();
-        try
-        {
-            var machine = machines.Get(name);
-            lock (machine.Sync)
-            {
+public static void RequireDeletable(Machine machine)
+{
                 if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
                 {
                     throw new HoldfastException(
                         ErrorKind.Conflict,
                         "fleet.not-revoked",
-                        $"Machine {name} is not revoked.",
+                        $"Machine {machine.Name} is not revoked.",
                         "Revoke it first. Nothing was deleted."
                     );
                 }
@@ -143,11 +136,23 @@ internal sealed class EnrollmentService(
                     throw new HoldfastException(
                         ErrorKind.Conflict,
                         "fleet.vault-in-use",
-                        $"The vault of {name} is being read, copied or pruned.",
+                        $"The vault of {machine.Name} is being read, copied or pruned.",
                         "Try again later. Nothing was deleted."
                     );
                 }
 
+}
+
+    public async Task DeleteAsync(string name)
+    {
+        string removed;
+        await _gate.WaitAsync();
+        try
+        {
+            var machine = machines.Get(name);
+            lock (machine.Sync)
+            {
+RequireDeletable(machine);
                 machine.Revoke();
                 removed = machines.Remove(machine);
                 _ = machine.Vault.BeginExclusive();

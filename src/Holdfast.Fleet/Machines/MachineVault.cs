@@ -54,13 +54,19 @@ internal sealed class MachineVault(string machine, string directory, long knownB
 
     public void CountFile() => Interlocked.Increment(ref _files);
 
-    /// <summary>Counts the files. No upload may be open.</summary>
+    /// <summary>Counts the files, and deletes the uploads that a crash cut off. No upload may be open.</summary>
     public VaultQuota Recount()
     {
         long files = 0;
         long bytes = 0;
         foreach (var file in new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories))
+        {
+            if (Leftovers.Is(file.Name))
+                file.Delete();
+            else
             (files, bytes) = (files + 1, bytes + file.Length);
+        }
+
         Interlocked.Exchange(ref _files, files);
         return _quota = new VaultQuota(null, bytes);
     }

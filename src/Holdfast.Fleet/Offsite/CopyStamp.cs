@@ -9,17 +9,15 @@ internal static class CopyStamp
 {
     private const string Prefix = "hf:fleet=";
 
-    /// <summary>Also removes the machine's tags that would steer retention. A database restore needs the others.</summary>
+    /// <summary>Also removes the machine's reserved tags, and marks an incomplete backup, as restic does not.</summary>
     public static Snapshot Apply(Snapshot snapshot, Arrival arrival, string machineId) =>
         snapshot with
         {
             Time = arrival.Time,
-            Original = null,
+            Original = null, Facts = arrival.State == FleetRunState.Incomplete ? snapshot.Facts with { IsIncomplete = true } : snapshot.Facts,
             Tags =
             [
-                .. ReservedTags
-                    .WithoutTrash(snapshot.Tags)
-                    .Where(tag => tag != ReservedTags.Hold && !tag.StartsWith(Prefix, StringComparison.Ordinal)),
+.. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)),
                 $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
             ],
         };

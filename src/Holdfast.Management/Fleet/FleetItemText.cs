@@ -42,6 +42,7 @@ internal static class FleetItemText
             .Add("database", item.Database)
             .Add("data", item.Data)
             .Add("engine", item.Engine)
+            .Add("allow-empty", item.AllowEmpty == true ? "on" : null)
             .Add("exclude", item.Exclude);
 
     private static PolicyFleetItem ReadItem(YamlFields fields)
@@ -59,6 +60,7 @@ internal static class FleetItemText
             Database = fields.TakeText("database"),
             Data = fields.TakeText("data"),
             Engine = fields.TakeText("engine"),
+            AllowEmpty = fields.TakeBoolean("allow-empty", false),
             Exclude = [.. fields.TakeList("exclude").Select(pattern => pattern.Text)],
         };
         fields.RefuseRest("fleet item");

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 
@@ -24,6 +25,7 @@ internal static partial class FleetItemValidator
         "bandwidth",
         "pre-command",
         "post-command",
+        "command-timeout",
     ];
 
     public static void Validate(Policy policy, Action<string, string> report)
@@ -97,6 +99,8 @@ internal static partial class FleetItemValidator
             Line($"exclude[{index}]", pattern);
         if (!item.Exclude.IsEmpty && item is { Paths.IsEmpty: true, WholeMachine: null })
             Report("exclude", "applies only to paths and whole-machine.");
+        if (item is { AllowEmpty: true } and not { Image: null, Database: null })
+            Report("allowEmpty", "does not apply to an image or a database.");
 
         if (item.Command is not null)
             Line("command", item.Command);
@@ -160,6 +164,16 @@ internal static partial class FleetItemValidator
         {
             if (rules.TryGetValue(key, out var command) && !IsLine(command.Text))
                 report(JobFields.Of("backup", key), "must be one line for fleet items.");
+        }
+
+        try
+        {
+            if (rules.TryGetValue("command-timeout", out var timeout))
+                _ = BackupSettings.ParseTimeout(timeout.Text ?? "");
+        }
+        catch (HoldfastException error)
+        {
+            report(JobFields.Of("backup", "command-timeout"), error.Message);
         }
 
         Check("backup", FleetJobCompiler.KeysOf(policy.Schedule));

@@ -92,6 +92,6 @@ internal static class FleetJobCompiler
                 .. from name in policy.Vaults
                 join vault in vaults on name equals vault.Name
                 select new JobVault(vault.Location, vault.PasswordFile),
-            ]
+            ], item.AllowEmpty == true
         );
 }

@@ -168,6 +168,7 @@ internal static class ConfigurationReference
             | `database`, `data` | The name of a database server, and its data directory. | |
             | `engine` | `postgresql` or `mariadb`. | `postgresql` |
             | `exclude` | Patterns to exclude from `paths` or `whole-machine`. | none |
+            | `allow-empty` | `on` accepts a backup without any file, or an empty dump. | `off` |
 
             ### Verification
 

@@ -18,12 +18,12 @@ public sealed class FleetPolicyTests
         name: office
         fleet:
           - { label: windows, paths: ['C:\Users', '\\nas\share'], exclude: ['*.tmp'] }
-          - { machines: db-?, command: "dump 'shop'", file: shop.sql }
+          - { machines: db-?, command: "dump 'shop'", file: shop.sql, allow-empty: on }
           - { machines: web-*, whole-machine: on }
           - { machines: kvm, image: /dev/vg/vm }
           - { machines: pg, database: orders, data: /var/lib/pg }
         vaults: [far]
-        schedule: { when: every 6h, window: [22:00-06:00], bandwidth: 5MiB }
+        schedule: { when: every 6h, window: [22:00-06:00], bandwidth: 5MiB, command-timeout: 1h }
         retention: { keep: { daily: 7 } }
         rpo: 1d
         """;
@@ -49,7 +49,8 @@ public sealed class FleetPolicyTests
                 + $"{job.Command}|{job.DataName}|{job.Engine}"
             )
         );
-        Assert.Equal(["bandwidth", "schedule", "window"], jobs[0].Schedule.Keys);
+        Assert.Equal(["bandwidth", "command-timeout", "schedule", "window"], jobs[0].Schedule.Keys);
+        Assert.Equal("command", Assert.Single(jobs, job => job.AllowEmpty).Kind);
         Assert.Equal((86400, "7"), (jobs[0].RpoSeconds, jobs[0].Retention.Keep["daily"]));
         Assert.Equal(PolicySamples.Far.Location, Assert.Single(jobs[0].Copies!).Location);
         Assert.True(PolicySamples.Compile(policy) is { Problems: [], Jobs: [] });
@@ -107,6 +108,7 @@ public sealed class FleetPolicyTests
         Assert.Contains(message, ProblemOf(Header + $"fleet: [{items}]"), StringComparison.Ordinal);
 
     [Theory]
+    [InlineData("schedule: { when: every 6h, command-timeout: 2d }", "from 1s to 24h")]
     [InlineData("schedule: every 6h\nuser: root", "user")]
     [InlineData("schedule: every 6h\nconsistency: crash", "consistency")]
     [InlineData("schedule: every 6h\nrto: 1h", "rto")]

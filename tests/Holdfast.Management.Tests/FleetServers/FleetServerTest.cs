@@ -104,13 +104,13 @@ public abstract class FleetServerTest : IAsyncLifetime
     protected async Task<string[]> SnapshotsAsync(string name = "pc") =>
         [.. (await Admin.CallAsync(FleetApi.ListSnapshots.At(name), default)).Snapshots.Select(one => one.Id)];
 
-    protected async Task<byte[]> DownloadAsync(string snapshot, string path)
+    protected async Task<byte[]> DownloadAsync(string snapshot, string path, HttpStatusCode status = HttpStatusCode.OK)
     {
         using var client = new HttpClient(UnixHttp.HandlerFor(Folder["socket"]));
         using var response = await client.SendAsync(
             FleetApi.Download.At("pc", snapshot).With("path", path).ToRequest()
         );
-        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        Assert.True(response.StatusCode == status, await response.Content.ReadAsStringAsync());
         return await response.Content.ReadAsByteArrayAsync();
     }
 

@@ -38,13 +38,27 @@ public sealed class OffsiteTests : FleetServerTest
     }
 
     [Fact]
-    public async Task A_copy_keeps_its_database_tags_and_only_an_administrator_can_hold_it()
+    public async Task The_copy_of_an_incomplete_backup_is_marked()
+    {
+        await using var server = await StartAsync();
+        var machine = await EnrollAsync();
+        var run = await machine.StartRunAsync();
+        await machine.ReportAsync(run, 3, TestMachine.Summary(await machine.UploadSnapshotAsync("part")));
+
+        await Server.Maintenance.CopyAsync(default);
+
+        await using var vault = await OpenAsync(Copies);
+        Assert.True(Assert.Single(await SnapshotFiles.ListAsync(vault, null, default)).Facts.IsIncomplete);
+    }
+
+    [Fact]
+    public async Task Only_an_administrator_can_hold_a_copy()
     {
         await using var server = await StartAsync();
         var snapshots = await BackUpAsync(await EnrollAsync(), days: 3);
         await using var vault = await OpenAsync(Copies);
         var copy = (await SnapshotFiles.ListAsync(vault, null, default))[0];
-        Assert.Matches("^hf:db-id=1 hf:fleet=[0-9a-f]+/Completed/files$", string.Join(' ', copy.Tags));
+        Assert.Matches("^hf:fleet=[0-9a-f]+/Completed/files$", string.Join(' ', copy.Tags));
 
         await SnapshotFiles.ReplaceAsync(vault, copy, copy with { Tags = [.. copy.Tags, ReservedTags.Hold] }, default);
         await PruneAsync();

@@ -1,3 +1,4 @@
+using System.Net;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
@@ -209,6 +210,40 @@ public sealed class RunTests : FleetServerTest
 
         Assert.Empty((await machine.PollAsync())["run"]);
         Assert.Contains("cancelled", (await StatusAsync()).FailedRestore!.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("files", "total_files_processed", false)]
+    [InlineData("command", "total_bytes_processed", false)]
+    [InlineData("files", "total_files_processed", true)]
+    public async Task A_backup_without_data_meets_the_RPO_only_if_that_is_allowed(string kind, string key, bool allow)
+    {
+        await PutJobsAsync(With("command-timeout", "2m") with { Kind = kind, Command = "true", AllowEmpty = allow });
+        var machine = await EnrollAsync();
+        var job = await machine.PollAsync();
+        var summary = TestMachine.Summary(await machine.UploadSnapshotAsync("data"));
+
+        await machine.ReportAsync(job["run"].Single(), 0, summary.Insert(1, $"\"{key}\":0,"));
+
+        Assert.Equal(("120", allow), (job["command-timeout-seconds"].Single(), job.Contains("allow-empty")));
+        Assert.Equal(allow, (await StatusAsync()).Jobs[0].RpoMet);
+    }
+
+    [Fact]
+    public async Task Databases_and_images_are_not_handed_out_as_plain_files()
+    {
+        var machine = await EnrollAsync();
+        machine.Claims = "os linux\nclient holdfast\nallow restores\n";
+        await PutJobsAsync(Job() with { Kind = "database", DataName = "orders" });
+        var request = new FleetRestoreRequest(await machine.BackUpAsync("base"), "/restored");
+        await PutJobsAsync(Job() with { Name = "disk", Kind = "image" });
+        var image = await machine.BackUpAsync("segments");
+
+        var commands = await Admin.CallAsync(FleetApi.DescribeRestore.At("pc"), request, default);
+
+        Assert.Matches($"database restore .* orders --base {request.Snapshot}", commands.OnMachine);
+        await RefusedAsync("fleet.invalid", () => Admin.CallAsync(FleetApi.Restore.At("pc"), request, default));
+        await DownloadAsync(image, "/", HttpStatusCode.BadRequest);
     }
 
     private async Task<(TestMachine, FleetRestoreRequest)> AllowRestoresAsync(string system)

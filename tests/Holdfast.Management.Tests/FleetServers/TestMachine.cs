@@ -76,7 +76,7 @@ internal sealed class TestMachine : IDisposable
             Time = DateTimeOffset.UnixEpoch,
             Tree = tree,
             Paths = ["/"],
-            Tags = ["hf:hold", "hf:db-id=1", "hf:fleet=forged"],
+            Tags = ["hf:hold", "hf:fleet=forged"],
         };
         return (await SnapshotFiles.SaveAsync(vault, snapshot, default)).Id;
     }
