@@ -46,11 +46,11 @@ public sealed class DatabaseTests(Browser browser)
         await window.GoAsync("/", "Overview");
         await page.GetByText("orders is degraded").ClickAsync();
         await window.SeesAsync("Member c has a problem.");
-        await window.CheckLayoutAsync("database-list");
+        await window.CheckPageAsync("database-list");
         await page.GetByRole(AriaRole.Link, new() { Name = "orders", Exact = true }).ClickAsync();
         await window.SeesAsync("<b>No space</b>");
         await window.SeesAsync("At least 4.00 KiB of WAL");
-        await window.CheckLayoutAsync("database-detail");
+        await window.CheckPageAsync("database-detail");
 
         await window.PressAsync("Edit settings…");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Parameters" }).FillAsync("work_mem = 16MB");

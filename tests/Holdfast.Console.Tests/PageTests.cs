@@ -1,62 +1,160 @@
+using System.Text.RegularExpressions;
+using Holdfast.Management.Tests.Service;
+
 namespace Holdfast.Console.Tests;
 
-/// <summary>Every page of a service that has been at work, on a desktop in light or on a phone in dark, and in the long tier on both: that it is there, that axe finds no serious fault, that nothing is wider than the window. What it looked like is kept.</summary>
+/// <summary>Loads every route by its URL from a service with data, and runs the <see cref="PageAudit"/>.</summary>
 [Collection(BrowserCollection.Name)]
 [Tier(Tier.Integration), Area(Area.Management)]
-public sealed class PageTests(Browser browser)
+public sealed partial class PageTests(Browser browser)
 {
-    private static readonly (string Path, string Title)[] Pages =
+    /// <summary>Each route with its title, and a text that shows that its data has arrived.</summary>
+    private static readonly (string Route, string? Title, string? Text)[] Pages =
     [
-        ("/", "Overview"), ("/cluster", "Topology"), ("/roles", "Roles"), ("/roles/management", "management"), ("/new-role", "New role"), ("/nodes", "Nodes"), ("/jobs", "Jobs"), ("/jobs/broken", "broken"), ("/schedules", "Schedules"),
-        ("/charts", "Charts"), ("/events", "Events"), ("/audit", "Audit log"), ("/people", "Users and API tokens"), ("/snapshots", "Snapshots"), ("/recoveries", "Recoveries"), ("/disaster-recovery", "Disaster recovery"), ("/syncs", "Sync"), ("/fleet", "Fleet"), ("/shared-volumes", "Shared volumes"), ("/machines", "Machines"), ("/policies", "Policies"), ("/policies/library", "library"), ("/new-policy", "New policy"), ("/coverage", "Coverage"), ("/things", "Protected items"), ("/vaults", "Vaults"), ("/vaults/archive", "archive"), ("/alerts", "Alerts"), ("/alerts?tab=rules", "Alerts"), ("/approvals", "Approvals"), ("/settings", "Settings"),
+        ("/", "Overview", "Needs attention"),
+        ("/roles", "Roles", null),
+        ("/roles/:role", ":role", "Standby nodes"),
+        ("/roles/:role/edit", null, null),
+        ("/new-role", "New role", null),
+        ("/databases", "Databases", null),
+        ("/shared-volumes", "Shared volumes", null),
+        ("/coverage", "Coverage", "Protect…"),
+        ("/things", "Protected items", "library"),
+        ("/policies", "Policies", "library"),
+        ("/policies/:policy", ":policy", null),
+        ("/new-policy", "New policy", null),
+        ("/vaults", "Vaults", "archive"),
+        ("/vaults/:vault", ":vault", null),
+        ("/fleet", "Fleet", null),
+        ("/syncs", "Sync", null),
+        ("/new-sync", "New sync", null),
+        ("/restore/:vault/:snapshot", null, null),
+        ("/restore-database/:vault", null, null),
+        ("/snapshots", "Snapshots", "papers"),
+        ("/find", null, null),
+        ("/recoveries", "Recoveries", null),
+        ("/disaster-recovery", "Disaster recovery", null),
+        ("/jobs", "Jobs", "broken"),
+        ("/jobs?tab=runs", "Jobs", null),
+        ("/jobs/:job", ":job", "Completed"),
+        ("/jobs/broken", "broken", "Failed"),
+        ("/operations/:id", null, "Failed"),
+        ("/schedules", "Schedules", null),
+        ("/alerts", "Alerts", "broken"),
+        ("/alerts?tab=mutes", "Alerts", null),
+        ("/alerts?tab=rules", "Alerts", null),
+        ("/alerts?tab=channels", "Alerts", null),
+        ("/charts", "Charts", null),
+        ("/events", "Events", null),
+        ("/nodes", "Nodes", null),
+        ("/nodes/:node", ":node", null),
+        ("/cluster", "Topology", "Diagnostics"),
+        ("/machines", "Machines", null),
+        ("/machines/:machine", ":machine", null),
+        ("/settings", "Settings", null),
+        ("/people", "Users and API tokens", null),
+        ("/approvals", "Approvals", null),
+        ("/audit", "Audit log", null),
     ];
 
-    // What is on a page of a service that has been at work: it is full, and not only there.
-    private static readonly Dictionary<string, string> Seen = new() { ["/snapshots"] = "Restore", ["/alerts"] = "broken", ["/coverage"] = "holdfast coverage protect", ["/things"] = "library", ["/jobs/broken"] = "Failed", ["/vaults"] = "archive", ["/policies"] = "library" };
+    /// <summary>These need an object that only their feature's test creates, so that test checks them.</summary>
+    private static readonly string[] CheckedByFeature =
+    [
+        "/databases/:role",
+        "/fleet/:name",
+        "/fleet/:name/snapshots/:id",
+        "/recoveries/:recovery",
+        "/syncs/:sync",
+        "/syncs/:sync/edit",
+    ];
+
+    /// <summary>Gets the routes above, which must keep working, and any other that the console declares.</summary>
+    public static TheoryData<string> Routes =>
+        [
+            .. DeclaredRoute()
+                .Matches(File.ReadAllText(Path.Combine(DevService.Root(), "src/console/src/Pages.tsx")))
+                .Select(match => match.Value)
+                .Except(CheckedByFeature)
+                .Union(Pages.Select(page => page.Route)),
+        ];
+
+    [ConsoleTheory]
+    [MemberData(nameof(Routes))]
+    [Slow]
+    public async Task Every_page_can_be_used_by_everybody(string route)
+    {
+        var (_, title, text) = Array.Find(Pages, page => page.Route == route);
+        var values = await ParametersAsync();
+        await using var window = await browser.OpenAsync();
+        await window.Page.Context.AddCookiesAsync([
+            new()
+            {
+                Name = "holdfast-session",
+                Value = browser.Service.Admin.Cookie!,
+                Url = browser.Service.Address.ToString(),
+            },
+        ]);
+
+        await window.LoadAsync(Parameter().Replace(route, name => Uri.EscapeDataString(values[name.Value])));
+
+        Assert.NotEqual("Page not found", await window.Page.Locator("#page h1").InnerTextAsync());
+        if (title is not null)
+            await window.HeadingAsync(values.GetValueOrDefault(title, title));
+        if (text is not null)
+            await window.SeesAsync(text);
+        await window.CheckPageAsync(
+            string.Join('-', $"page{route}".Split(['/', ':', '?', '='], StringSplitOptions.RemoveEmptyEntries))
+        );
+        Assert.Empty(window.Faults);
+    }
 
     [ConsoleFact]
     [Slow]
-    public async Task Every_page_can_be_used_by_everybody()
+    public async Task The_audit_finds_each_kind_of_fault()
+    {
+        await using var window = await browser.SignedInAsync();
+        await window.Page.EvaluateAsync(
+            """
+            () => {
+              const add = (tag, textContent) =>
+                document.querySelector('main').appendChild(Object.assign(document.createElement(tag), { textContent }));
+              add('div', 'Use --force').style.cssText = 'cursor: pointer; width: 500px';
+              add('button', '').style.cssText = 'outline: none; width: 20px';
+              add('button', 'Trap').onkeydown = event => event.preventDefault();
+              add('button', 'Beyond');
+            }
+            """
+        );
+
+        var faults = string.Join('\n', await window.AuditAsync("faulty"));
+
+        string[] expected = ["CLI flag", "needs a mouse", "wider", "button-name", "shows no focus", "does not reach"];
+        Assert.All(expected, fault => Assert.Contains(fault, faults));
+    }
+
+    private async Task<Dictionary<string, string>> ParametersAsync()
     {
         var contents = await browser.ContentsAsync();
-        await using var window = await browser.SignedInAsync();
-        List<string> faults = [];
-
-        (string, string, string)[] filled = [($"/jobs/{contents.Job}", contents.Job, "job"), ($"/machines/{contents.Machine}", contents.Machine, "machine"), ($"/nodes/{contents.Machine}", contents.Machine, "node"), ($"/restore/{Uri.EscapeDataString(contents.Vault)}/{contents.Snapshot}", $"Restore from {contents.Snapshot[..8]}", "restore")];
-        var phone = false;
-        foreach (var (path, title, name) in Pages.Select(page => (page.Path, page.Title, page.Path == "/" ? "overview" : page.Path[1..].Replace('/', '-'))).Concat(filled))
+        var runs = await Wait.ForValueAsync(
+            async () => (await browser.Service.Admin.GetAsync("operations?job=broken")).GetProperty("items"),
+            items => items.GetArrayLength() > 0
+        );
+        return new()
         {
-            await window.GoAsync(path, title);
-            if (Seen.GetValueOrDefault(path) is { } text) await window.SeesAsync(text);
-            await LookAsync(path, name);
-            await window.ShowAsAsync(phone = !phone); // The next page is loaded as this one is now: half of them on each.
-            if (Tier.IsLong) await LookAsync(path, name);
-        }
-
-        Assert.True(faults.Count == 0, string.Join('\n', faults));
-        Assert.Empty(window.Faults);
-
-        async Task LookAsync(string path, string name)
-        {
-            await Microsoft.Playwright.Assertions.Expect(window.Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
-            faults.AddRange(await window.AxeFaultsAsync());
-            if (await window.Page.EvaluateAsync<int>("document.documentElement.scrollWidth - window.innerWidth") > 0) faults.Add($"{path} is wider than the window of a {(phone ? "phone" : "desktop")}.");
-            await window.KeepAsync($"{(phone ? "phone-dark" : "desktop-light")}-{name}");
-        }
+            [":role"] = "management",
+            [":policy"] = "library",
+            [":vault"] = "archive",
+            [":snapshot"] = contents.Snapshot,
+            [":job"] = contents.Job,
+            [":id"] = runs[0].GetProperty("id").GetString()!,
+            [":node"] = contents.Machine,
+            [":machine"] = contents.Machine,
+        };
     }
 
-    [ConsoleFact]
-    public async Task The_keyboard_alone_leads_to_every_page()
-    {
-        await using var window = await browser.SignedInAsync();
-        await window.GoAsync("/", "Overview");
-        await window.Page.Locator("body").PressAsync("Tab");
+    [GeneratedRegex(@"(?<=\[')/[^']+")]
+    private static partial Regex DeclaredRoute();
 
-        Assert.Equal("Skip to content", await window.Page.EvaluateAsync<string>("document.activeElement.textContent"));
-        await window.Page.GetByRole(Microsoft.Playwright.AriaRole.Link, new() { Name = "Roles", Exact = true }).FocusAsync();
-        await window.Page.Keyboard.PressAsync("Enter");
-
-        await window.HeadingAsync("Roles");
-        Assert.Equal("H1", await window.Page.EvaluateAsync<string>("document.activeElement.tagName"));
-    }
+    [GeneratedRegex(":[a-z]+")]
+    private static partial Regex Parameter();
 }

@@ -40,7 +40,7 @@ public sealed class SharedVolumeTests(Browser browser)
         await Assertions
             .Expect(page.GetByRole(AriaRole.Row).Filter(new() { HasText = "web" }))
             .ToContainTextAsync("Online");
-        await window.CheckLayoutAsync("volume-list");
+        await window.CheckPageAsync("volume-list");
         await window.PressAsync("Start maintenance of data");
         await window.SeesAsync("Role web moves from b to a.");
         Assert.Empty(_changes);

@@ -78,7 +78,9 @@ public sealed class StepTests(Browser browser)
 
         await window.SeesAsync("Standby nodes");
         Assert.Equal(0, await window.Page.GetByRole(AriaRole.Button, new() { NameRegex = new("^(Move|Stop|Start|Edit|Delete|Maintenance|Rehearse|Add resource)") }).CountAsync());
-        Assert.Equal(0, await window.Page.GetByRole(AriaRole.Link, new() { Name = "Users and API tokens" }).CountAsync());
+        await window.PressAsync("Search names");
+        await window.Page.GetByRole(AriaRole.Combobox).FillAsync("Users and API tokens");
+        await Assertions.Expect(window.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Status)).ToHaveTextAsync("0 matches.");
     }
 
     [ConsoleFact]

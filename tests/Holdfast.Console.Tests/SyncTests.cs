@@ -94,7 +94,7 @@ public sealed class SyncTests(Browser browser)
         folders.RemoveReports();
         var held = window.Page.GetByRole(AriaRole.Region, new() { Name = "Held changes" });
         await Assertions.Expect(held).ToContainTextAsync("reports/0.txt");
-        await window.CheckLayoutAsync("sync-held");
+        await window.CheckPageAsync("sync-held");
         Assert.Equal(SyncFolders.Reports, Directory.GetFiles(folders.Branch("reports")).Length);
 
         await Api.SetAsync(HttpMethod.Put, "people/sonja", new { level = "viewer", password = "only looking here" });
@@ -136,8 +136,9 @@ public sealed class SyncTests(Browser browser)
         await Api.ApplyAsync((await Api.GetAsync("syncs/projects")).Text("declaration") + "blackout: [2001-01-01]\n");
         await window.GoAsync("/syncs", "Sync");
         await window.SeesAsync("hq ↔ branch");
-        await window.CheckLayoutAsync("sync-list");
+        await window.CheckPageAsync("sync-list");
         await window.GoAsync("/syncs/projects/edit", "Edit projects");
+        await window.CheckPageAsync("sync-edit");
         await window.PressAsync("Next");
         await window.Page.GetByLabel("Bandwidth limit").FillAsync("10MiB");
         await window.PressAsync("Next");

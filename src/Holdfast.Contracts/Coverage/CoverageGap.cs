@@ -3,7 +3,16 @@ namespace Holdfast.Contracts.Coverage;
 /// <param name="Kind">no-restore-point, rpo-missed or no-off-node-copy.</param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
-public sealed record CoverageGap(string Kind, string Reason, string Command, GapAcceptance? Accepted = null)
+/// <param name="Job">The job that the command runs, if any.</param>
+/// <param name="Vault">The existing vault for which the command creates a policy, if any.</param>
+public sealed record CoverageGap(
+    string Kind,
+    string Reason,
+    string Command,
+    GapAcceptance? Accepted = null,
+    string? Job = null,
+    string? Vault = null
+)
 {
     public const string NoRestorePoint = "no-restore-point";
     public const string RpoMissed = "rpo-missed";

@@ -15,7 +15,8 @@ public sealed record Overview(ClusterLight Cluster, ServiceInfo Service, Databas
 public sealed record ClusterLight(string Name, string State, RedundancyLight Redundancy);
 
 /// <summary>Whether any one node may be lost now, and if not, why.</summary>
-public sealed record RedundancyLight(bool Ok, string Sentence);
+/// <param name="State">redundant, at-risk or single-node. A single node cannot fail over, but has lost nothing.</param>
+public sealed record RedundancyLight(bool Ok, string Sentence, string? State = null);
 
 /// <summary>Where the management service is.</summary>
 /// <param name="Since">Since when it answers there.</param>

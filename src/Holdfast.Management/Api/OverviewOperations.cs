@@ -40,6 +40,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var things = compliance.Things;
         var counts = Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => things.Count(thing => thing.State == state));
         if (things.Count(thing => thing.UnreachableVaults is not null) is > 0 and var unreachable) counts["vaultUnreachable"] = unreachable; // These are also counted by their state.
+        if (things.Count(thing => thing is { State: ComplianceState.Unknown, RpoSeconds: null, AgeSeconds: not null }) is > 0 and var unjudged) counts["withoutRpo"] = unjudged; // Backed up, and unknown only for lack of an RPO.
         var covered = coverage.Latest?.Summary;
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),
@@ -72,5 +73,5 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
     private IEnumerable<Need> NeedsOf(ClusterStatus cluster) =>
         from warning in cluster.Warnings
         where !alerts.State.Alerts.Values.Any(alert => alert.Status is AlertStatus.Open or AlertStatus.Acknowledged && alert.Signal.Subject.Split(':') is [var kind, var name] && warning.StartsWith($"{kind} {name} ", StringComparison.OrdinalIgnoreCase))
-        select new Need("warning", warning, null, "/cluster");
+        select new Need("warning", warning, null, warning.Split(' ', 3) is ["Role", var role, _] && cluster.Roles.Any(known => known.Name == role) ? $"/roles/{role}" : "/cluster");
 }

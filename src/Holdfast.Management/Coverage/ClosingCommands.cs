@@ -8,7 +8,7 @@ internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePl
 {
     /// <param name="data">Where the item is stored.</param>
     /// <param name="jobs">The jobs whose next snapshot would be usable.</param>
-    public string For(string gap, DataItem item, IReadOnlyList<StoragePlace> data, IReadOnlyList<VaultJobFacts> jobs)
+    public Remedy For(string gap, DataItem item, IReadOnlyList<StoragePlace> data, IReadOnlyList<VaultJobFacts> jobs)
     {
         var needsOffNode = gap == CoverageGap.NoOffNodeCopy;
         var candidates = (
@@ -29,7 +29,7 @@ internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePl
         foreach (var (vault, place, _) in candidates)
         {
             if (vault.RegisteredName is { } name && (place.AccessNode is null || item.Nodes.Contains(place.AccessNode)))
-                return Protect(item, name);
+                return new(Protect(item, name), Vault: name);
         }
 
         // Its vault cannot be listed, or has never been used. The run then succeeds or tells why not.
@@ -40,12 +40,15 @@ internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePl
             .Range(1, vaults.Count + 1)
             .Select(number => number == 1 ? "backup" : $"backup-{number}")
             .First(name => vaults.All(known => known.Vault.RegisteredName != name));
-        return $"holdfast vault create {free} location=LOCATION && {Protect(item, free)}";
+        return new($"holdfast vault create {free} location=LOCATION && {Protect(item, free)}");
     }
 
-    private static string Run(VaultJobFacts job) =>
-        (job.Info?.Status == JobStatus.Paused ? $"holdfast job resume {job.Name} && " : "")
-        + $"holdfast job run {job.Name} --wait --timeout 24h";
+    private static Remedy Run(VaultJobFacts job) =>
+        new(
+            (job.Info?.Status == JobStatus.Paused ? $"holdfast job resume {job.Name} && " : "")
+                + $"holdfast job run {job.Name} --wait --timeout 24h",
+            Job: job.Name
+        );
 
     private static string Protect(DataItem item, string vault) =>
         $"holdfast coverage protect {Quote(item.Id)} --vault {vault}";
@@ -54,4 +57,7 @@ internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePl
         word.All(letter => char.IsAsciiLetterOrDigit(letter) || "/._:@-".Contains(letter, StringComparison.Ordinal))
             ? word
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    /// <summary>A command, with the job or vault that the console needs to do the same.</summary>
+    internal sealed record Remedy(string Command, string? Job = null, string? Vault = null);
 }

@@ -109,11 +109,14 @@ internal sealed class CoverageRules
             Gaps =
             [
                 .. from gap in GapsOf(result, item, sources, rpo)
+                let remedy = _commands.For(gap.Kind, item, data, working)
                 select new CoverageGap(
                     gap.Kind,
                     gap.Reason,
-                    _commands.For(gap.Kind, item, data, working),
-                    acceptance?.Gaps.Contains(gap.Kind) == true ? acceptance.Details : null
+                    remedy.Command,
+                    acceptance?.Gaps.Contains(gap.Kind) == true ? acceptance.Details : null,
+                    remedy.Job,
+                    remedy.Vault
                 ),
             ],
         };

@@ -38,7 +38,7 @@ internal static class CoverageSignals
                     : [],
                 Sentence = $"{item.Id} {Describe(gap.Kind)}.",
                 Because = gap.Reason,
-                Hint = "Run 'holdfast coverage' for the command that closes the gap.",
+                Hint = "Run 'holdfast coverage' to see how to close the gap.",
             }
         ).ToList();
         if (signals.Count <= MaxSignals)

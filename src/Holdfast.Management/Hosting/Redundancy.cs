@@ -10,6 +10,6 @@ internal static class Redundancy
 {
     /// <param name="isBound">Whether a role can be on one node only: its loss is not lost redundancy.</param>
     public static RedundancyLight Of(ClusterStatus cluster, IReadOnlyList<FailureOutlook> failures, Func<string, bool> isBound) =>
-        cluster.Nodes.Count(node => node.Kind == NodeKind.Member) < 2 ? new(false, "A single-node cluster cannot fail over.")
-        : ClusterSignals.Redundancy(cluster, failures, isBound).FirstOrDefault() is { } lost ? new(false, lost.Sentence) : new(true, "The cluster tolerates the failure of any one node.");
+        cluster.Nodes.Count(node => node.Kind == NodeKind.Member) < 2 ? new(false, "Failover needs a second node.", "single-node")
+        : ClusterSignals.Redundancy(cluster, failures, isBound).FirstOrDefault() is { } lost ? new(false, lost.Sentence, "at-risk") : new(true, "The cluster tolerates the failure of any one node.", "redundant");
 }

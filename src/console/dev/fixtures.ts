@@ -42,7 +42,7 @@ export const history: Decision[] = [
 export const overview: Overview = {
   fleet: null,
   coverage: { items: 6, protected: 5, openGaps: 1, acceptedGaps: 0 },
-  cluster: { name: 'office', state: 'ok', redundancy: { ok: false, sentence: 'reports runs nowhere; every other role has a second place.' } },
+  cluster: { name: 'office', state: 'ok', redundancy: { ok: false, state: 'at-risk', sentence: 'reports runs nowhere; every other role has a second place.' } },
   service: { node: 'a', epoch: '4.2', since: ago(7200), movedFrom: 'b', outageSeconds: 1.1 },
   database: { state: 'ok', reason: '', kind: 'postgresql', redundant: true, complete: true },
   things: { met: 5, broken: 1, unknown: 1 },

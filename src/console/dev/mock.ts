@@ -23,6 +23,8 @@ const waves = (name: string, unit: string, size: number) => ({ name, unit, point
 
 const routes: [string, Answer][] = [
   ['POST /session', () => ((signedIn = true), person)],
+  ['GET /syncs', () => ({ syncs: [], format: 3 })],
+  ['GET /replicated-databases', () => ({ databases: [] })],
   ['GET /session/options', () => ({ ssoUrl: null })],
   ['GET /session', () => (signedIn ? person : null)],
   ['DELETE /session', () => ((signedIn = false), undefined)],

@@ -2,7 +2,6 @@ import { AppShell, Box, Burger, Group, Menu, ActionIcon, Text, UnstyledButton, u
 import { useDisclosure } from '@mantine/hooks';
 import { Suspense, useEffect, useState } from 'react';
 import { useCell } from './api/cell';
-import { useCan } from './api/features';
 import { queries, useGet } from './api/hooks';
 import type { Session } from './api/management';
 import { session } from './api/session';
@@ -15,10 +14,10 @@ import { zoneName } from './parts/format';
 import { PasswordDialog } from './parts/PasswordDialog';
 import { Link, usePlace } from './parts/router';
 import { SecondFactorDialog } from './parts/signIn/SecondFactorDialog';
-import { State } from './parts/Badge';
+import { Search } from './parts/search/Search';
 import { Crashed } from './parts/Crashed';
 import { connection } from './api/live';
-import { sections } from './sections';
+import { PageTabs, TaskLinks } from './Navigation';
 import { Pages } from './Pages';
 
 async function signOut() {
@@ -34,14 +33,12 @@ async function signOut() {
 export function Shell({ person }: { person: Session }) {
   const [opened, { toggle, close }] = useDisclosure(false);
   const place = usePlace();
-  const can = useCan();
   const { state } = useCell(connection);
   const { setColorScheme } = useMantineColorScheme();
   const scheme = useComputedColorScheme('light');
   const [changing, setChanging] = useState<'password' | 'second-factor' | null>(null);
   const overview = useGet('/overview', {}, 30_000).data;
   useEffect(close, [place.path, close]);
-  const current = (to: string) => (to === '/' ? place.path === '/' : place.path === to || place.path.startsWith(`${to}/`));
 
   return (
     <AppShell header={{ height: 48 }} navbar={{ width: 224, breakpoint: 'sm', collapsed: { mobile: !opened } }} padding={{ base: 'sm', sm: 'md' }}>
@@ -56,6 +53,7 @@ export function Shell({ person }: { person: Session }) {
             </Link>
           </Group>
           <Group gap="xs" wrap="nowrap">
+            <Search />
             <Lights overview={overview} connected={state === 'live'} />
             <ActionIcon visibleFrom="sm" aria-label={scheme === 'dark' ? 'Use light theme' : 'Use dark theme'} onClick={() => setColorScheme(scheme === 'dark' ? 'light' : 'dark')}>
               {scheme === 'dark' ? <SunIcon size={18} /> : <MoonIcon size={18} />}
@@ -75,34 +73,23 @@ export function Shell({ person }: { person: Session }) {
           </Group>
         </Group>
       </AppShell.Header>
-      <AppShell.Navbar className="nav" p="xs" style={{ overflowY: 'auto' }} aria-label="Pages">
-        {sections.map(section => {
-          const shown = section.pages.filter(page => page.needs === undefined || can(page.needs));
-          return shown.length === 0 ? null : (
-            <div key={section.title}>
-              {section.title && <h2>{section.title}</h2>}
-              {shown.map(page => (
-                <Link key={page.to} to={page.to} aria-current={current(page.to) ? 'page' : undefined}>
-                  <page.icon size={17} stroke={1.7} aria-hidden /> {page.text}
-                  {page.to === '/alerts' && overview && (overview.alerts.open ?? 0) > 0 && <span className="count"><State of="open" tone={overview.alerts.critical ? 'bad' : 'warn'} text={`${overview.alerts.open} open`} plain /></span>}
-                  {page.to === '/approvals' && (overview?.approvals?.waiting ?? 0) > 0 && <span className="count"><State of="waiting" tone={overview?.approvals?.forMe ? 'warn' : 'calm'} text={`${overview?.approvals?.waiting} waiting`} plain /></span>}
-                </Link>
-              ))}
-            </div>
-          );
-        })}
+      <AppShell.Navbar className="nav" p="xs" style={{ overflowY: 'auto' }} aria-label="Tasks" data-opened={opened}>
+        <TaskLinks overview={overview} onFollow={close} />
         <Text size="xs" c="dimmed" className="zone">Time zone: {zoneName()}</Text>
       </AppShell.Navbar>
-      <AppShell.Main id="page" style={{ background: 'var(--hf-canvas)' }}>
+      <AppShell.Main style={{ background: 'var(--hf-canvas)' }}>
         {changing === 'password' && <PasswordDialog person={person} onClose={() => setChanging(null)} />}
         {changing === 'second-factor' && <SecondFactorDialog person={person} onClose={() => setChanging(null)} />}
         <Banner />
         <AsksForMe overview={overview} />
-        <Crashed key={place.path}>
-          <Suspense fallback={<div role="status" aria-label="The page is loading" />}>
-            <Pages />
-          </Suspense>
-        </Crashed>
+        <PageTabs overview={overview} />
+        <div id="page">
+          <Crashed key={place.path}>
+            <Suspense fallback={<div role="status" aria-label="The page is loading" />}>
+              <Pages />
+            </Suspense>
+          </Crashed>
+        </div>
       </AppShell.Main>
     </AppShell>
   );

@@ -1,64 +1,99 @@
 import type { Route } from './api/routes';
+import { below } from './pages/paths';
 import * as icons from './parts/icons';
 
 export interface PageEntry {
   to: string;
   text: string;
-  icon: typeof icons.HomeIcon;
-  /** Left out where the service has no such operation. */
+  /** The page is hidden from users who cannot call this operation. */
   needs?: Route;
+  /** Paths that belong to the page, besides those below its own. */
+  also?: string[];
 }
 
-/** The navigation. */
-export const sections: { title: string; pages: PageEntry[] }[] = [
+export interface Section {
+  title: string;
+  icon: typeof icons.HomeIcon;
+  pages: PageEntry[];
+}
+
+/** The navigation: at most eight tasks, each with its pages (ADR 128). */
+export const sections: Section[] = [
+  { title: 'Overview', icon: icons.HomeIcon, pages: [{ to: '/', text: 'Overview' }] },
   {
-    title: '',
+    title: 'Run services',
+    icon: icons.RolesIcon,
     pages: [
-      { to: '/', text: 'Overview', icon: icons.HomeIcon },
-      { to: '/alerts', text: 'Alerts', icon: icons.AlertsIcon, needs: 'GET /alerts' },
+      { to: '/roles', text: 'Roles', needs: 'GET /cluster', also: ['/new-role'] },
+      { to: '/databases', text: 'Databases', needs: 'GET /replicated-databases' },
+      { to: '/shared-volumes', text: 'Shared volumes', needs: 'GET /shared-volumes' },
     ],
   },
   {
-    title: 'Cluster',
+    title: 'Protect data',
+    icon: icons.PoliciesIcon,
     pages: [
-      { to: '/cluster', text: 'Topology', icon: icons.ClusterIcon, needs: 'GET /cluster' },
-      { to: '/roles', text: 'Roles', icon: icons.RolesIcon, needs: 'GET /cluster' },
-      { to: '/databases', text: 'Databases', icon: icons.DatabasesIcon, needs: 'GET /replicated-databases' },
-      { to: '/shared-volumes', text: 'Shared volumes', icon: icons.FolderIcon, needs: 'GET /shared-volumes' },
-      { to: '/nodes', text: 'Nodes', icon: icons.NodesIcon, needs: 'GET /cluster' },
-      { to: '/machines', text: 'Machines', icon: icons.MachinesIcon, needs: 'GET /machines' },
+      { to: '/coverage', text: 'Coverage', needs: 'GET /coverage' },
+      { to: '/things', text: 'Protected items', needs: 'GET /things' },
+      { to: '/policies', text: 'Policies', needs: 'GET /policies', also: ['/new-policy'] },
+      { to: '/vaults', text: 'Vaults', needs: 'GET /vaults' },
+      { to: '/fleet', text: 'Fleet', needs: 'GET /fleet' },
+      { to: '/syncs', text: 'Sync', needs: 'GET /syncs', also: ['/new-sync'] },
     ],
   },
   {
-    title: 'Protection',
+    title: 'Restore',
+    icon: icons.RestoreIcon,
     pages: [
-      { to: '/coverage', text: 'Coverage', icon: icons.CoverageIcon, needs: 'GET /coverage' },
-      { to: '/things', text: 'Protected items', icon: icons.ThingsIcon, needs: 'GET /things' },
-      { to: '/policies', text: 'Policies', icon: icons.PoliciesIcon, needs: 'GET /policies' },
-      { to: '/fleet', text: 'Fleet', icon: icons.FleetIcon, needs: 'GET /fleet' },
-      { to: '/jobs', text: 'Jobs', icon: icons.JobsIcon, needs: 'GET /jobs' },
-      { to: '/schedules', text: 'Schedules', icon: icons.SchedulesIcon, needs: 'GET /schedulers' },
-      { to: '/snapshots', text: 'Snapshots', icon: icons.SnapshotsIcon, needs: 'GET /snapshots' },
-      { to: '/recoveries', text: 'Recoveries', icon: icons.RestoreIcon, needs: 'GET /recoveries' },
-      { to: '/disaster-recovery', text: 'Disaster recovery', icon: icons.WarnIcon, needs: 'POST /disaster-recovery/plan' },
-      { to: '/syncs', text: 'Sync', icon: icons.SyncIcon, needs: 'GET /syncs' },
-      { to: '/vaults', text: 'Vaults', icon: icons.VaultIcon, needs: 'GET /vaults' },
+      { to: '/restore', text: 'Start a restore', needs: 'GET /snapshots', also: ['/restore-database'] },
+      { to: '/snapshots', text: 'Snapshots', needs: 'GET /snapshots', also: ['/find'] },
+      { to: '/recoveries', text: 'Recoveries', needs: 'GET /recoveries' },
+      { to: '/disaster-recovery', text: 'Disaster recovery', needs: 'POST /disaster-recovery/plan' },
     ],
   },
   {
-    title: 'History',
+    title: 'Schedule jobs',
+    icon: icons.SchedulesIcon,
     pages: [
-      { to: '/charts', text: 'Charts', icon: icons.ChartsIcon, needs: 'GET /charts/{chart}' },
-      { to: '/events', text: 'Events', icon: icons.EventsIcon, needs: 'GET /events' },
-      { to: '/audit', text: 'Audit log', icon: icons.AuditIcon, needs: 'GET /audit' },
+      { to: '/jobs', text: 'Jobs', needs: 'GET /jobs', also: ['/operations'] },
+      { to: '/schedules', text: 'Schedules', needs: 'GET /schedulers' },
     ],
   },
   {
-    title: 'Administration',
+    title: 'Monitor',
+    icon: icons.AlertsIcon,
     pages: [
-      { to: '/approvals', text: 'Approvals', icon: icons.ApprovalsIcon, needs: 'GET /approvals' },
-      { to: '/people', text: 'Users and API tokens', icon: icons.PeopleIcon, needs: 'GET /people' },
-      { to: '/settings', text: 'Settings', icon: icons.SettingsIcon, needs: 'GET /settings' },
+      { to: '/alerts', text: 'Alerts', needs: 'GET /alerts' },
+      { to: '/reports', text: 'Reports' },
+      { to: '/charts', text: 'Charts', needs: 'GET /charts/{chart}' },
+      { to: '/events', text: 'Events', needs: 'GET /events' },
+    ],
+  },
+  {
+    title: 'Manage cluster',
+    icon: icons.NodesIcon,
+    pages: [
+      { to: '/nodes', text: 'Nodes', needs: 'GET /cluster' },
+      { to: '/cluster', text: 'Topology', needs: 'GET /cluster' },
+      { to: '/machines', text: 'Machines', needs: 'GET /machines' },
+    ],
+  },
+  {
+    title: 'Administer',
+    icon: icons.SettingsIcon,
+    pages: [
+      { to: '/settings', text: 'Settings', needs: 'GET /settings' },
+      { to: '/people', text: 'Users and API tokens', needs: 'GET /people' },
+      { to: '/approvals', text: 'Approvals', needs: 'GET /approvals' },
+      { to: '/audit', text: 'Audit log', needs: 'GET /audit' },
     ],
   },
 ];
+
+export const allowedSections = (can: (route: Route) => boolean): Section[] =>
+  sections
+    .map((section) => ({ ...section, pages: section.pages.filter(({ needs }) => !needs || can(needs)) }))
+    .filter(({ pages }) => pages.length > 0);
+
+export const ownsPath = ({ to, also = [] }: PageEntry, path: string): boolean =>
+  to === '/' ? path === '/' : [to, ...also].some((root) => below(path, root));

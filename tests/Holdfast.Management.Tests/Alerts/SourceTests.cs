@@ -95,6 +95,18 @@ public sealed class SourceTests
     }
 
     [Fact]
+    public void A_single_node_is_not_at_risk_but_a_pair_that_needs_both_nodes_is()
+    {
+        var (single, pair) = (Cluster(Node("a", "up")), Cluster(Node("a", "up"), Node("b", "up")));
+        FailureOutlook[] fatal = [new(["a"], "no-quorum", [], [], [])];
+
+        Assert.Empty(ClusterSignals.Of(single, fatal, _ => false));
+        Assert.Equal("single-node", Holdfast.Management.Hosting.Redundancy.Of(single, fatal, _ => false).State);
+        Assert.Equal("at-risk", Holdfast.Management.Hosting.Redundancy.Of(pair, fatal, _ => false).State);
+        Assert.Equal("redundant", Holdfast.Management.Hosting.Redundancy.Of(pair, [], _ => false).State);
+    }
+
+    [Fact]
     public void A_dead_power_switch_is_told_before_it_is_needed()
     {
         var signal = Assert.Single(ClusterSignals.Of(Cluster(Node("a", "up"), Node("b", "up") with { PowerTrouble = "does not answer" }), null, _ => false));

@@ -354,7 +354,8 @@ public sealed class RestorePointTests
             new CoverageGap(
                 RpoMissed,
                 "The newest usable restore point is 3 h old; the RPO is 2 h.",
-                "holdfast job run gold-1 --wait --timeout 24h"
+                "holdfast job run gold-1 --wait --timeout 24h",
+                Job: "gold-1"
             ),
             Assert.Single(_world[Disk].Gaps)
         );

@@ -14,6 +14,7 @@ import { toneOf } from '../parts/tone';
 import { useCluster } from '../parts/useCluster';
 import { WhatIf } from '../parts/WhatIf';
 import { Doctor } from '../parts/Doctor';
+import { Message } from '../parts/ServerText';
 
 /** Who owns what, as it is now. */
 export function Cluster() {
@@ -27,7 +28,7 @@ export function Cluster() {
   return (
     <PageFrame title="Topology" actions={<ClusterActions cluster={data} />} badge={<State of={data.store} text={data.store === 'ok' ? 'Store healthy' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing profile ${data.profile}; reported by ${data.answeredBy}.`}>
       {data.warnings.length > 0 && (
-        <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map(warning => <List.Item key={warning}>{warning}</List.Item>)}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
+        <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map(warning => <List.Item key={warning}><Message text={warning} /></List.Item>)}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
       )}
       <div className="map">{nodes.slice(0, most).map(node => <NodeCard key={node.name} node={node} roles={rolesOn(data, node.name)} />)}</div>
       {nodes.length > most && <Group justify="center"><Button variant="default" onClick={() => setMost(most + 3 * cards)}>Show more nodes ({nodes.length - most})</Button><Link to="/nodes">View as list</Link></Group>}

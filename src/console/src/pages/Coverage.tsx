@@ -17,12 +17,12 @@ import { Link } from '../parts/router';
 import { sorted } from '../parts/rows';
 import { tell } from '../parts/toasts';
 import { When } from '../parts/When';
+import { GapRemedy } from '../parts/GapRemedy';
+import { Message } from '../parts/ServerText';
 
 const touches = ['/coverage', '/overview', '/alerts'];
 const tones = { gap: 'bad', accepted: 'warn', protected: 'ok' } as const;
 const urgency = { gap: 0, accepted: 1, protected: 2 };
-const needsVault = (item: CoverageItem) =>
-  item.gaps.some((gap) => !gap.accepted && gap.command.includes('location=LOCATION'));
 const choices = [
   { name: 'status', label: 'Status', of: statusOf },
   { name: 'kind', label: 'Kind', of: (item: CoverageItem) => item.kind },
@@ -31,7 +31,7 @@ const choices = [
 /** Everything that holds data, with its restore points and gaps. */
 export function Coverage() {
   const can = useCan();
-  const { data, error, isPending } = useGet('/coverage', {}, 60_000);
+  const { data, error, isPending } = useGet('/coverage', {}, 30_000);
   const [accepting, setAccepting] = useState<CoverageItem | null>(null);
   const actions = (item: CoverageItem) => (
     <Group gap={6} justify="flex-end">
@@ -65,7 +65,7 @@ export function Coverage() {
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning} color="yellow" variant="outline">
-          {warning}
+          <Message text={warning} />
         </Alert>
       ))}
       {data?.notices.map((notice) => (
@@ -73,14 +73,6 @@ export function Coverage() {
           {notice} <Link to="/settings">Recovery key</Link>
         </Alert>
       ))}
-      {data?.items.some(needsVault) && (
-        <Alert color="yellow" variant="outline">
-          <Text size="sm">
-            Some gaps need a new vault outside the nodes. <Link to="/vaults">Create it</Link> once, or replace LOCATION
-            in one command. The other commands then use that vault.
-          </Text>
-        </Alert>
-      )}
       <div className="panel">
         <DataTable<CoverageItem>
           label="Coverage"
@@ -148,7 +140,7 @@ function Item({ of }: { of: CoverageItem }) {
               Accepted by {gap.accepted.by}, {moment(gap.accepted.at)}: {gap.accepted.reason}
             </Text>
           ) : (
-            <span className="mono">{gap.command}</span>
+            <GapRemedy item={of} gap={gap} />
           )}
         </div>
       ))}

@@ -14,6 +14,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { When } from '../parts/When';
+import { Message } from '../parts/ServerText';
 
 const trail = [{ to: '/databases', text: 'Databases' }];
 
@@ -109,7 +110,9 @@ function Notes({ title, lines }: { title: string; lines: string[] }) {
     <Panel title={title}>
       <List size="sm">
         {lines.map((line) => (
-          <List.Item key={line}>{line}</List.Item>
+          <List.Item key={line}>
+            <Message text={line} />
+          </List.Item>
         ))}
       </List>
     </Panel>

@@ -3,8 +3,21 @@ import { Act } from './Act';
 
 const touches = ['/cluster', '/roles', '/jobs', '/overview'];
 
-/** Stops or starts all roles of the cluster. */
 export function ClusterActions({ cluster }: { cluster: ClusterStatus }) {
+  return (
+    <>
+      {cluster.maintenance && (
+        <Act needs="DELETE /cluster/maintenance" touches={touches}>
+          End maintenance
+        </Act>
+      )}
+      <StopOrStart cluster={cluster} />
+    </>
+  );
+}
+
+/** Stops or starts all roles of the cluster. */
+function StopOrStart({ cluster }: { cluster: ClusterStatus }) {
   if (cluster.stopped) {
     return (
       <Act key="start" needs="POST /cluster/start" touches={touches}>

@@ -6,7 +6,7 @@ import { toneOf } from './tone';
 /** The two lights: does the service answer, and is its database there. Words as well as colours. */
 export function Lights({ overview, connected }: { overview: Overview | undefined; connected: boolean }) {
   const service = connected ? 'up' : 'away';
-  const database = historyState(overview?.database);
+  const database = historyState(connected ? overview?.database : undefined);
   const warning = toneOf(database) === 'warn' ? `History ${database.replace('-', ' ')}` : null;
   return (
     <>

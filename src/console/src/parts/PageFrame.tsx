@@ -25,7 +25,8 @@ export function PageFrame({ title, trail = [], badge, lead, actions, children }:
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${title} · Holdfast`;
-    if (!first) heading.current?.focus({ preventScroll: true });
+    // A page that finishes loading must not take the focus from a dialog in which the user is typing.
+    if (!first && !document.activeElement?.closest('[role=dialog]')) heading.current?.focus({ preventScroll: true });
     first = false;
   }, [title]);
   return (

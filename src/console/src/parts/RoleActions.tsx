@@ -43,9 +43,9 @@ export function RoleActions({ role }: { role: RoleSummary }) {
 }
 
 function FailbackActions({ role }: { role: RoleSummary }) {
-  // A pending failback is reported only as a cluster warning, which quotes the command that declines it.
+  // A pending failback is reported only as a cluster warning, in the words of the planner.
   const warnings = useCluster().data?.warnings ?? [];
-  if (!warnings.some(warning => warning.includes(`holdfast role failback ${role.name} --no`))) return null;
+  if (!warnings.some(warning => warning.startsWith(`${role.name} can fail back to `))) return null;
   return (
     <>
       <Act needs="POST /roles/{role}/failback" params={{ role: role.name }} touches={touches}>Fail back</Act>

@@ -6,9 +6,16 @@ export function labelsFrom(labels: Record<string, string>): LabelOf {
   return (field) => known.get(field.replace(/\[\d+\]$/, ''));
 }
 
-/** Replaces the field that each line of a validation error starts with. */
+/** A quoted command keeps its flags, because it is meant for a shell. */
+const withFlagLabels = (text: string, labelOf: LabelOf): string =>
+  text.replace(/(?<!\w)'[^']*'|holdfast .*|(?<![\w/-])--([a-z][a-z-]*)/g, (match, flag?: string) => {
+    const label = flag && labelOf(flag);
+    return label ? `“${label}”` : match;
+  });
+
+/** Replaces the field that each line of a validation error starts with, and flags that stand for a field. */
 export const withLabels = (text: string, labelOf: LabelOf): string =>
-  text.replace(/^([\w.[\]-]+):? /gm, (start, field: string) => {
+  withFlagLabels(text, labelOf).replace(/^([\w.[\]-]+):? /gm, (start, field: string) => {
     const label = labelOf(field);
     return label === undefined ? start : `${label} `;
   });

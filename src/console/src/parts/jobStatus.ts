@@ -19,6 +19,6 @@ export function summarizeJobs(counts: Overview['jobs']): { tone: Tone; value: st
   return {
     tone: failed24h + retrying + blocked + incomplete > 0 ? 'warn' : 'ok',
     value: `${running} running`,
-    text: text.join(', ') || 'No failed, retrying or blocked jobs.',
+    text: text.join(', ') || 'None failed in the last 24 h.',
   };
 }

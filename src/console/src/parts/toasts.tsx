@@ -1,6 +1,7 @@
 import { CloseButton } from '@mantine/core';
 import { Cell, useCell } from '../api/cell';
 import type { Tone } from './tone';
+import { Message } from './ServerText';
 
 interface Toast {
   id: number;
@@ -26,7 +27,7 @@ export function Toasts() {
     <div className="toasts" role="status" aria-live="polite">
       {shown.map(toast => (
         <div key={toast.id} className={`toast tone-${toast.tone}`}>
-          <span>{toast.text}</span>
+          <span><Message text={toast.text} /></span>
           <CloseButton size="xs" aria-label="Dismiss" onClick={() => drop(toast.id)} />
         </div>
       ))}

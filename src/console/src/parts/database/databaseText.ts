@@ -55,9 +55,12 @@ export function summarize(databases: Pick<ReplicatedDatabase, 'name' | 'health'>
   const others = databases.filter((one) => one.health !== 'healthy');
   const tones = others.map((one) => healthTones[one.health]);
   return {
-    tone: (['bad', 'warn', 'calm'] as const).find((tone) => tones.includes(tone)) ?? 'ok',
-    value: `${databases.length - others.length} of ${databases.length}`,
-    text: ['healthy', ...others.slice(0, 3).map((one) => `${one.name} is ${one.health}`)].join('; '),
+    tone: (['bad', 'warn', 'calm'] as const).find((tone) => tones.includes(tone)) ?? ('ok' as Tone),
+    value: `${databases.length - others.length} of ${databases.length} healthy`,
+    text: others
+      .slice(0, 3)
+      .map((one) => `${one.name} is ${one.health}`)
+      .join('; '),
   };
 }
 

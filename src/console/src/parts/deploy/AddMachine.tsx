@@ -11,6 +11,7 @@ import { ProblemNote } from '../ProblemNote';
 import { useCluster } from '../useCluster';
 import { deploy, deployRoute } from './deploy';
 import { emptyHost, HostFields, requestOf } from './HostFields';
+import { Message } from '../ServerText';
 
 type Stage =
   | { name: 'form' }
@@ -36,8 +37,7 @@ function SingleNodeDialog({ onClose }: { onClose: () => void }) {
       <Stack gap="sm">
         <Text size="sm">Machines cannot join a single-node cluster with an embedded store.</Text>
         <Text size="sm">
-          Move the store first with <span className="mono">holdfast cluster move-store</span>, or create a cluster with{' '}
-          <span className="mono">holdfast cluster create --address …</span>.
+          Move the store first with <span className="mono">holdfast cluster move-store</span> on the node.
         </Text>
         <Group justify="flex-end">
           <Button onClick={onClose}>OK</Button>
@@ -166,7 +166,7 @@ function Plan({ plan, hostKey }: { plan: DeployPlan; hostKey: HostKey }) {
   const checks = plan.checks.map((check): [string, ReactNode] => [
     check.name,
     <>
-      <State of={check.result} /> {check.message}
+      <State of={check.result} /> <Message text={check.message} />
     </>,
   ]);
   return (

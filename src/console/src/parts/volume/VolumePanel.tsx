@@ -11,6 +11,7 @@ import { Panel } from '../Panel';
 import { Link } from '../router';
 import { MoveVolumeDialog } from './MoveVolumeDialog';
 import { VolumeMaintenanceDialog } from './VolumeMaintenanceDialog';
+import { Message } from '../ServerText';
 
 export function VolumePanel({ volume }: { volume: ClusterVolume }) {
   const rolesOn = (node: string) => volume.dependents.filter((one) => one.nodes.includes(node)).map((one) => one.role);
@@ -30,7 +31,7 @@ export function VolumePanel({ volume }: { volume: ClusterVolume }) {
         </Group>
         {volume.problems.map((problem) => (
           <Text key={problem} size="sm" c="var(--bad)">
-            {problem}
+            <Message text={problem} />
           </Text>
         ))}
         {stopped.length > 0 && <Text size="sm">Dependent roles that are not running: {stopped.join(', ')}</Text>}

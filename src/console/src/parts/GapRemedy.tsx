@@ -1,0 +1,67 @@
+import { Button, Text } from '@mantine/core';
+import { useState } from 'react';
+import { executed } from '../api/acts';
+import { path } from '../api/client';
+import { useCan } from '../api/features';
+import { useChange } from '../api/hooks';
+import type { CoverageItem } from '../api/management';
+import { Act } from './Act';
+import { ConfirmDialog } from './ConfirmDialog';
+import { go, Link } from './router';
+import { tell } from './toasts';
+import { told } from './told';
+
+const touches = ['/coverage', '/overview', '/policies', '/jobs'];
+
+/** The next step that closes a coverage gap. */
+export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem['gaps'][number] }) {
+  if (item.kind === 'fleet-machine')
+    return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
+  if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
+  const { job } = gap;
+  if (!job) return <Link to="/vaults">Add a vault outside the nodes</Link>;
+  return (
+    <Act
+      size="compact-xs"
+      needs="POST /jobs/{job}/run"
+      params={{ job }}
+      touches={touches}
+      then={() => go(path`/jobs/${job}`)}
+      done={`Requested a run of job ${job}.`}
+    >
+      Back up now
+    </Act>
+  );
+}
+
+function Protect({ item, vault }: { item: string; vault: string }) {
+  const can = useCan();
+  const [asking, setAsking] = useState(false);
+  const change = useChange('POST /coverage/protect', touches);
+  if (!can('POST /coverage/protect')) return null;
+  const protect = async () => {
+    const answer = await change.mutateAsync({ body: { item, vault } });
+    told(answer, 'Created the policy.');
+    for (const warning of executed(answer)?.warnings ?? []) tell(warning, 'warn');
+  };
+  return (
+    <>
+      <Button size="compact-xs" variant="default" aria-label={`Protect ${item}`} onClick={() => setAsking(true)}>
+        Protect…
+      </Button>
+      {asking && (
+        <ConfirmDialog
+          title={`Protect ${item}`}
+          verb="Create policy"
+          onConfirm={protect}
+          onClose={() => setAsking(false)}
+        >
+          <Text size="sm">
+            A new policy backs it up to vault {vault} every 24 hours and keeps all snapshots. The gap stays open until
+            the first backup completes.
+          </Text>
+        </ConfirmDialog>
+      )}
+    </>
+  );
+}
