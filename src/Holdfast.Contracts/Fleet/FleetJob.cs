@@ -33,5 +33,6 @@ public sealed record FleetJob(
     string? DataName = null,
     string? Engine = null,
     string? CheckSchedule = null,
-    IReadOnlyList<JobVault>? Copies = null, bool AllowEmpty = false
+    IReadOnlyList<JobVault>? Copies = null,
+    bool AllowEmpty = false
 );

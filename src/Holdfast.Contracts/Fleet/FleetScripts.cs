@@ -70,7 +70,13 @@ public static partial class FleetScripts
     /// <summary>Returns the commands that restore files on a machine, or on its replacement.</summary>
     /// <param name="client">What the machine reported: holdfast or restic.</param>
     /// <exception cref="HoldfastException"><c>fleet.restore-invalid</c>.</exception>
-    public static FleetRestoreCommands Restore(string machine, string client, string os, FleetRestoreRequest request, string? database = null)
+    public static FleetRestoreCommands Restore(
+        string machine,
+        string client,
+        string os,
+        FleetRestoreRequest request,
+        string? database = null
+    )
     {
         var paths = request.Paths ?? [];
         if (request.Snapshot is not { Length: >= 8 and <= 64 } || !request.Snapshot.All(char.IsAsciiHexDigitLower))
@@ -97,8 +103,17 @@ public static partial class FleetScripts
             : ("shell", Shell(["sudo", "sh", $"/opt/holdfast-fleet/{ShellScript}", "restore", .. operands]));
         if (database is not null)
         {
-            command = """sudo sh -c 'eval "$(holdfast fleet env)" && holdfast database restore "$@"' sh """
-                + Shell([database, "--base", request.Snapshot, "--until-snapshot", request.Snapshot, "--target", request.Target]);
+            command =
+                """sudo sh -c 'eval "$(holdfast fleet env)" && holdfast database restore "$@"' sh """
+                + Shell([
+                    database,
+                    "--base",
+                    request.Snapshot,
+                    "--until-snapshot",
+                    request.Snapshot,
+                    "--target",
+                    request.Target,
+                ]);
         }
 
         var options = script is null ? "" : $" --client {script} --restic PATH_OR_URL --restic-sha256 HASH";

@@ -51,7 +51,10 @@ public sealed record FleetMachine(
     IReadOnlyList<FleetJobStatus> Jobs,
     IReadOnlyList<string> Errors,
     IReadOnlyList<string>? VaultErrors = null,
-    FleetRun? FailedRestore = null, long? QuotaBytes = null, DateTimeOffset? LastCheck = null, bool CheckFailed = false
+    FleetRun? FailedRestore = null,
+    long? QuotaBytes = null,
+    DateTimeOffset? LastCheck = null,
+    bool CheckFailed = false
 );
 
 /// <param name="QuotaBytes">Null for the server's default.</param>

@@ -44,7 +44,11 @@ public sealed record PolicyFleetItem
     }
 
     /// <summary>Gets whether a backup without any data is complete. Null means no.</summary>
-    public bool? AllowEmpty { get; init => field = value == true ? true : null; }
+    public bool? AllowEmpty
+    {
+        get;
+        init => field = value == true ? true : null;
+    }
 
     /// <summary>Gets the path of a block device or an image file.</summary>
     public string? Image { get; init; }

@@ -46,7 +46,9 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         );
         MapAsync(FleetApi.Forget, ForgetAsync);
         MapRaw(FleetApi.Download, DownloadAsync);
-        Map(FleetApi.DescribeRestore, (http, request) => PlanRestore(MachineOf(http), request, isManual: true).Commands);
+        Map(FleetApi.DescribeRestore, (http, request) =>
+            PlanRestore(MachineOf(http), request, isManual: true).Commands
+        );
         Map(FleetApi.Restore, (http, request) =>
             new(fleet.Runs.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
         );
@@ -117,13 +119,16 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
     /// <summary>Validates a restore, and resolves its snapshot.</summary>
     private (FleetRestoreRequest Request, FleetRestoreCommands Commands) PlanRestore(
         Machine machine,
-        FleetRestoreRequest request, bool isManual = false
+        FleetRestoreRequest request,
+        bool isManual = false
     )
     {
         var claims = machine.Claims ?? throw FleetErrors.NotEnrolled(machine.Name);
         var resolved = request with { Snapshot = _browser.Resolve(machine, request.Snapshot ?? "") };
         _ = RunService.LinesOf(resolved);
-        var database = SnapshotBrowser.RunOf(machine, resolved.Snapshot) is { Kind: "database" } run ? run.DataName : null;
+        var database = SnapshotBrowser.RunOf(machine, resolved.Snapshot) is { Kind: "database" } run
+            ? run.DataName
+            : null;
         if (database is not null && (!isManual || resolved.Paths?.Any(path => path != "/") == true))
             throw FleetErrors.Invalid($"Database {database} is restored as a whole, with a command on the machine.");
         return (resolved, FleetScripts.Restore(machine.Name, claims.Client, claims.Os, resolved, database));

@@ -103,7 +103,10 @@ internal sealed class StatusReport(FleetServices fleet)
             [.. jobs.Select(job => Describe(machine, job, now))],
             [.. errors.OfType<string>()],
             vaultErrors,
-failedRestore, record.Settings.QuotaBytes ?? fleet.Options.QuotaBytes, record.Maintenance.Check?.Time, record.Maintenance.Check?.Error is not null
+            failedRestore,
+            record.Settings.QuotaBytes ?? fleet.Options.QuotaBytes,
+            record.Maintenance.Check?.Time,
+            record.Maintenance.Check?.Error is not null
         );
     }
 

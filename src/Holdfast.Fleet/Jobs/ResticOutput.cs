@@ -12,7 +12,8 @@ internal sealed record RunOutcome(FleetRunState State, string Reason, string? Sn
 internal static class ResticOutput
 {
     private const int ShortIdLength = 8;
-    private const string NoData = "No data was backed up. Check the source and its mount, or set allow-empty in the policy's item.";
+    private const string NoData =
+        "No data was backed up. Check the source and its mount, or set allow-empty in the policy's item.";
 
     public static (long? Done, long? Total) ReadProgress(string output) =>
         Last(output, "status") is { } status
@@ -46,7 +47,12 @@ internal static class ResticOutput
             return new(FleetRunState.Failed, "The reported snapshot did not arrive in the vault during this run.");
 
         var bytes = Number(summary!.Value, "total_bytes_processed");
-        var amount = run.Kind switch { "files" => Number(summary.Value, "total_files_processed"), "command" => bytes, _ => null };
+        var amount = run.Kind switch
+        {
+            "files" => Number(summary.Value, "total_files_processed"),
+            "command" => bytes,
+            _ => null,
+        };
         if (exitCode == 0 && amount == 0 && !run.AllowEmpty)
             return new(FleetRunState.Incomplete, NoData, snapshot, bytes);
         return exitCode == 0

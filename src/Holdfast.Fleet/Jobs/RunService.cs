@@ -46,7 +46,15 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 return "";
 
             var progress = ProgressOf(machine.Record, next.Name);
-            var run = new OpenRun(NewRunId(), next.Name, now, progress.IsRequested, next.Job.Kind, next.Job.DataName, next.Job.AllowEmpty);
+            var run = new OpenRun(
+                NewRunId(),
+                next.Name,
+                now,
+                progress.IsRequested,
+                next.Job.Kind,
+                next.Job.DataName,
+                next.Job.AllowEmpty
+            );
             var started = RunPlanner.Start(SpecOf(machine, next), progress, now, catalog.Calendars);
             machine.Update(record => record with { Run = run, Jobs = record.Jobs.SetItem(next.Name, started) });
             return $"run {run.Id}\nhost {machine.Name}\n{next.Lines}";

@@ -102,7 +102,9 @@ internal sealed record ScheduledJob(
     private static string LinesOf(FleetJob job)
     {
         var bandwidth = job.Schedule.GetValueOrDefault("bandwidth")?.Text;
-        var timeout = job.Schedule.GetValueOrDefault("command-timeout")?.Text is { } text ? BackupSettings.ParseTimeout(text) : null;
+        var timeout = job.Schedule.GetValueOrDefault("command-timeout")?.Text is { } text
+            ? BackupSettings.ParseTimeout(text)
+            : null;
         return new MessageWriter()
             .Add("kind", job.Kind)
             .AddAll("path", job.Paths)

@@ -119,29 +119,28 @@ internal sealed class EnrollmentService(
         runs.Interrupt(machine, "The machine was revoked.");
     }
 
-public static void RequireDeletable(Machine machine)
-{
-                if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
-                {
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "fleet.not-revoked",
-                        $"Machine {machine.Name} is not revoked.",
-                        "Revoke it first. Nothing was deleted."
-                    );
-                }
+    public static void RequireDeletable(Machine machine)
+    {
+        if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.not-revoked",
+                $"Machine {machine.Name} is not revoked.",
+                "Revoke it first. Nothing was deleted."
+            );
+        }
 
-                if (machine.Vault.IsInUse || machine.Vault.IsExclusive)
-                {
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "fleet.vault-in-use",
-                        $"The vault of {machine.Name} is being read, copied or pruned.",
-                        "Try again later. Nothing was deleted."
-                    );
-                }
-
-}
+        if (machine.Vault.IsInUse || machine.Vault.IsExclusive)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.vault-in-use",
+                $"The vault of {machine.Name} is being read, copied or pruned.",
+                "Try again later. Nothing was deleted."
+            );
+        }
+    }
 
     public async Task DeleteAsync(string name)
     {
@@ -152,7 +151,7 @@ public static void RequireDeletable(Machine machine)
             var machine = machines.Get(name);
             lock (machine.Sync)
             {
-RequireDeletable(machine);
+                RequireDeletable(machine);
                 machine.Revoke();
                 removed = machines.Remove(machine);
                 _ = machine.Vault.BeginExclusive();

@@ -38,7 +38,15 @@ internal sealed record MachineContact(DateTimeOffset? Time, MachineClaims? Claim
 /// <param name="Job">Null for a restore.</param>
 /// <param name="IsManual">Whether an administrator requested it, so that the job's window does not apply.</param>
 /// <param name="Kind">As in the job when the run started, like the parameters after it.</param>
-internal sealed record OpenRun(string Id, string? Job, DateTimeOffset Started, bool IsManual, string? Kind = null, string? DataName = null, bool AllowEmpty = false);
+internal sealed record OpenRun(
+    string Id,
+    string? Job,
+    DateTimeOffset Started,
+    bool IsManual,
+    string? Kind = null,
+    string? DataName = null,
+    bool AllowEmpty = false
+);
 
 /// <param name="Handled">The time up to which scheduled runs have been started.</param>
 /// <param name="Failures">How many runs in a row have failed or were interrupted.</param>

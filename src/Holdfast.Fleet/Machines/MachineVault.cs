@@ -64,7 +64,7 @@ internal sealed class MachineVault(string machine, string directory, long knownB
             if (Leftovers.Is(file.Name))
                 file.Delete();
             else
-            (files, bytes) = (files + 1, bytes + file.Length);
+                (files, bytes) = (files + 1, bytes + file.Length);
         }
 
         Interlocked.Exchange(ref _files, files);

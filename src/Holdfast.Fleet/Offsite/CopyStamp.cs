@@ -14,10 +14,17 @@ internal static class CopyStamp
         snapshot with
         {
             Time = arrival.Time,
-            Original = null, Facts = arrival.State == FleetRunState.Incomplete ? snapshot.Facts with { IsIncomplete = true } : snapshot.Facts,
+            Original = null,
+            Facts =
+                arrival.State == FleetRunState.Incomplete
+                    ? snapshot.Facts with
+                    {
+                        IsIncomplete = true,
+                    }
+                    : snapshot.Facts,
             Tags =
             [
-.. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)),
+                .. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)),
                 $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
             ],
         };

@@ -12,7 +12,8 @@ internal sealed class LargeSegmentPool : MemoryPool<byte>, IMemoryPoolFactory<by
 
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
-    public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, SegmentBytes));
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1) =>
+        Shared.Rent(Math.Max(minBufferSize, SegmentBytes));
 
     protected override void Dispose(bool disposing) { }
 }

@@ -92,6 +92,7 @@ internal static class FleetJobCompiler
                 .. from name in policy.Vaults
                 join vault in vaults on name equals vault.Name
                 select new JobVault(vault.Location, vault.PasswordFile),
-            ], item.AllowEmpty == true
+            ],
+            item.AllowEmpty == true
         );
 }

@@ -101,7 +101,10 @@ public sealed class VaultAccessTests : FleetServerTest
         var machine = await EnrollAsync();
         Assert.Equal(HttpStatusCode.OK, await machine.UploadAsync("data", new byte[2_000_000]));
         await Admin.CallAsync(FleetApi.PutMachine.At("pc"), new(QuotaBytes: 1 << 20), default);
-        await File.WriteAllBytesAsync($"{machine.VaultDirectory}/index/{TestMachine.NameOf([2])}-tmp-1", new byte[9000]);
+        await File.WriteAllBytesAsync(
+            $"{machine.VaultDirectory}/index/{TestMachine.NameOf([2])}-tmp-1",
+            new byte[9000]
+        );
         await RestartAsync();
 
         Assert.Equal(HttpStatusCode.InsufficientStorage, await machine.UploadAsync("data", [1]));

@@ -1,4 +1,15 @@
-import { Button, Checkbox, Fieldset, Group, Select, SimpleGrid, Stack, TagsInput, Text, TextInput } from '@mantine/core';
+import {
+  Button,
+  Checkbox,
+  Fieldset,
+  Group,
+  Select,
+  SimpleGrid,
+  Stack,
+  TagsInput,
+  Text,
+  TextInput,
+} from '@mantine/core';
 import type { FleetItem } from '../../api/fleet';
 import { itemKinds, kindOf, withKind, type ItemKind } from './fleetItems';
 
@@ -101,7 +112,11 @@ function ItemFields({ item, onChange }: { item: FleetItem; onChange: (item: Flee
         )}
       </SimpleGrid>
       {kind !== 'image' && kind !== 'database' && (
-        <Checkbox label="Allow a backup without data" checked={item.allowEmpty ?? false} onChange={(event) => onChange({ ...item, allowEmpty: event.currentTarget.checked })} />
+        <Checkbox
+          label="Allow a backup without data"
+          checked={item.allowEmpty ?? false}
+          onChange={(event) => onChange({ ...item, allowEmpty: event.currentTarget.checked })}
+        />
       )}
     </>
   );
