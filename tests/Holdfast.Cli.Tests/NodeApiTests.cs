@@ -103,7 +103,7 @@ public sealed class NodeApiTests
     public async Task Status_shows_nodes_roles_and_warnings()
     {
         await using var agent = await FakeAgent.StartAsync();
-        agent.On("GET /v1/cluster", Samples.Status(Samples.Role(), Samples.Node(), "degraded", "\"Node b is down; bring it back.\""));
+        agent.On("GET /v1/cluster?output=true", Samples.Status(Samples.Role(), Samples.Node(), "degraded", "\"Node b is down; bring it back.\""));
 
         var ran = await agent.RunAsync("cluster", "status");
         var json = JsonDocument.Parse((await agent.RunAsync("cluster", "status", "--json")).Out).RootElement;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
@@ -56,8 +55,7 @@ internal sealed class Forwarder : IDisposable
 
     /// <summary>Sends a GET request of this node's own; null if the service does not know the operation.</summary>
     /// <exception cref="HoldfastException">Code <c>management.away</c>.</exception>
-    public async Task<T?> GetAsync<T>(ManagementPlace place, Contract<T> call, string caller, CancellationToken cancellationToken)
-        where T : class
+    public async Task<string?> GetAsync(ManagementPlace place, Contract call, string caller, CancellationToken cancellationToken)
     {
         var (client, root) = place is ManagementPlace.There(var node) && _peers is not null
             ? (_peers, $"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}")
@@ -71,7 +69,7 @@ internal sealed class Forwarder : IDisposable
             using var answer = await client.SendAsync(request, limit.Token);
             return answer.StatusCode == HttpStatusCode.NotFound
                 ? null
-                : await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(ContractJson.Of<T>(), limit.Token);
+                : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync(limit.Token);
         }
         catch (Exception exception)
             when (exception is HttpRequestException or IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

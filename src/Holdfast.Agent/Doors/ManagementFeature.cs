@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Trust;
@@ -34,7 +35,11 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
     /// <summary>Reads from the service as a viewer; null if no node runs it, or if its version lacks the operation.</summary>
     /// <exception cref="HoldfastException">Code <c>management.away</c>.</exception>
     public async Task<T?> AskAsync<T>(Contract<T> call, CancellationToken cancellationToken)
-        where T : class
+        where T : class =>
+        await AskJsonAsync(call, cancellationToken) is { } json ? JsonSerializer.Deserialize(json, ContractJson.Of<T>()) : null;
+
+    /// <inheritdoc cref="AskAsync"/>
+    public async Task<string?> AskJsonAsync(Contract call, CancellationToken cancellationToken)
     {
         var owner = ManagementPlacement.Where(node.Feed.Current?.View, node.Name);
         var caller = CallerText.Write(AccessLevel.Viewer, "agent", $"node {node.Name}");

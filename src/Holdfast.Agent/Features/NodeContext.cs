@@ -1,5 +1,6 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Logs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Leash.Protocol;
@@ -14,6 +15,7 @@ internal sealed record NodeContext(
     AgentOptions Options,
     ILeash Leash,
     EventJournal Journal,
+    LogKeeper Logs,
     INodeClock Clock,
     ClusterClock Time,
     ILoggerFactory Loggers

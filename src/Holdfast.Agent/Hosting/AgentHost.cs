@@ -40,6 +40,7 @@ public sealed class AgentHost : IAsyncDisposable
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(20);
     private readonly AgentOptions _options;
     private readonly ILoggerFactory _loggers;
+    private readonly LogKeeper _logs;
     private readonly SemaphoreSlim _membership = new(1, 1);
     private readonly TaskCompletionSource<NodeRuntime> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,6 +52,7 @@ public sealed class AgentHost : IAsyncDisposable
     private AgentHost(AgentOptions options, ILoggerFactory loggers)
     {
         (_options, _loggers) = (options, loggers);
+        _logs = new LogKeeper(Path.Combine(_options.StateDirectory, "log"), _time, _loggers.CreateLogger<LogKeeper>());
         Journal = new EventJournal(Path.Combine(options.StateDirectory, "events.jsonl"), NodeClock.Instance, _time, loggers.CreateLogger<EventJournal>());
     }
 
@@ -124,7 +126,7 @@ public sealed class AgentHost : IAsyncDisposable
 
     private void Begin(LocalNode local)
     {
-        Runtime = new NodeRuntime(new NodeContext(local, _options, Leash, Journal, NodeClock.Instance, _time, _loggers), () => _ending?.Cancel());
+        Runtime = new NodeRuntime(new NodeContext(local, _options, Leash, Journal, _logs, NodeClock.Instance, _time, _loggers), () => _ending?.Cancel());
         _started.TrySetResult(Runtime);
     }
 
@@ -139,7 +141,7 @@ public sealed class AgentHost : IAsyncDisposable
         var running = RunNodeAsync(ending.Token);
         using var ended = new CancellationTokenSource(); // Roles that stop during the shutdown still need the leash's events.
         var events = DispatchAsync(ending, ended.Token);
-        _ = new LogKeeper(Path.Combine(_options.StateDirectory, "log"), _time, _loggers.CreateLogger<LogKeeper>()).RunAsync(ending.Token);
+        _ = _logs.RunAsync(ending.Token);
         try
         {
             Journal.Load();

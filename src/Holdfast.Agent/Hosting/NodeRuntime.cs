@@ -14,6 +14,7 @@ using Holdfast.Agent.Health;
 using Holdfast.Agent.History;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
@@ -25,6 +26,7 @@ using Holdfast.Agent.Roles;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Status;
+using Holdfast.Agent.Support;
 using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Upgrades;
 using Holdfast.Agent.Vaults;
@@ -60,11 +62,12 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var membership = new MembershipFeature(node, etcd, leases, operations, peers);
         var vaults = new VaultFeature(node, operations, membership, peers);
         var secrets = new SecretFeature(node, membership.Secrets);
+        var logs = new LogFeature(node, secrets, peers);
         var rehearsals = new RehearsalFeature(node, operations, secrets, peers);
-        var jobs = new JobFeature(node, operations, vaults, peers, rehearsals.Freezes.BeginBackupAsync);
+        var jobs = new JobFeature(node, operations, vaults, logs, peers, rehearsals.Freezes.BeginBackupAsync);
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, secrets, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
-        var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, peers);
+        var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, logs, peers);
         var management = new ManagementFeature(node, membership.Secrets);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
         _recovery = new QuorumRecoveryFeature(node, etcd, leases, membership, endAgent);
@@ -74,6 +77,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, secrets, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
+            logs, new SupportFeature(node, logs, management, peers),
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),
             new InstantRecoveryFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),

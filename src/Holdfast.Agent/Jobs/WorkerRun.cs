@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using Holdfast.Agent.Logs;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Helpers.Jobs;
@@ -242,7 +243,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
         _lastLog = text.Length <= LogTail ? text.Trim() : text[..LogTail].Trim();
         try
         {
-            File.AppendAllText(Path.Combine(desk.LogDirectory, $"{job}.log"), $"{desk.Time.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss'Z'} {run}#{attempt.Number} {text}\n");
+            File.AppendAllText(Path.Combine(desk.LogDirectory, $"{job}.log"), StampedLine.Format(desk.Time.GetUtcNow(), $"{run}#{attempt.Number}", text));
         }
         catch (IOException)
         {

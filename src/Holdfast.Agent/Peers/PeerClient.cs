@@ -337,6 +337,8 @@ internal sealed class PeerClient : IPeers, IDisposable
         {
         }
 
+        if (response.StatusCode == System.Net.HttpStatusCode.NotFound)
+            return new HoldfastException(ErrorKind.Unavailable, "node.answer", "The node runs an earlier release, which does not support this request.", "Finish the rolling upgrade.");
         return new HoldfastException(ErrorKind.Unavailable, "node.answer", $"The node answered {(int)response.StatusCode}.", "See its log.");
     }
 

@@ -19,6 +19,9 @@ public sealed record ProbeContext
     /// <summary>Gets as whom, where and with which variables a command probe runs: like the resource itself.</summary>
     public required RunAs RunAs { get; init; }
 
+    /// <summary>Gets what receives the result of a command probe.</summary>
+    public Action<RunResult>? OnResult { get; init; }
+
     /// <summary>The context for the probes of a resource.</summary>
     public static ProbeContext Of(ResourceContext resource) => new()
     {

@@ -104,6 +104,7 @@ public sealed class ProbeRunner(TimeProvider time) : IDisposable
                 Directory = context.RunAs.Directory,
                 Timeout = probe.Timeout,
             }, cancellationToken);
+            context.OnResult?.Invoke(result);
             return result.TimedOut ? $"no response within {Durations.Format(probe.Timeout)}"
                 : result.ExitCode != 0 ? $"exit {result.ExitCode.ToString(CultureInfo.InvariantCulture)}: {ResourceFailure.LastLine(context.RunAs.Redact(result.Output))}"
                 : null;

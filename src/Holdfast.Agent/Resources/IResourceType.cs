@@ -1,3 +1,4 @@
+using Holdfast.Agent.Logs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -117,6 +118,9 @@ public sealed record ResourceContext
 
     /// <summary>Gets the folder for logs of role processes.</summary>
     public required string LogDirectory { get; init; }
+
+    /// <summary>Gets where the output of commands is logged; null discards it.</summary>
+    internal LogKeeper? Logs { get; init; }
 
     /// <summary>Gets the folder of this boot, with the agent's socket.</summary>
     public string RunDirectory { get; init; } = "/run/holdfast";

@@ -20,6 +20,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
     private static readonly TimeSpan StartingProbePause = TimeSpan.FromMilliseconds(15);
     private static readonly TimeSpan TellPause = TimeSpan.FromMinutes(1);
 
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<(ResourceName, ProbeSpec), string> _probeOutput = new();
     // Most programs answer sooner; who waits for one that does not wants to know what it does not do.
     private static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(5);
     private long? _toldUnseen;
@@ -176,9 +177,17 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
     private Task<ProbeOutcome?> AskAsync(ResourceSpec spec, ProbeSpec probe, CancellationToken cancellationToken) => LookAsync(spec.Name, async () =>
     {
         var runAs = probe.Kind == ProbeKind.Command ? await RunAs.OpenAsync(spec, context.Node, context.Secrets, cancellationToken) : RunAs.Of(spec, context.Node);
-        var asked = new ProbeContext { Leash = context.Leash, Warrant = warrant, Unit = $"{warrant.Role}/{spec.Name}", RunAs = runAs };
+        var asked = new ProbeContext { Leash = context.Leash, Warrant = warrant, Unit = $"{warrant.Role}/{spec.Name}", RunAs = runAs, OnResult = result => LogFailure(spec.Name, probe, runAs, result) };
         return await context.Probes.AskAsync(probe, asked, cancellationToken);
     });
+
+    /// <summary>A starting resource is probed many times a second, so repeated output is logged once.</summary>
+    private void LogFailure(ResourceName resource, ProbeSpec probe, RunAs runAs, RunResult result)
+    {
+        var output = result.ExitCode == 0 ? "" : result.Output;
+        if (_probeOutput.GetValueOrDefault((resource, probe)) != output) context.Logs?.AppendOutput($"{warrant.Role}/{resource}", output, runAs.Redact);
+        _probeOutput[(resource, probe)] = output;
+    }
 
     /// <summary>
     /// Looks once; null when this agent could not, because it has no descriptor left, say. That tells nothing of the resource, which must not be restarted or

@@ -96,6 +96,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         {
             WasSuspendedSince = leases.Keeper.WasSuspendedSince,
             Logins = vaults.Logins.FindAsync,
+            Logs = node.Logs,
             Secrets = secrets.OpenAsync,
             Databases = _databases,
             IsVolumeInUse = volume => _runner!.IsVolumeInUse(volume),

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Logs;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
@@ -33,6 +34,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets what decrypts the secrets of environment variables.</summary>
     public OpenSecret? Secrets { get; init; }
+
+    /// <summary>Gets where the output of commands is logged; null discards it.</summary>
+    public LogKeeper? Logs { get; init; }
 
     /// <summary>Gets what runs the members of replicated databases.</summary>
     public IDatabaseMembers? Databases { get; init; }
@@ -253,7 +257,7 @@ internal sealed class RoleRun
             return type.Create(new ResourceContext
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
-                HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
+                HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, Logs = _context.Logs, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
                 ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });

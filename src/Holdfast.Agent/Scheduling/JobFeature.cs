@@ -1,6 +1,7 @@
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Jobs;
+using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Vaults;
@@ -21,16 +22,18 @@ internal sealed class JobFeature : IAgentFeature
     private readonly NodeContext _node;
     private readonly ClusterOperations _operations;
     private readonly JobSpool _spool;
+    private readonly FailureOutput _failures;
 
     public JobFeature(
         NodeContext node,
         OperationsFeature operations,
         VaultFeature vaults,
+        LogFeature logs,
         PeerFeature peers,
         Func<RoleName, CancellationToken, Task<BackupFreeze>> beginFreeze
     )
     {
-        (_node, _operations) = (node, operations.Cluster);
+        (_node, _operations, _failures) = (node, operations.Cluster, logs.Failures);
         var ledgers = new JobRegistry(node.Registry);
         var files = new JobFiles(node.Options.StateDirectory, Local.DevWorkerDirectory.Of(node.Options));
         _spool = new JobSpool(files.Spool, ledgers, node.Journal, node.Time);
@@ -73,8 +76,8 @@ internal sealed class JobFeature : IAgentFeature
     {
         var (local, journal, time) = (_node.Local, _node.Journal, _node.Time);
         var jobs = Operations;
-        routes.Map(JobApi.List, _ => jobs.List());
-        routes.Map(JobApi.Get, http => jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted));
+        routes.Map(JobApi.List, http => _failures.AddAsync(jobs.List(), http));
+        routes.Map(JobApi.Get, async http => await _failures.AddAsync(await jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted), http));
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
         routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), Caller.Of(http), http.RequestAborted));
         routes.Map(JobApi.Pause, (http, pause) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -10,13 +11,13 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Status;
 
 /// <summary>The read-only operations on roles.</summary>
-internal sealed class RoleQueries(ClusterOperations operations, StatusReport report)
+internal sealed class RoleQueries(ClusterOperations operations, StatusReport report, FailureOutput failures)
 {
     public void Map(NodeRoutes routes)
     {
-        routes.Map(RoleApi.List, _ => Roles());
-        routes.Map(RoleApi.Get, http => Detail(http.Role(), Caller.Of(http)));
-        routes.Map(RoleApi.Explain, http => Explain(http.Role()));
+        routes.Map(RoleApi.List, http => failures.AddAsync(Roles(), http));
+        routes.Map(RoleApi.Get, http => DetailAsync(http.Role(), Caller.Of(http), http.RequestAborted));
+        routes.Map(RoleApi.Explain, http => ExplainAsync(http.Role(), http.RequestAborted));
         routes.Map(RoleApi.ListStandbys, http => Standbys(http.Role()));
     }
 
@@ -26,10 +27,10 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         return report.Roles(view, seen);
     }
 
-    private RoleDetail Detail(RoleName role, Caller caller)
+    private async Task<RoleDetail> DetailAsync(RoleName role, Caller caller, CancellationToken cancellationToken)
     {
         var (view, seen) = operations.Situation();
-        var summary = report.Role(view, seen, role);
+        var summary = await failures.AddAsync(report.Role(view, seen, role), cancellationToken);
         var placement = view.Placements.TryGetValue(role, out var placed) ? placed.Value : null;
         var measured =
             view.Statuses.TryGetValue(role, out var status)
@@ -47,10 +48,10 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         );
     }
 
-    private RoleExplain Explain(RoleName role)
+    private async Task<RoleExplain> ExplainAsync(RoleName role, CancellationToken cancellationToken)
     {
         var (view, seen) = operations.Situation();
-        var summary = report.Role(view, seen, role);
+        var summary = await failures.AddAsync(report.Role(view, seen, role), cancellationToken);
         var explained = Planner.Explain(view, seen, role);
         ImmutableArray<string> evidence =
         [

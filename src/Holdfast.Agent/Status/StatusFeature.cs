@@ -6,6 +6,7 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Jobs.Volumes;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
@@ -22,6 +23,7 @@ internal sealed class StatusFeature(
     FailsafeFeature failsafe,
     PlanningFeature planning,
     OperationsFeature operations,
+    LogFeature logs,
     PeerFeature peers
 ) : IAgentFeature, IDisposable
 {
@@ -46,13 +48,17 @@ internal sealed class StatusFeature(
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Always.Map(AgentApi.Get, _ => Describe());
-        routes.Map(ClusterApi.Get, http => ClusterAsync(http.RequestAborted));
+        routes.Map(ClusterApi.Get, async http =>
+        {
+            var status = await ClusterAsync(http.RequestAborted);
+            return status with { Roles = await logs.Failures.AddAsync(status.Roles, http) };
+        });
         routes.MapRaw(ClusterApi.Watch, http =>
             StreamAsync(http, ApiJson.Default.ClusterStatus, WatchAsync(http.RequestAborted))
         );
         routes.Map(NodesApi.List, async http => (await ClusterAsync(http.RequestAborted)).Nodes);
         routes.Map(AgentApi.ListSharedVolumes, _ => ListSharedVolumes());
-        new RoleQueries(operations.Cluster, Report).Map(routes);
+        new RoleQueries(operations.Cluster, Report, logs.Failures).Map(routes);
         new ForecastQueries(operations.Cluster, _singleFailures).Map(routes);
         var events = new EventQueries(node.Journal, peers.Client);
         events.MapEvents(routes);

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Logs;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -121,6 +122,10 @@ public sealed record RoleSummary(string Name, string? Owner, string Epoch, Place
     /// <summary>Gets the volume recovery that holds it; null when there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WriteBack? WriteBack { get; init; }
+
+    /// <summary>Gets the last lines that the role or its resource printed; null unless it has failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LogPage? LastOutput { get; init; }
 }
 
 /// <summary>The live migration of a virtual machine that is under way, or that ended last.</summary>

@@ -19,6 +19,8 @@ namespace Holdfast.Contracts.Nodes;
     ])]
 [JsonSerializable(typeof(ApiProblem))]
 [JsonSerializable(typeof(AgentInfo))]
+[JsonSerializable(typeof(Logs.LogPage))]
+[JsonSerializable(typeof(Logs.SavedSupportBundle))]
 [JsonSerializable(typeof(CreateClusterRequest))]
 [JsonSerializable(typeof(JoinRequest))]
 [JsonSerializable(typeof(ProgressLine))]

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Effects;
+using Holdfast.Contracts.Logs;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
 using static Holdfast.Contracts.Effects.Effect;
 
@@ -11,7 +12,7 @@ public static class ClusterApi
     private static readonly ApiGroup NodeOnly = new(ApiArea.Cluster, ApiServers.Node);
 
     public static Contract<ClusterStatus> Get =>
-        new(Group, "/cluster", "Returns the cluster status: nodes, roles, store and warnings.");
+        new(Group, "/cluster", "Returns the cluster status: nodes, roles, store and warnings.") { Query = [LogApi.OutputParameter] };
 
     public static Contract<IAsyncEnumerable<ClusterStatus>> Watch =>
         new(NodeOnly, "/watch", "Streams the cluster status whenever it changes.");

@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Logs;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -31,6 +33,10 @@ public sealed record RunInfo(
 
     /// <summary>Gets how long its attempts worked, without retry delays and pauses; null until it ends.</summary>
     public double? DurationSeconds => RunFigures.DurationOf(Started, Ended, Retried, Figures)?.TotalSeconds;
+
+    /// <summary>Gets the last lines that it printed; null unless it has failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LogPage? LastOutput { get; init; }
 }
 
 /// <summary>GET /v1/jobs/{job}: a job with its runs, newest first.</summary>

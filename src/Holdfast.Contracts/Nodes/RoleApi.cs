@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Effects;
+using Holdfast.Contracts.Logs;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
 using static Holdfast.Contracts.Effects.Effect;
 
@@ -9,7 +10,7 @@ public static class RoleApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
 
-    public static Contract<IReadOnlyList<RoleSummary>> List => new(Group, "/roles", "Lists roles.");
+    public static Contract<IReadOnlyList<RoleSummary>> List => new(Group, "/roles", "Lists roles.") { Query = [LogApi.OutputParameter] };
 
     public static Contract<RoleDetail> Get =>
         new(Group, "/roles/{role}", "Returns a role with its configuration and recent placement decisions.");

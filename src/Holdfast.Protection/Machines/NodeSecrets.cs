@@ -11,7 +11,7 @@ namespace Holdfast.Protection.Machines;
 public sealed class NodeSecrets(string stateDirectory)
 {
     // node.json has no secret, but an agent that finds it without the keys cannot start.
-    private static readonly string[] Files = ["node.json*", "cluster.key*", "store.db*"];
+    private static readonly string[] Files = ["node.json*", "cluster.key*", "store.db*", "log-masks.json*"];
     private static readonly string[] NeededDirectories = ["trust", "backups"];
     private static readonly string[] Directories = [.. NeededDirectories, "etcd*", "recovery"];
 

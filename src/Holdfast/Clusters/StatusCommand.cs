@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Clusters;
@@ -7,5 +8,5 @@ namespace Holdfast.Cli.Clusters;
 internal static class StatusCommand
 {
     public static Verb Create() => new Verb("status", "Show nodes, roles and warnings.", "holdfast cluster status", "holdfast cluster status --json")
-        .Does((run, cancellationToken) => run.ShowAsync(ClusterApi.Get, status => StatusText.Write(status, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(ClusterApi.Get.With("output", true), status => StatusText.Write(status, run.Report), cancellationToken));
 }

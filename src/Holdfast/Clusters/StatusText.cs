@@ -1,3 +1,4 @@
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Formatting;
@@ -22,6 +23,7 @@ internal static class StatusText
         var shown = status.Roles.Where(role => !jobs.Contains(role.Name) || role.State == "failed").ToList();
         if (shown.Count == 0) report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
         else RoleTable(shown).Write(report.Out, palette, report.Width);
+        foreach (var role in shown) LastOutputText.Write(role, report.Out);
         if (jobs.Count > 0) report.Line($"\n{Phrases.Count(jobs.Count, "job", "jobs")}: holdfast job list");
         if (status.Syncs.Count > 0) report.Line($"\n{Phrases.Count(status.Syncs.Count, "sync", "syncs")}: holdfast sync list");
         if (status.Warnings.Count == 0) return;

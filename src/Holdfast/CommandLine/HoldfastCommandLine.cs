@@ -19,6 +19,7 @@ using Holdfast.Cli.Fleet;
 using Holdfast.Cli.History;
 using Holdfast.Cli.Iscsi;
 using Holdfast.Cli.Jobs;
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Machine;
 using Holdfast.Cli.Manual;
 using Holdfast.Cli.Mounts;
@@ -81,6 +82,8 @@ internal static class HoldfastCommandLine
             RehearseCommand.Create(),
             AccessCommands.Create(),
             EventsCommand.Create(),
+            LogsCommand.Create(),
+            SupportBundleCommand.Create(),
             AuditCommand.Create(),
             TreeBackupCommand.Create(),
             TreeRestoreCommand.Create(),

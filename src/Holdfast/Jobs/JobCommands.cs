@@ -24,7 +24,7 @@ internal static class JobCommands
     public static Argument<string> Job() => new("JOB") { Description = "The job." };
 
     private static Verb List() => new Verb("list", "List the jobs.", "holdfast job list", "holdfast job list --json")
-        .Does((run, cancellationToken) => run.ShowAsync(JobApi.List, all => JobText.WriteList(all, run.Report), cancellationToken));
+        .Does((run, cancellationToken) => run.ShowAsync(JobApi.List.With("output", true), all => JobText.WriteList(all, run.Report), cancellationToken));
 
     private static Verb Show()
     {
@@ -39,8 +39,8 @@ internal static class JobCommands
         return new Verb("history", "Show a job's run history, newest first.", "holdfast job history nightly") { job }
             .Does(async (run, cancellationToken) =>
             {
-                var detail = await run.Agent.CallAsync(JobApi.Get.At(run.Get(job)), cancellationToken);
-                run.Report.Result(detail.Runs, runs => JobText.WriteRuns(runs, run.Report));
+                var detail = await run.Agent.CallAsync(JobApi.Get.At(run.Get(job)).With("output", true), cancellationToken);
+                run.Report.Result(detail.Runs, runs => JobText.WriteRuns(detail.Job.Name, runs, run.Report));
             });
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Formatting;
@@ -24,6 +25,7 @@ internal static class JobText
         foreach (var job in jobs)
             table.Row(job.Name, job.Kind, StatusOf(job), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.Status) : Phrases.Nothing, job.Reason);
         table.Write(report.Out, report.Palette, report.Width);
+        foreach (var job in jobs) LastOutputText.Write(job.Name, job.Last, report.Out);
     }
 
     public static void WriteDetail(JobDetail detail, Report report, DateTimeOffset now)
@@ -36,10 +38,16 @@ internal static class JobText
         if (detail.Progress is { } progress) report.Line("  " + Spoken(progress));
         if (detail.Checkpoint is { } checkpoint) report.Line($"  checkpoint {(checkpoint.Length <= LongestCheckpoint ? checkpoint : checkpoint[..LongestCheckpoint] + "…")}");
         report.Line();
-        WriteRuns(detail.Runs, report);
+        WriteRuns(job.Name, detail.Runs, report);
         report.Line();
         report.Line(report.Palette.Bold("Declaration"));
         foreach (var line in detail.Declaration.TrimEnd().Split('\n')) report.Line("  " + line);
+    }
+
+    public static void WriteRuns(string job, IReadOnlyList<RunInfo> runs, Report report)
+    {
+        WriteRuns(runs, report);
+        foreach (var run in runs) LastOutputText.Write(job, run, report.Out);
     }
 
     public static void WriteRuns(IReadOnlyList<RunInfo> runs, Report report)

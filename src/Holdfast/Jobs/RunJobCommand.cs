@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
@@ -35,6 +36,20 @@ internal static class RunJobCommand
 
     public static async Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken cancellationToken)
     {
+        RunInfo? seen = null;
+        try
+        {
+            await WaitAsync(run, job, id, limit, row => seen = row, cancellationToken);
+        }
+        catch (HoldfastException) when (!run.Json)
+        {
+            LastOutputText.Write(job, seen, run.Surroundings.Error); // Only now has the progress display ended.
+            throw;
+        }
+    }
+
+    private static async Task WaitAsync(Invocation run, string job, string id, TimeSpan limit, Action<RunInfo> onSeen, CancellationToken cancellationToken)
+    {
         var (time, begun, last) = (run.Surroundings.Time, run.Surroundings.Time.GetTimestamp(), "no status received");
         await ProgressView.RunAsync(run.Report, $"Waiting for run {id}…", async say =>
         {
@@ -43,11 +58,12 @@ internal static class RunJobCommand
                 var detail = await run.Agent.CallAsync(JobApi.Get.At(job), cancellationToken);
                 if (detail.Runs.FirstOrDefault(row => row.Id == id) is { } row)
                 {
+                    onSeen(row);
                     if (row is { Status: RunStatus.Incomplete, State: JobState.Completed })
-                        throw new HoldfastException(ErrorKind.Conflict, "job.incomplete", $"Run {id} of job '{job}' is incomplete: {row.Reason.TrimEnd('.')}.", $"The log {job}.log on {Phrases.OrNothing(row.Node)} names what is missing.");
+                        throw new HoldfastException(ErrorKind.Conflict, "job.incomplete", $"Run {id} of job '{job}' is incomplete: {row.Reason.TrimEnd('.')}.", $"See what is missing with 'holdfast logs {job} --run {id}'.");
                     if (row.State == JobState.Completed) return;
                     if (row.State is JobState.Failed or JobState.Skipped or JobState.Missed)
-                        throw new HoldfastException(ErrorKind.Conflict, "job.failed", $"Run {id} of job '{job}' {(row.Status == RunStatus.Incomplete ? "is incomplete" : Phrases.Word(row.Status))}: {row.Reason.TrimEnd('.')}.", $"See 'holdfast job history {job}', and the log {job}.log on {Phrases.OrNothing(row.Node)}.");
+                        throw new HoldfastException(ErrorKind.Conflict, "job.failed", $"Run {id} of job '{job}' {(row.Status == RunStatus.Incomplete ? "is incomplete" : Phrases.Word(row.Status))}: {row.Reason.TrimEnd('.')}.", $"See 'holdfast logs {job} --run {id}'.");
                 }
 
                 var news = $"{JobText.StatusOf(detail.Job)}: {detail.Job.Reason}";

@@ -1,3 +1,4 @@
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Formatting;
@@ -13,6 +14,7 @@ internal static class RoleText
         var owner = role.Owner is null ? "" : $" on {report.Palette.Bold(role.Owner)}";
         report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(Phrases.StateOf(role))}{owner}, epoch {role.Epoch}, desired state {Phrases.Word(role.Desired)}");
         if (role.Reason.Length > 0) TextWrap.Write(report.Out, role.Reason, report.Width, indent: 2);
+        LastOutputText.Write(role, report.Out);
     }
 
     public static void WriteHistory(IReadOnlyList<Decision> history, Report report)

@@ -1,5 +1,6 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
@@ -25,7 +26,7 @@ internal static class RoleWait
         using var stuck = new CancellationTokenSource(Timeout.InfiniteTimeSpan, run.Surroundings.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, stuck.Token, cancellationToken);
         var last = roles.ToDictionary(role => role, _ => "no status received");
-        RoleSummary? blocked = null;
+        RoleSummary? blocked = null, failed = null;
         HashSet<string> seen = [];
         try
         {
@@ -42,7 +43,7 @@ internal static class RoleWait
                         if (last[name] != sentence) say(last[name] = sentence);
                         if (reached(role)) continue;
                         if (role is null && seen.Contains(name)) throw Gone(name);
-                        if (role is { Phase: PlacementPhase.Failed } && Epoch.Parse(role.Epoch) != before) throw Failed(role);
+                        if (role is { Phase: PlacementPhase.Failed } && Epoch.Parse(role.Epoch) != before) throw Failed(failed = role);
                         if (role is not null && missed?.Invoke(role) is { } instead) throw instead;
                         if (role is not null) seen.Add(name);
                         if (role is { Blocked: true }) waits ??= role;
@@ -53,6 +54,11 @@ internal static class RoleWait
                     blocked = waits;
                 }
             });
+        }
+        catch (HoldfastException) when (failed is not null)
+        {
+            await LastOutputText.WriteBeforeErrorAsync(run, failed.Name, cancellationToken);
+            throw;
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

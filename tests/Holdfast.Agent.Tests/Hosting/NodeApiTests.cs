@@ -50,6 +50,7 @@ public sealed class NodeApiTests : IAsyncLifetime, IDisposable
             options,
             new FakeLeash(),
             _journal,
+            new(_folder.Path, TimeProvider.System, NullLogger.Instance),
             NodeClock.Instance,
             new ClusterClock(TimeProvider.System, NodeClock.Instance),
             NullLoggerFactory.Instance

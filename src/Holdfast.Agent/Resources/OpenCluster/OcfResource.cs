@@ -91,7 +91,16 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
         throw ResourceFailure.Of("ocf-failed", $"{context.Unit}: {Complaint(result, action, limit)}.");
     }
 
-    private Task<RunResult> RunAsync(string action, TimeSpan limit, string? newTag, TimeSpan interval, CancellationToken cancellationToken) => context.Leash.RunAsync(new RunRequest
+    private async Task<RunResult> RunAsync(string action, TimeSpan limit, string? newTag, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var result = await ExecuteAsync(action, limit, newTag, interval, cancellationToken);
+        if (action != "monitor" || result.ExitCode is not (Success or Promoted)) context.Logs?.AppendOutput(context.Unit, result.Output, Redact);
+        return result;
+    }
+
+    private string Redact(string output) => SecretText.Redact(output, context.Resource.Map("parameters").Where(parameter => SecretText.IsSecret(parameter.Key, parameter.Value)));
+
+    private Task<RunResult> ExecuteAsync(string action, TimeSpan limit, string? newTag, TimeSpan interval, CancellationToken cancellationToken) => context.Leash.RunAsync(new RunRequest
     {
         Unit = context.Unit,
         Warrant = context.Warrant,
@@ -107,7 +116,7 @@ internal sealed partial class OcfResource(ResourceContext context, string tag) :
     {
         if (result.TimedOut) return $"{action} timed out after {Durations.Format(limit)}";
         const string Mark = "ocf-exit-reason:";
-        var output = SecretText.Redact(result.Output, context.Resource.Map("parameters").Where(parameter => SecretText.IsSecret(parameter.Key, parameter.Value)));
+        var output = Redact(result.Output);
         var lines = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var reason = lines.LastOrDefault(line => line.StartsWith(Mark, StringComparison.Ordinal))?[Mark.Length..].Trim().TrimEnd('.') ?? ResourceFailure.LastLine(output);
         return action == "monitor" && result.ExitCode == NotRunning ? $"it is no longer running: {reason}" : $"{action} failed: {Meaning(result.ExitCode)} ({result.ExitCode}): {reason}";

@@ -67,6 +67,7 @@ internal sealed partial class ScriptResource(ResourceContext context, string tag
             Tag = newTag,
             HostName = Names.ComputerName.Of(context.Role, context.Resource),
         }, cancellationToken);
+        if (property != "check" || result.ExitCode != 0) context.Logs?.AppendOutput(context.Unit, result.Output, runAs.Redact);
         return result.ExitCode == 0 ? result : result with { Output = runAs.Redact(result.Output) };
     }
 

@@ -1,0 +1,122 @@
+using System.Runtime.InteropServices;
+
+namespace Holdfast.Agent.Logs;
+
+/// <summary>
+/// When the bytes of a log were written. Programs append to their logs directly, so the times are in a second file: a
+/// header, and a mark for each time that the log was seen to have grown.
+/// </summary>
+internal sealed class LogIndex
+{
+    public const int MaxMarks = 1 << 15;
+
+    private const long Format = 1;
+    private static readonly int MarkBytes = Marshal.SizeOf<Mark>();
+
+    private readonly string _path;
+    private List<Mark> _marks = [];
+    private int? _saved; // Null when the file must be rewritten.
+
+    /// <summary>Reads the index of a log. It is empty if it is missing, and ends where it is damaged.</summary>
+    public LogIndex(string log)
+    {
+        _path = Path.Join(Path.GetDirectoryName(log), ".times", Path.GetFileName(log) + ".idx");
+        var bytes = File.Exists(_path) ? File.ReadAllBytes(_path) : [];
+        if (MemoryMarshal.Cast<byte, long>(bytes.AsSpan()) is not [Format, >= 0 and var removed, .. var rest])
+            return;
+        Removed = removed;
+        var latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+        foreach (var mark in MemoryMarshal.Cast<long, Mark>(rest))
+        {
+            if (mark.End <= Length || mark.Milliseconds < 0 || mark.Milliseconds > latest)
+                return;
+            _marks.Add(mark);
+        }
+
+        if (bytes.Length == (2 * sizeof(long)) + (_marks.Count * MarkBytes))
+            _saved = _marks.Count;
+    }
+
+    /// <summary>Gets how many bytes were cut off. Added to an offset, it gives a position that rotation preserves.</summary>
+    public long Removed { get; private set; }
+
+    public long Length => _marks.Count == 0 ? 0 : _marks[^1].End;
+
+    /// <summary>Records the present length and modification time of the log.</summary>
+    /// <param name="isEstimate">Whether the log has grown while no agent watched it.</param>
+    public void Observe(long length, DateTimeOffset modified, bool isEstimate)
+    {
+        var milliseconds = modified.ToUnixTimeMilliseconds();
+        if (length < Length)
+        {
+            // Either a power cut took the end of the log, or somebody has emptied it since the last mark.
+            var intact = milliseconds <= _marks[^1].Milliseconds ? length : 0;
+            (Removed, _saved) = (Removed + Length - intact, null);
+            _marks.RemoveAll(mark => mark.End > intact);
+        }
+
+        if (length > Length)
+            _marks.Add(new(length, milliseconds, isEstimate));
+        if (_marks.Count > MaxMarks)
+            Thin();
+    }
+
+    public void RemoveStart(long bytes)
+    {
+        _marks = [.. _marks.Where(mark => mark.End > bytes).Select(mark => mark with { End = mark.End - bytes })];
+        (Removed, _saved) = (Removed + bytes, null);
+    }
+
+    /// <summary>The time of the line that ends at an offset.</summary>
+    public (DateTimeOffset At, bool IsEstimate) TimeOf(long end)
+    {
+        var found = CollectionsMarshal.AsSpan(_marks).BinarySearch(new Offset(end));
+        var mark = _marks[found < 0 ? ~found : found];
+        return (DateTimeOffset.FromUnixTimeMilliseconds(mark.Milliseconds), mark.IsEstimate);
+    }
+
+    public void Save()
+    {
+        if (_saved == _marks.Count)
+            return;
+        var saved = _saved;
+        _saved = null; // Stays so if the write fails halfway.
+        var unsaved = MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(_marks)[(saved ?? 0)..]);
+        if (saved is null)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+            byte[] content = [.. MemoryMarshal.AsBytes<long>([Format, Removed]), .. unsaved];
+            File.WriteAllBytes(_path + ".new", content);
+            File.Move(_path + ".new", _path, overwrite: true);
+        }
+        else
+        {
+            File.AppendAllBytes(_path, unsaved);
+        }
+
+        _saved = _marks.Count;
+    }
+
+    /// <summary>
+    /// Halves the older half. Of each pair, the mark before the longer pause stays, because the role may have run on
+    /// another node during that pause.
+    /// </summary>
+    private void Thin()
+    {
+        var older = Enumerable
+            .Range(0, MaxMarks / 4)
+            .Select(pair => 2 * pair)
+            .Select(at => _marks[PauseAfter(at) > PauseAfter(at + 1) ? at : at + 1] with { IsEstimate = true });
+        (_marks, _saved) = ([.. older, .. _marks.Skip(MaxMarks / 2)], null);
+
+        long PauseAfter(int at) => _marks[at + 1].Milliseconds - _marks[at].Milliseconds;
+    }
+
+    [StructLayout(LayoutKind.Sequential, Size = 24)]
+    private readonly record struct Mark(long End, long Milliseconds, bool IsEstimate);
+
+    private readonly struct Offset(long end) : IComparable<Mark>
+    {
+        public int CompareTo(Mark other) => end.CompareTo(other.End);
+    }
+}
