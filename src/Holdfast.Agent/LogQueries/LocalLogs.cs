@@ -4,6 +4,7 @@ using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Logs;
 using Holdfast.Contracts.Nodes;
 

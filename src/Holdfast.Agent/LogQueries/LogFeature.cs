@@ -84,7 +84,12 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
 
         // The log of a deleted role stays readable.
         if (role is { } name && positions.IsEmpty && View is { } view && !view.Roles.ContainsKey(name))
-            throw NearestName.NotFound("role", name.Value, view.Roles.Keys.Select(other => other.Value));
+        {
+            var unknown = NearestName.NotFound("role", name.Value, view.Roles.Keys.Select(other => other.Value));
+            var message = string.Join(' ', log.Missing.Select(gap => gap.Reason).Prepend(unknown.Message));
+            throw new HoldfastException(unknown.Kind, unknown.Code, message, unknown.Hint);
+        }
+
         return new(log.Lines, log.Missing, log.Truncated, LogCursor.Format(positions));
     }
 

@@ -8,7 +8,7 @@ namespace Holdfast.Agent.Logs;
 /// </summary>
 internal sealed class LogIndex
 {
-    public const int MaxMarks = 1 << 15;
+    public const int MaxMarks = 8192;
 
     private const long Format = 1;
     private static readonly int MarkBytes = Marshal.SizeOf<Mark>();
@@ -98,18 +98,25 @@ internal sealed class LogIndex
     }
 
     /// <summary>
-    /// Halves the older half. Of each pair, the mark before the longer pause stays, because the role may have run on
+    /// Merges older marks that are close in time. A mark before a longer pause stays, because the role may have run on
     /// another node during that pause.
     /// </summary>
     private void Thin()
     {
-        var older = Enumerable
-            .Range(0, MaxMarks / 4)
-            .Select(pair => 2 * pair)
-            .Select(at => _marks[PauseAfter(at) > PauseAfter(at + 1) ? at : at + 1] with { IsEstimate = true });
-        (_marks, _saved) = ([.. older, .. _marks.Skip(MaxMarks / 2)], null);
+        const int Exact = MaxMarks / 4;
+        for (var resolution = 2000L; _marks.Count > MaxMarks - Exact; resolution *= 2)
+        {
+            List<Mark> merged = [];
+            foreach (var mark in _marks[..^Exact])
+            {
+                if (merged is [.., var last] && last.Milliseconds / resolution == mark.Milliseconds / resolution)
+                    merged[^1] = mark with { IsEstimate = true };
+                else
+                    merged.Add(mark);
+            }
 
-        long PauseAfter(int at) => _marks[at + 1].Milliseconds - _marks[at].Milliseconds;
+            (_marks, _saved) = ([.. merged, .. _marks[^Exact..]], null);
+        }
     }
 
     [StructLayout(LayoutKind.Sequential, Size = 24)]

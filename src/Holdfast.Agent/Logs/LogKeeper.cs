@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 
@@ -23,6 +24,7 @@ internal sealed partial class LogKeeper(
     private readonly Lock _files = new();
     private readonly Dictionary<string, LogIndex> _indexes = [];
     private readonly Channel<(string File, string Text)> _queued = Channel.CreateBounded<(string, string)>(MaxQueued);
+    private readonly ConcurrentDictionary<string, bool> _failing = new();
     private volatile TaskCompletionSource _nudge = new();
     private bool _isWatching;
 
@@ -124,10 +126,12 @@ internal sealed partial class LogKeeper(
         try
         {
             action();
+            _failing.TryRemove(file, out _);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Log.Failed(logger, file, error.Message);
+            if (_failing.TryAdd(file, true))
+                Log.Failed(logger, file, error.Message);
         }
     }
 

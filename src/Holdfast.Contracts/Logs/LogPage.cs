@@ -16,7 +16,7 @@ public sealed record LogPage(
 /// <param name="Source">A resource, a sync endpoint, <c>job</c>, <c>events</c>, <c>agent</c> or <c>etcd</c>.</param>
 /// <param name="Text">Plain text, without control characters other than tab.</param>
 /// <param name="Run">The job run that printed it.</param>
-/// <param name="Estimated">Whether no agent recorded its time. It was then printed at <paramref name="At"/> or earlier.</param>
+/// <param name="Estimated">Whether its exact time is unknown. It was then printed at <paramref name="At"/> or earlier.</param>
 public sealed record LogLine(
     DateTimeOffset At,
     string Node,

@@ -152,6 +152,28 @@ public sealed class ServiceTests(ThreeNodesWithSystemd lab, ITestOutputHelper ou
     private static async Task<bool> IsFrozenAsync(LabHost host, string service) =>
         (await host.ShellAsync($"cat /sys/fs/cgroup/system.slice/{service}.service/cgroup.events")).Contains("frozen 1", StringComparison.Ordinal);
 
+    [TypeFact]
+    public async Task The_log_of_a_service_comes_from_the_journal()
+    {
+        await lab["a"].ShellAsync("""
+            set -e
+            mkdir -p /run/systemd/journald.conf.d
+            printf '[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n' >/run/systemd/journald.conf.d/lab.conf
+            printf '%s\n' "printf 'first\\n\\033[31mred\\033[0m password=hunter2\\n'; exec sleep infinity" >/run/talker
+            printf '[Unit]\nDefaultDependencies=no\n[Service]\nStandardOutput=journal\nExecStart=/bin/sh /run/talker\n' >/run/systemd/system/talker.service
+            systemctl daemon-reload
+            systemctl start systemd-journald
+            """);
+        await Cluster.ApplyAsync(lab["a"], Web("talker", "possible-owners: [a]"));
+        await lab.OnlineAsync("web", lab["a"]);
+
+        await Wait.AssertAsync(async () => Assert.Matches(
+            @"a server: first\n.* a server: red password=\*+masked", await Cluster.CommandAsync(lab["b"], "logs", "web", "--since", "1h", "--until", "2100-01-01")), ClusterFixture.Limit);
+        var log = await Cluster.SeeAsync(lab["b"], "roles/web/logs?source=server");
+        Assert.Empty(log.GetProperty("missing").EnumerateArray());
+        Assert.Empty((await Cluster.SeeAsync(lab["b"], $"roles/web/logs?source=server&after={log.Text("cursor")}")).GetProperty("lines").EnumerateArray());
+    }
+
     private static string Web(string service, string more) => $$"""
         roles:
           web:

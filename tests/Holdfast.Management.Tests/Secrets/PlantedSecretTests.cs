@@ -21,7 +21,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task No_response_below_administrator_has_a_secret()
+    public async Task No_response_below_administrator_and_no_support_bundle_has_a_secret()
     {
         await PlantAsync();
 
@@ -56,6 +56,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
 
         Assert.Contains($"{Mark}-plain", (await dev.Admin.GetAsync("roles/shop")).ToString(), StringComparison.Ordinal);
         Assert.Null(await dev.FileWithAsync($"{Mark}-sealed"));
+        await AssertSupportBundleHasNoSecretAsync();
     }
 
     [Fact]
@@ -152,6 +153,40 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
         }
 
         return text;
+    }
+
+    private async Task AssertSupportBundleHasNoSecretAsync()
+    {
+        await dev.Admin.PutAsync("secrets/printed", new { value = Sealed });
+        await ApplyAsync(
+            $$"""
+            roles:
+              printer:
+                resources:
+                  app:
+                    type: process
+                    command: [sh, -c, 'env; echo "$1"; echo finished; exec sleep infinity', --password, {{Mark}}-argument]
+                    user: {{User}}
+                    environment: { A: {{Mark}}-literal, B: { secret: printed }, C: plainword }
+            """
+        );
+        await Wait.AssertAsync(async () => Assert.Matches("app: finished", await dev.RunAsync(0, ["logs", "printer"])));
+        await dev.Admin.PutAsync("secrets/printed", new { value = "replaced" });
+        Assert.Matches($"{Mark}-sealed", await File.ReadAllTextAsync($"{dev.State}/log/printer.app.log"));
+
+        Assert.DoesNotMatch("warning", await dev.RunAsync(0, ["support-bundle", "--out", _files["cli.tar.gz"]]));
+        await File.WriteAllBytesAsync(_files["rest.tar.gz"], await dev.Admin.Http.GetByteArrayAsync("api/v1/support-bundle"));
+
+        foreach (var file in (string[])["cli.tar.gz", "rest.tar.gz"])
+        {
+            var unpacked = await TestProcess.RunAsync("tar", "-xzOf", _files[file]);
+            Assert.Equal(0, unpacked.ExitCode);
+            Assert.Empty(Regex.Matches(unpacked.Output, $".{{0,60}}({Mark}|plainword|{dev.OneTimePassword}|{DevService.AdminPassword}|PRIVATE KEY)"));
+            foreach (var part in (string[])["app: A=${A}", "app: B=${B}", "type: process", "job.failed", "heartbeatUrl", "pg_dump", "answeredBy"])
+                Assert.Contains(part, unpacked.Output, StringComparison.Ordinal);
+        }
+
+        Assert.Matches("file.exists", await dev.RunAsync(4, ["support-bundle", "--out", _files["cli.tar.gz"]]));
     }
 
     private string Saving(string file, string then = "true") =>

@@ -1,4 +1,4 @@
-import { Code, SimpleGrid } from '@mantine/core';
+import { Button, Code, SimpleGrid } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { touches, type JobDetail, type RunInfo } from '../api/jobs';
@@ -12,10 +12,13 @@ import { Details } from '../parts/Details';
 import { Facts } from '../parts/Facts';
 import { duration, figure, figureName, moment } from '../parts/format';
 import { statusOf } from '../parts/jobStatus';
+import { LastOutput } from '../parts/logs/LastOutput';
+import { LogView } from '../parts/logs/LogView';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { ProgressBar } from '../parts/ProgressBar';
+import { setQuery, usePlace } from '../parts/router';
 import { Calendar } from '../parts/Calendar';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
@@ -24,6 +27,7 @@ import { termFor } from '../parts/terms';
 export function Job({ job: name }: { job: string }) {
   const can = useCan();
   const { data, error } = useGet('/jobs/{job}', { job: name }, 2_000);
+  const run = usePlace().query.get('run');
   const trail = [{ to: '/jobs', text: 'Jobs' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const { job } = data;
@@ -36,6 +40,7 @@ export function Job({ job: name }: { job: string }) {
             [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />
           {data.progress && job.present && <div style={{ marginTop: 12 }}><ProgressBar of={data.progress} label={`Progress of ${name}`} /></div>}
+          <LastOutput key={name} job={name} />
         </Panel>
         <Panel title="Configuration"><Code block tabIndex={0} aria-label="Configuration">{data.declaration}</Code></Panel>
       </SimpleGrid>
@@ -47,9 +52,14 @@ export function Job({ job: name }: { job: string }) {
           { title: 'Duration', cell: row => duration(row.durationSeconds), look: 'right' },
           { title: 'Attempts', cell: row => `${row.attempts}${row.resumed ? `, resumed ${row.resumed}` : ''}${row.retried ? `, retried ${row.retried}` : ''}`, look: 'right' },
           { title: 'Result', cell: row => row.reason },
-          { title: '', cell: row => <Details label={`Run of ${moment(row.due)}`} facts={runFacts(row)} /> },
+          { title: '', cell: row => <Details key={run} label={`Run of ${moment(row.due)}`} facts={runFacts(row)}>{row.node && <LastOutput job={name} run={row.id} />}</Details> },
         ]} />
       </Panel>
+      {can('GET /roles/{role}/logs') && (
+        <Panel title={run ? `Log of run ${run}` : 'Log'} actions={run && <Button variant="default" onClick={() => setQuery({ run: null })}>Show all runs</Button>}>
+          <LogView key={`${name} ${run}`} role={name} run={run} reveal={run !== null} />
+        </Panel>
+      )}
       {can('GET /jobs/{job}/calendar') && <Calendar job={name} />}
     </PageFrame>
   );

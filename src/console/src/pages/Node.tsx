@@ -11,6 +11,8 @@ import { NodeActions } from '../parts/NodeActions';
 import { NodeConnection } from '../parts/NodeConnection';
 import { NodeSettings } from '../parts/NodeSettings';
 import { jobNames, shortVersion } from '../parts/nodeText';
+import { LogView } from '../parts/logs/LogView';
+import { SupportBundleButton } from '../parts/logs/SupportBundleButton';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -60,6 +62,7 @@ export function Node({ node: name }: { node: string }) {
       </SimpleGrid>
       {can('GET /nodes/{node}/settings') && <NodeSettings node={name} />}
       {can('GET /events') && <Panel title="Events" flush><EventTable query={{ node: name }} /></Panel>}
+      {can('GET /nodes/{node}/logs') && <Panel title="Log" actions={<SupportBundleButton />}><LogView key={name} node={name} /></Panel>}
     </PageFrame>
   );
 }

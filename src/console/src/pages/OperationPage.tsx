@@ -6,6 +6,7 @@ import { BootResult } from '../parts/BootResult';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { Facts } from '../parts/Facts';
 import { duration, moment } from '../parts/format';
+import { LogView } from '../parts/logs/LogView';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -32,6 +33,7 @@ export function OperationPage({ id }: { id: string }) {
         ]} />
         {data.figures?.booted !== undefined && <BootResult run={id} />}
       </Panel>
+      {data.node && <Panel title="Output"><LogView key={id} role={data.job} run={data.run} /></Panel>}
     </PageFrame>
   );
 }

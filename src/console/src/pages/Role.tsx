@@ -10,6 +10,8 @@ import { DataTable } from '../parts/DataTable';
 import { EventTable } from '../parts/EventTable';
 import { Facts } from '../parts/Facts';
 import { duration, milliseconds, moment, words } from '../parts/format';
+import { LastOutput } from '../parts/logs/LastOutput';
+import { LogView } from '../parts/logs/LogView';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -25,7 +27,7 @@ import { When } from '../parts/When';
 export function Role({ role: name }: { role: string }) {
   const can = useCan();
   const cluster = useCluster();
-  const { data, error } = useGet('/roles/{role}', { role: name }, 15_000);
+  const { data, error } = useGet('/roles/{role}', { role: name }, 5_000);
   const tab = usePlace().query.get('tab') ?? 'explain';
   const trail = [{ to: '/roles', text: 'Roles' }];
   // The stream's copy is the newest.
@@ -33,12 +35,13 @@ export function Role({ role: name }: { role: string }) {
   if (!role) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (
     <PageFrame title={name} trail={trail} badge={<State of={role.state} />} actions={<RoleActions role={role} />}>
+      {data?.summary.lastOutput && <Panel title="Failure"><Text size="sm" style={{ overflowWrap: 'anywhere' }}>{role.reason}</Text><LastOutput key={name} role={name} /></Panel>}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Placement">
           <Facts of={[
             ['Owner', role.instances?.length ? role.instances.map(item => `${item.node}: ${item.state}`).join(', ') : <NodeLink key="o" name={role.owner} />],
             ['Reason', role.because === role.reason ? null : role.because],
-            ['State', <span key="s"><State of={role.state} /> {role.reason}</span>],
+            ['State', <span key="s"><State of={role.state} /> {!data?.summary.lastOutput && role.reason}</span>],
             ...(role.health ? [['Database', <Link key="d" to={path`/databases/${name}`}>{words(role.health)}: show members</Link>] satisfies [string, ReactNode]] : []),
             ['Held by', role.writeBack ? <Link key="w" to="/disaster-recovery">An unfinished volume recovery</Link> : null],
             ['Desired state', role.desired],
@@ -54,11 +57,13 @@ export function Role({ role: name }: { role: string }) {
         <Tabs value={tab} onChange={value => setQuery({ tab: value })} keepMounted={false}>
           <Tabs.List>
             <Tabs.Tab value="explain">Explain</Tabs.Tab>
+            {can('GET /roles/{role}/logs') && <Tabs.Tab value="logs">Log</Tabs.Tab>}
             <Tabs.Tab value="history">Owner history</Tabs.Tab>
             {can('GET /events') && <Tabs.Tab value="events">Events</Tabs.Tab>}
             <Tabs.Tab value="declaration">Configuration</Tabs.Tab>
           </Tabs.List>
           <Tabs.Panel value="explain"><Explain name={name} /></Tabs.Panel>
+          <Tabs.Panel value="logs" p="sm"><LogView key={name} role={name} reveal /></Tabs.Panel>
           <Tabs.Panel value="history"><Owners name={name} detail={data} /></Tabs.Panel>
           <Tabs.Panel value="events"><EventTable query={{ role: name }} /></Tabs.Panel>
           <Tabs.Panel value="declaration" p="sm"><Code block tabIndex={0} aria-label="Configuration">{data?.declaration ?? ''}</Code></Tabs.Panel>
