@@ -14,8 +14,12 @@ public sealed class LogTests(Browser browser)
     public async Task Somebody_with_only_the_console_finds_why_a_service_and_a_job_failed()
     {
         using var files = new TempDirectory();
-        await File.WriteAllTextAsync(files["till"], $"echo connecting with $LOGIN; printf '\\033[31m{Cause}\\033[0m\\n'; exit 2");
-        var program = $"command: [sh, {files["till"]}], user: {Environment.UserName}, environment: {{ LOGIN: pl4nted }}";
+        await File.WriteAllTextAsync(
+            files["till"],
+            $"echo connecting with $LOGIN; printf '\\033[31m{Cause}\\033[0m\\n'; exit 2"
+        );
+        var program =
+            $"command: [sh, {files["till"]}], user: {Environment.UserName}, environment: {{ LOGIN: pl4nted }}";
         await browser.Service.Admin.ApplyAsync(
             $$"""
             roles: { till: { restarts: 0 in 1m, resources: { app: { type: process, {{program}} } } } }
@@ -62,7 +66,8 @@ public sealed class LogTests(Browser browser)
     {
         await window.GoAsync("/jobs/closing", "closing");
         await window.PressAsync("Run now");
-        await Expect(window.Page.GetByLabel("Last output of closing")).ToContainTextAsync(Cause, new() { Timeout = 90_000 });
+        await Expect(window.Page.GetByLabel("Last output of closing"))
+            .ToContainTextAsync(Cause, new() { Timeout = 90_000 });
         await Expect(window.Page.GetByLabel("Log of closing")).ToContainTextAsync(Cause);
         await window.CheckLayoutAsync("logs-job");
     }
@@ -74,7 +79,9 @@ public sealed class LogTests(Browser browser)
         await Expect(page.Locator(".log-lines").Last).ToContainTextAsync("till: app failed");
         await window.PressAsync("Support bundle…");
         await window.CheckLayoutAsync("logs-bundle");
-        var download = await page.RunAndWaitForDownloadAsync(() => page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync());
+        var download = await page.RunAndWaitForDownloadAsync(() =>
+            page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync()
+        );
         await download.SaveAsAsync(file);
         Assert.Contains(Cause, (await TestProcess.RunAsync("tar", "-xzOf", file)).Output, StringComparison.Ordinal);
     }

@@ -36,7 +36,9 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
     /// <exception cref="HoldfastException">Code <c>management.away</c>.</exception>
     public async Task<T?> AskAsync<T>(Contract<T> call, CancellationToken cancellationToken)
         where T : class =>
-        await AskJsonAsync(call, cancellationToken) is { } json ? JsonSerializer.Deserialize(json, ContractJson.Of<T>()) : null;
+        await AskJsonAsync(call, cancellationToken) is { } json
+            ? JsonSerializer.Deserialize(json, ContractJson.Of<T>())
+            : null;
 
     /// <inheritdoc cref="AskAsync"/>
     public async Task<string?> AskJsonAsync(Contract call, CancellationToken cancellationToken)

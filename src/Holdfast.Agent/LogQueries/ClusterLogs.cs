@@ -8,7 +8,13 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.LogQueries;
 
 /// <summary>Asks nodes for their logs. A node that does not answer becomes a gap, not an error.</summary>
-internal sealed class ClusterLogs(NodeName self, LocalLogs local, PeerClient? peers, Func<ClusterView?> view, TimeProvider time)
+internal sealed class ClusterLogs(
+    NodeName self,
+    LocalLogs local,
+    PeerClient? peers,
+    Func<ClusterView?> view,
+    TimeProvider time
+)
 {
     public const string PeerPath = "v1/peer/logs";
 
@@ -54,7 +60,14 @@ internal sealed class ClusterLogs(NodeName self, LocalLogs local, PeerClient? pe
         {
             return Gap("The node did not respond in time.");
         }
-        catch (Exception error) when (error is HoldfastException or IOException or UnauthorizedAccessException or HttpRequestException or JsonException)
+        catch (Exception error)
+            when (error
+                    is HoldfastException
+                        or IOException
+                        or UnauthorizedAccessException
+                        or HttpRequestException
+                        or JsonException
+            )
         {
             return Gap(error.Message);
         }
@@ -63,5 +76,6 @@ internal sealed class ClusterLogs(NodeName self, LocalLogs local, PeerClient? pe
     }
 
     private static bool IsNamedBy(RoleSpec? role, NodeName node) =>
-        role is not null && (role.PossibleOwners.Contains(node) || role.Sync?.Endpoints.Any(endpoint => endpoint.Node == node) == true);
+        role is not null
+        && (role.PossibleOwners.Contains(node) || role.Sync?.Endpoints.Any(endpoint => endpoint.Node == node) == true);
 }

@@ -33,7 +33,8 @@ internal sealed class FailureOutput(ClusterLogs logs, TimeProvider time)
     public async Task<JobDetail> AddAsync(JobDetail detail, HttpContext http)
     {
         var job = detail.Job;
-        var runs = await AddEachAsync(detail.Runs,
+        var runs = await AddEachAsync(
+            detail.Runs,
             run => HasFailed(run) && (IsRequested(http) || run.Id == job.Last?.Id || run.Id == job.Present?.Id),
             run => AddAsync(job.Name, run, http.RequestAborted)
         );
@@ -48,14 +49,21 @@ internal sealed class FailureOutput(ClusterLogs logs, TimeProvider time)
             return role;
         var resources = FailedResources(role).ToArray();
         var query = new LogQuery(role.Name, Lines, Sources: resources is [] ? null : resources, OfFailure: true);
-        var nodes = await logs.AskAsync(query, MayBeRestarting(role) ? new NodeName(role.Owner!) : null, cancellationToken);
+        var nodes = await logs.AskAsync(
+            query,
+            MayBeRestarting(role) ? new NodeName(role.Owner!) : null,
+            cancellationToken
+        );
 
         // Of a role that failed on one node after another, the last attempt.
         var latest = nodes.Max(node => node.FailedAt);
         if (MayBeRestarting(role) && !(latest > time.GetUtcNow() - Recently))
             return role;
         var shown = LogExcerpt.Merge([.. nodes.Where(node => node.FailedAt == latest)], query);
-        return role with { LastOutput = new(shown.Lines, [.. nodes.SelectMany(node => node.Missing)], shown.Truncated) };
+        return role with
+        {
+            LastOutput = new(shown.Lines, [.. nodes.SelectMany(node => node.Missing)], shown.Truncated),
+        };
     }
 
     private static bool IsRequested(HttpContext http) => Booleans.Parse(http.Query("output")) is true;
@@ -67,7 +75,8 @@ internal sealed class FailureOutput(ClusterLogs logs, TimeProvider time)
         role.State == Failed || PartsOf(role).Any(part => part.State == Failed) || FailedResources(role).Any();
 
     // A resource that keeps failing spends most of its time waiting for the next start.
-    private static bool MayBeRestarting(RoleSummary role) => role is { State: "starting", Owner: not null } && !HasFailed(role);
+    private static bool MayBeRestarting(RoleSummary role) =>
+        role is { State: "starting", Owner: not null } && !HasFailed(role);
 
     private static IReadOnlyList<InstanceSummary> PartsOf(RoleSummary role) => role.Instances ?? role.Members ?? [];
 
@@ -76,10 +85,16 @@ internal sealed class FailureOutput(ClusterLogs logs, TimeProvider time)
         where resource.State == Failed
         select resource.Name;
 
-    private static async Task<IReadOnlyList<T>> AddEachAsync<T>(IReadOnlyList<T> items, Func<T, bool> hasFailed, Func<T, Task<T>> add)
+    private static async Task<IReadOnlyList<T>> AddEachAsync<T>(
+        IReadOnlyList<T> items,
+        Func<T, bool> hasFailed,
+        Func<T, Task<T>> add
+    )
     {
         var left = MaxFailures;
-        return await Task.WhenAll(items.Select(item => hasFailed(item) && left-- > 0 ? add(item) : Task.FromResult(item)));
+        return await Task.WhenAll(
+            items.Select(item => hasFailed(item) && left-- > 0 ? add(item) : Task.FromResult(item))
+        );
     }
 
     private async Task<RunInfo> AddAsync(string job, RunInfo run, CancellationToken cancellationToken)

@@ -38,7 +38,10 @@ internal sealed class LocalLogs(
         var services = view()?.Roles.Keys.Select(role => role.Value).Where(role => UnitsOf(role).Any()) ?? [];
         return InTurnAsync(
             _reading,
-            () => Task.FromResult<IReadOnlyList<string>>([.. services.Union(Files().Select(file => file.Role).OfType<string>())]),
+            () =>
+                Task.FromResult<IReadOnlyList<string>>([
+                    .. services.Union(Files().Select(file => file.Role).OfType<string>()),
+                ]),
             cancellationToken
         );
     }
@@ -75,7 +78,11 @@ internal sealed class LocalLogs(
     }
 
     /// <summary>A caller that gives up does not wait for a disk that hangs, and the next one does not join it there.</summary>
-    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turn, Func<Task<T>> work, CancellationToken cancellationToken)
+    private static async Task<T> InTurnAsync<T>(
+        SemaphoreSlim turn,
+        Func<Task<T>> work,
+        CancellationToken cancellationToken
+    )
     {
         await turn.WaitAsync(cancellationToken);
         return await Task.Run(RunAsync, CancellationToken.None).WaitAsync(cancellationToken);
@@ -95,8 +102,14 @@ internal sealed class LocalLogs(
 
     private async Task<LogExcerpt> CollectAsync(LogQuery query, CancellationToken cancellationToken)
     {
-        var events = journal.Last(int.MaxValue).Where(item => query.Role is null || item.Role?.Split('@')[0] == query.Role).ToList();
-        var failure = events.FindLast(item => item is { Kind: "resource.failed" or "resource.problem", Resource: { } resource } && query.Includes(resource));
+        var events = journal
+            .Last(int.MaxValue)
+            .Where(item => query.Role is null || item.Role?.Split('@')[0] == query.Role)
+            .ToList();
+        var failure = events.FindLast(item =>
+            item is { Kind: "resource.failed" or "resource.problem", Resource: { } resource }
+            && query.Includes(resource)
+        );
         if (query is { OfFailure: true, Sources: null, Run: null } && failure is not null)
             query = query with { Sources = [failure.Resource!] };
 
@@ -111,7 +124,19 @@ internal sealed class LocalLogs(
 
         // The agent also prints each event.
         void AddMasked(LogExcerpt part) =>
-            parts.Add(part with { Lines = [.. part.Lines.Where(line => !line.Text.Contains($"{nameof(EventJournal)}[2000]", StringComparison.Ordinal)).Select(mask.Apply)] });
+            parts.Add(
+                part with
+                {
+                    Lines =
+                    [
+                        .. part
+                            .Lines.Where(line =>
+                                !line.Text.Contains($"{nameof(EventJournal)}[2000]", StringComparison.Ordinal)
+                            )
+                            .Select(mask.Apply),
+                    ],
+                }
+            );
     }
 
     private LogExcerpt Read(LogFile file, LogQuery query, LogMask mask)

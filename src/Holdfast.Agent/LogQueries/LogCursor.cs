@@ -27,7 +27,11 @@ internal static class LogCursor
             var json = new byte[MaxBytes];
             return
                 text.StartsWith(Version, StringComparison.Ordinal)
-                && BrotliDecoder.TryDecompress(Base64Url.DecodeFromChars(text.AsSpan(Version.Length)), json, out var length)
+                && BrotliDecoder.TryDecompress(
+                    Base64Url.DecodeFromChars(text.AsSpan(Version.Length)),
+                    json,
+                    out var length
+                )
                 ? JsonSerializer.Deserialize(json.AsSpan(0, length), LogJson.Default.ImmutableDictionaryStringInt64)
                 : null;
         }

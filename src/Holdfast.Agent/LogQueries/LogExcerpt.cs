@@ -27,7 +27,9 @@ internal sealed record LogExcerpt(
         var ordered = parts.SelectMany(part => part.Lines).OrderBy(line => line.At).Reverse();
 
         // Before the first line of a truncated part, the other parts would suggest that it had been silent.
-        var complete = parts.Max(part => part is { Truncated: true, Lines: [var first, ..] } ? first.At : default(DateTimeOffset?));
+        var complete = parts.Max(part =>
+            part is { Truncated: true, Lines: [var first, ..] } ? first.At : default(DateTimeOffset?)
+        );
         var (lines, truncated) = query.OfFailure
             ? (query with { Limit = 3 * query.Limit }).Take(ordered)
             : query.Take(ordered.Where(line => !(line.At < complete)));

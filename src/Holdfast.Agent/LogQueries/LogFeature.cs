@@ -46,15 +46,26 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
     public void MapEndpoints(NodeRoutes routes)
     {
         var always = routes.Always;
-        always.Map(LogApi.OfRole, http => ReadAsync(http, http.Role().Role, http.Query("node") ?? http.Role().Node?.Value));
+        always.Map(LogApi.OfRole, http =>
+            ReadAsync(http, http.Role().Role, http.Query("node") ?? http.Role().Node?.Value)
+        );
         always.Map(LogApi.OfJob, http => ReadAsync(http, RequireJob(new(Part(http, "job"))), http.Query("node")));
         always.Map(LogApi.OfNode, http => ReadAsync(http, null, Part(http, "node")));
         always.MapPeer(
             $"POST /{ClusterLogs.PeerPath}",
             () => LogJson.Default.LogExcerpt,
-            async http => await Cluster.AskNodeAsync(_node.Name, await BodyAsync(http, LogJson.Default.LogQuery), http.RequestAborted)
+            async http =>
+                await Cluster.AskNodeAsync(
+                    _node.Name,
+                    await BodyAsync(http, LogJson.Default.LogQuery),
+                    http.RequestAborted
+                )
         );
-        always.MapPeer($"GET /{ClusterLogs.PeerPath}", () => PeerJson.Default.IReadOnlyListString, http => Local.ListAsync(http.RequestAborted));
+        always.MapPeer(
+            $"GET /{ClusterLogs.PeerPath}",
+            () => PeerJson.Default.IReadOnlyListString,
+            http => Local.ListAsync(http.RequestAborted)
+        );
     }
 
     public void Dispose() => Local.Dispose();
@@ -67,7 +78,10 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
         while (true)
         {
             var state = _node.Feed.Current;
-            if (state?.View is { } view && (view.Roles != known?.Roles || view.EnvironmentSecrets != known.EnvironmentSecrets))
+            if (
+                state?.View is { } view
+                && (view.Roles != known?.Roles || view.EnvironmentSecrets != known.EnvironmentSecrets)
+            )
                 await Local.RememberSecretsAsync(known = view, cancellationToken);
             await _node.Feed.WaitForChangeAsync(state, cancellationToken);
         }
@@ -96,12 +110,20 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
     private LogQuery ParseQuery(HttpContext http, RoleName? role)
     {
         var limit = LogApi.DefaultLines;
-        if (http.Query("limit") is { } text && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit) && limit <= LogApi.MaxLines))
+        if (
+            http.Query("limit") is { } text
+            && !(
+                int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit)
+                && limit <= LogApi.MaxLines
+            )
+        )
             throw Invalid($"limit: '{text}' is not a number from 0 to {LogApi.MaxLines}.");
         var (since, until) = (Time("since"), Time("until"));
         if (until < since)
             throw Invalid($"until ({until:u}) is before since ({since:u}).");
-        var after = http.Query("after") is { } cursor ? LogCursor.TryParse(cursor) ?? throw Invalid("after: the value is not the cursor of a log.") : null;
+        var after = http.Query("after") is { } cursor
+            ? LogCursor.TryParse(cursor) ?? throw Invalid("after: the value is not the cursor of a log.")
+            : null;
         return new(role?.Value, limit, since, until, http.Query("run"), http.Query("source")?.Split(','), after);
 
         DateTimeOffset? Time(string name) => LogTimes.Parse(name, http.Query(name), TimeZoneInfo.Utc, _node.Time);
@@ -111,7 +133,12 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
     private RoleName RequireJob(RoleName name) =>
         View?.Roles.GetValueOrDefault(name).Value?.Resources is [{ Type: JobRoles.ResourceType }]
             ? name
-            : throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no job {name}.", "See 'holdfast job list'.");
+            : throw new HoldfastException(
+                ErrorKind.NotFound,
+                "job.not-found",
+                $"There is no job {name}.",
+                "See 'holdfast job list'."
+            );
 
     private NodeName RequireNode(NodeName name) =>
         name == _node.Name || Cluster.Nodes.Any(node => node.Name == name)

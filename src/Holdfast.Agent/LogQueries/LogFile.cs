@@ -33,7 +33,9 @@ internal sealed record LogFile(string Name, string? Role, string Source, bool Is
         var key = $"{node}/{Name}";
         var after = query.After?.GetValueOrDefault(key) - index.Removed;
         var position = index.Length;
-        var (lines, truncated) = query.Take(NewestFirst().TakeWhile(line => !(line.At < query.Since)).Where(query.Matches));
+        var (lines, truncated) = query.Take(
+            NewestFirst().TakeWhile(line => !(line.At < query.Since)).Where(query.Matches)
+        );
         var wasRotatedAway = after < 0 && query.After!.ContainsKey(key);
         return LogExcerpt.Of((lines, truncated || wasRotatedAway), key, index.Removed + position);
 
@@ -54,7 +56,14 @@ internal sealed record LogFile(string Name, string? Role, string Source, bool Is
                 var (at, isEstimate) = stamped is { } own ? (own.At, false) : index.TimeOf(end);
                 next = at < next ? at : next; // The file's order holds even if the clock was set back.
                 var shown = stamped?.Text ?? text;
-                yield return new(next, node, Source, isEnded ? shown : mask.HideUnfinished(shown), stamped?.Run, isEstimate);
+                yield return new(
+                    next,
+                    node,
+                    Source,
+                    isEnded ? shown : mask.HideUnfinished(shown),
+                    stamped?.Run,
+                    isEstimate
+                );
             }
         }
     }

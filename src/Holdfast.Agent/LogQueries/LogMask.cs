@@ -53,7 +53,10 @@ internal sealed partial class LogMask
         {
             for (var length = Math.Min(value.Length, text.Length); length > longest; length--)
             {
-                if (length >= ShortestValue && text.AsSpan().EndsWith(value.AsSpan(0, length), StringComparison.Ordinal))
+                if (
+                    length >= ShortestValue
+                    && text.AsSpan().EndsWith(value.AsSpan(0, length), StringComparison.Ordinal)
+                )
                     longest = length;
             }
         }
@@ -111,7 +114,9 @@ internal sealed partial class LogMask
         text.Length <= length ? text : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)] + "… [cut]";
 
     private static string Escape(char c) =>
-        char.IsControl(c) ? ControlCharacters.Escape(c) : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
+        char.IsControl(c)
+            ? ControlCharacters.Escape(c)
+            : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
 
     [GeneratedRegex(@"\e\[[0-9;:]*[mK]")]
     private static partial Regex Colour();

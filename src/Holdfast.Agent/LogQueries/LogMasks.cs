@@ -37,7 +37,10 @@ internal sealed class LogMasks(string path, OpenSecret open)
             var former = Stored.Roles.GetValueOrDefault(name, []);
             var present = values.Select(value => Fingerprint.Of(value.Key, value.Value, Stored.Salt)).ToList();
             if (present.Except(former).Any())
-                (Stored.Roles[name], _isUnsaved) = ([.. present, .. former.Except(present).Take(MaxFormerValues)], true);
+                (Stored.Roles[name], _isUnsaved) = (
+                    [.. present, .. former.Except(present).Take(MaxFormerValues)],
+                    true
+                );
             _current[name] = (role, view.EnvironmentSecrets, [.. values.Keys]);
         }
 
@@ -56,12 +59,20 @@ internal sealed class LogMasks(string path, OpenSecret open)
     {
         if (!_isUnsaved)
             return;
-        DurableFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(Stored, LogJson.Default.StoredFingerprints), OwnerOnly);
+        DurableFile.Write(
+            path,
+            JsonSerializer.SerializeToUtf8Bytes(Stored, LogJson.Default.StoredFingerprints),
+            OwnerOnly
+        );
         _isUnsaved = false;
     }
 
     private static HoldfastException Withheld(string reason) =>
-        new(ErrorKind.Conflict, "logs.withheld", $"The log is withheld, because its secrets cannot be masked: {reason}");
+        new(
+            ErrorKind.Conflict,
+            "logs.withheld",
+            $"The log is withheld, because its secrets cannot be masked: {reason}"
+        );
 
     private async Task<Dictionary<string, string>?> TryFindAsync(RoleSpec role, CancellationToken cancellationToken)
     {

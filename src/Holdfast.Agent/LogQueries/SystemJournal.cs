@@ -14,20 +14,42 @@ internal sealed class SystemJournal(string node, TimeProvider time)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns the newest matching lines, not yet masked.</summary>
-    public async Task<LogExcerpt> ReadAsync(string unit, string source, LogQuery query, CancellationToken cancellationToken)
+    public async Task<LogExcerpt> ReadAsync(
+        string unit,
+        string source,
+        LogQuery query,
+        CancellationToken cancellationToken
+    )
     {
         var key = $"{node}/{unit}";
         var after = query.After?.GetValueOrDefault(key) ?? 0;
         var since = Math.Max(after / 1_000_000, query.Since?.ToUnixTimeSeconds() ?? 0);
         var id = (await ServiceUnit.FindAsync(unit, time, cancellationToken))?.Id ?? unit; // The journal knows no aliases.
-        List<string> arguments = [$"--unit={id}", "--quiet", "--reverse", "--output=json", "--output-fields=MESSAGE", $"--lines={query.Limit + 1}"];
+        List<string> arguments =
+        [
+            $"--unit={id}",
+            "--quiet",
+            "--reverse",
+            "--output=json",
+            "--output-fields=MESSAGE",
+            $"--lines={query.Limit + 1}",
+        ];
         if (since > 0)
             arguments.Add($"--since=@{since}");
         if (query.Until is { } until)
-            arguments.Add(string.Create(CultureInfo.InvariantCulture, $"--until=@{Math.Max(0, until.ToUnixTimeMilliseconds()) / 1000m}"));
+            arguments.Add(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"--until=@{Math.Max(0, until.ToUnixTimeMilliseconds()) / 1000m}"
+                )
+            );
         try
         {
-            var result = await ProcessRunner.RunAsync(new("journalctl", arguments), new() { TimeLimit = Limit, Time = time }, cancellationToken);
+            var result = await ProcessRunner.RunAsync(
+                new("journalctl", arguments),
+                new() { TimeLimit = Limit, Time = time },
+                cancellationToken
+            );
             if (result.ExitCode != 0)
                 return Unreadable(result.Errors.Trim());
             var entries = result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse).ToList();
@@ -36,14 +58,19 @@ internal sealed class SystemJournal(string node, TimeProvider time)
                 where entry.Microseconds > after
                 from text in Enumerable.Reverse(entry.Message.Split('\n'))
                 select new LogLine(DateTimeOffset.UnixEpoch.AddTicks(10 * entry.Microseconds), node, source, text);
-            return LogExcerpt.Of(query.Take(lines.Where(query.Matches)), key, entries is [var last, ..] ? last.Microseconds : after);
+            return LogExcerpt.Of(
+                query.Take(lines.Where(query.Matches)),
+                key,
+                entries is [var last, ..] ? last.Microseconds : after
+            );
         }
         catch (Exception error) when (error is Win32Exception or TimeoutException or JsonException)
         {
             return Unreadable(error.Message);
         }
 
-        LogExcerpt Unreadable(string reason) => LogExcerpt.Gap(node, $"The journal of {unit} on node {node} cannot be read: {reason}");
+        LogExcerpt Unreadable(string reason) =>
+            LogExcerpt.Gap(node, $"The journal of {unit} on node {node} cannot be read: {reason}");
     }
 
     // The journal gives a message with control characters as an array of bytes, and a long one as null.

@@ -77,7 +77,9 @@ internal sealed class JobFeature : IAgentFeature
         var (local, journal, time) = (_node.Local, _node.Journal, _node.Time);
         var jobs = Operations;
         routes.Map(JobApi.List, http => _failures.AddAsync(jobs.List(), http));
-        routes.Map(JobApi.Get, async http => await _failures.AddAsync(await jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted), http));
+        routes.Map(JobApi.Get, async http =>
+            await _failures.AddAsync(await jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted), http)
+        );
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
         routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), Caller.Of(http), http.RequestAborted));
         routes.Map(JobApi.Pause, (http, pause) =>

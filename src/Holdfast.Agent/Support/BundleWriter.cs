@@ -12,9 +12,18 @@ using Holdfast.Contracts.Logs;
 namespace Holdfast.Agent.Support;
 
 /// <summary>Masks and writes the files of a support bundle, and lists them in its manifest.</summary>
-internal sealed class BundleWriter(TarWriter archive, LogMask mask, DateTimeOffset now, CancellationToken cancellationToken)
+internal sealed class BundleWriter(
+    TarWriter archive,
+    LogMask mask,
+    DateTimeOffset now,
+    CancellationToken cancellationToken
+)
 {
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
 
     private readonly List<string> _files = [];
     private readonly List<string> _missing = [];
@@ -24,7 +33,8 @@ internal sealed class BundleWriter(TarWriter archive, LogMask mask, DateTimeOffs
 
     public Task AddTextAsync(string file, string text) => WriteAsync(file, SecretText.Mask(mask.ReplaceValues(text)));
 
-    public Task AddAsync<T>(string file, T document) => AddJsonAsync(file, JsonSerializer.Serialize(document, ContractJson.Of<T>()));
+    public Task AddAsync<T>(string file, T document) =>
+        AddJsonAsync(file, JsonSerializer.Serialize(document, ContractJson.Of<T>()));
 
     public Task AddJsonAsync(string file, string json) =>
         WriteAsync(file, MaskSentences(JsonNode.Parse(MaskingStream.MaskLine(json)))!.ToJsonString(Readable) + "\n");
@@ -42,15 +52,20 @@ internal sealed class BundleWriter(TarWriter archive, LogMask mask, DateTimeOffs
         return text.Length;
     }
 
-    public Task FinishAsync(string node) => AddAsync(SupportManifest.FileName, new SupportManifest(Format: 1, now, node, _files, _missing, _truncated));
+    public Task FinishAsync(string node) =>
+        AddAsync(SupportManifest.FileName, new SupportManifest(Format: 1, now, node, _files, _missing, _truncated));
 
     /// <summary>Earlier releases stored unmasked output in reasons and events. Single words are names and states.</summary>
     private JsonNode? MaskSentences(JsonNode? node) =>
         node switch
         {
-            JsonObject fields => new JsonObject(fields.Select(one => KeyValuePair.Create(one.Key, MaskSentences(one.Value)))),
+            JsonObject fields => new JsonObject(
+                fields.Select(one => KeyValuePair.Create(one.Key, MaskSentences(one.Value)))
+            ),
             JsonArray items => new JsonArray([.. items.Select(MaskSentences)]),
-            JsonValue value when value.TryGetValue<string>(out var text) && text.Contains(' ', StringComparison.Ordinal) => mask.ReplaceValues(text),
+            JsonValue value
+                when value.TryGetValue<string>(out var text) && text.Contains(' ', StringComparison.Ordinal) =>
+                mask.ReplaceValues(text),
             _ => node?.DeepClone(),
         };
 

@@ -28,7 +28,8 @@ namespace Holdfast.Agent.Support;
 /// Collects a support bundle. It reads everything as a viewer, whoever asks, so it holds nothing that the API would not
 /// show a viewer. What cannot be read is listed in the manifest.
 /// </summary>
-internal sealed class SupportFeature(NodeContext node, LogFeature logs, ManagementFeature management, PeerFeature peers) : IAgentFeature
+internal sealed class SupportFeature(NodeContext node, LogFeature logs, ManagementFeature management, PeerFeature peers)
+    : IAgentFeature
 {
     private const int MaxEvents = 2000;
     private const int MaxLogCharactersPerNode = 32 << 20;
@@ -46,7 +47,8 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
             ("configuration/calendars.json", JobApi.ListCalendars),
         ];
 
-    public void MapEndpoints(NodeRoutes routes) => routes.Always.MapRaw(LogApi.SupportBundle, http => WriteAsync(http, routes));
+    public void MapEndpoints(NodeRoutes routes) =>
+        routes.Always.MapRaw(LogApi.SupportBundle, http => WriteAsync(http, routes));
 
     private async Task WriteAsync(HttpContext http, NodeRoutes routes)
     {
@@ -73,14 +75,26 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
         await AddManagementAsync(bundle, stop);
         foreach (var name in logs.Cluster.Nodes.Select(other => other.Name).Union([node.Name]))
         {
-            await AddDocumentAsync(bundle, $"nodes/{name}/settings.json", routes.Find(NodesApi.GetSettings)!, name, stop);
+            await AddDocumentAsync(
+                bundle,
+                $"nodes/{name}/settings.json",
+                routes.Find(NodesApi.GetSettings)!,
+                name,
+                stop
+            );
             await AddNodeAsync(bundle, name, stop);
         }
 
         await bundle.FinishAsync(node.Name.Value);
     }
 
-    private async Task AddDocumentAsync(BundleWriter bundle, string file, RequestDelegate handle, NodeName about, CancellationToken stop)
+    private async Task AddDocumentAsync(
+        BundleWriter bundle,
+        string file,
+        RequestDelegate handle,
+        NodeName about,
+        CancellationToken stop
+    )
     {
         using var limit = new CancellationTokenSource(Limit, node.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
@@ -137,7 +151,10 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
     {
         var directory = $"nodes/{name}";
         var peer = name == node.Name ? null : logs.Cluster.Nodes.FirstOrDefault(other => other.Name == name);
-        var events = name == node.Name ? node.Journal.Last(MaxEvents) : await AskAsync($"v1/peer/events?limit={MaxEvents}", ApiJson.Default.IReadOnlyListClusterEvent);
+        var events =
+            name == node.Name
+                ? node.Journal.Last(MaxEvents)
+                : await AskAsync($"v1/peer/events?limit={MaxEvents}", ApiJson.Default.IReadOnlyListClusterEvent);
         if (events is null)
         {
             bundle.AddMissing(directory, $"Node {name} cannot be reached, so its events and logs are missing.");
@@ -145,9 +162,15 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
         }
 
         // Without their data, which can be a screenshot of a restored machine.
-        await bundle.AddAsync<IReadOnlyList<ClusterEvent>>($"{directory}/events.json", [.. events.Select(item => item with { Data = null })]);
+        await bundle.AddAsync<IReadOnlyList<ClusterEvent>>(
+            $"{directory}/events.json",
+            [.. events.Select(item => item with { Data = null })]
+        );
         var size = await AddLogAsync($"{directory}/node.log", null);
-        var roles = name == node.Name ? await logs.Local.ListAsync(stop) : await AskAsync(ClusterLogs.PeerPath, PeerJson.Default.IReadOnlyListString);
+        var roles =
+            name == node.Name
+                ? await logs.Local.ListAsync(stop)
+                : await AskAsync(ClusterLogs.PeerPath, PeerJson.Default.IReadOnlyListString);
         if (roles is null)
             bundle.AddMissing($"{directory}/logs", $"Node {name} did not list its logs.");
         foreach (var role in roles ?? [])

@@ -12,7 +12,10 @@ public static class ClusterApi
     private static readonly ApiGroup NodeOnly = new(ApiArea.Cluster, ApiServers.Node);
 
     public static Contract<ClusterStatus> Get =>
-        new(Group, "/cluster", "Returns the cluster status: nodes, roles, store and warnings.") { Query = [LogApi.OutputParameter] };
+        new(Group, "/cluster", "Returns the cluster status: nodes, roles, store and warnings.")
+        {
+            Query = [LogApi.OutputParameter],
+        };
 
     public static Contract<IAsyncEnumerable<ClusterStatus>> Watch =>
         new(NodeOnly, "/watch", "Streams the cluster status whenever it changes.");

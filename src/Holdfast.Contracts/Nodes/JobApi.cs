@@ -9,10 +9,14 @@ public static class JobApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Jobs, ApiServers.All);
 
-    public static Contract<IReadOnlyList<JobInfo>> List => new(Group, "/jobs", "Lists jobs.") { Query = [LogApi.OutputParameter] };
+    public static Contract<IReadOnlyList<JobInfo>> List =>
+        new(Group, "/jobs", "Lists jobs.") { Query = [LogApi.OutputParameter] };
 
     public static Contract<JobDetail> Get =>
-        new(Group, "/jobs/{job}", "Returns a job with its recent runs and current progress.") { Query = [LogApi.OutputParameter] };
+        new(Group, "/jobs/{job}", "Returns a job with its recent runs and current progress.")
+        {
+            Query = [LogApi.OutputParameter],
+        };
 
     public static Contract<JobCalendar> GetCalendar =>
         new(Group, "/jobs/{job}/calendar", "Lists the past and scheduled runs of a job.")

@@ -10,7 +10,8 @@ public static class RoleApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
 
-    public static Contract<IReadOnlyList<RoleSummary>> List => new(Group, "/roles", "Lists roles.") { Query = [LogApi.OutputParameter] };
+    public static Contract<IReadOnlyList<RoleSummary>> List =>
+        new(Group, "/roles", "Lists roles.") { Query = [LogApi.OutputParameter] };
 
     public static Contract<RoleDetail> Get =>
         new(Group, "/roles/{role}", "Returns a role with its configuration and recent placement decisions.");

@@ -22,7 +22,10 @@ internal static class RootHelp
         ("Recover from a disaster", ["recover"]),
         ("Synchronize directories", ["sync"]),
         ("Schedule backups and jobs", ["policy", "fleet", "coverage", "job", "calendar", "scheduler"]),
-        ("Monitor and troubleshoot", ["alert", "events", "logs", "doctor", "support-bundle", "what-if", "can-i-reboot", "rehearse"]),
+        (
+            "Monitor and troubleshoot",
+            ["alert", "events", "logs", "doctor", "support-bundle", "what-if", "can-i-reboot", "rehearse"]
+        ),
         (
             "Manage access and settings",
             ["console", "token", "sso", "access", "approval", "audit", "history", "settings"]

@@ -8,9 +8,11 @@ namespace Holdfast.Cli.Logs;
 /// <summary>Prints the last lines of output beside a failure, and nothing for what has not failed.</summary>
 internal static class LastOutputText
 {
-    public static void Write(RoleSummary role, TextWriter output) => Write(role.Name, role.Name, role.LastOutput, output);
+    public static void Write(RoleSummary role, TextWriter output) =>
+        Write(role.Name, role.Name, role.LastOutput, output);
 
-    public static void Write(string job, RunInfo? run, TextWriter output) => Write(job, $"{job} --run {run?.Id}", run?.LastOutput, output);
+    public static void Write(string job, RunInfo? run, TextWriter output) =>
+        Write(job, $"{job} --run {run?.Id}", run?.LastOutput, output);
 
     /// <summary>Precedes the error of a command that waited for a role.</summary>
     public static async Task WriteBeforeErrorAsync(Invocation run, string role, CancellationToken cancellationToken)
@@ -18,7 +20,10 @@ internal static class LastOutputText
         try
         {
             if (!run.Json)
-                Write((await run.Agent.CallAsync(RoleApi.Get.At(role), cancellationToken)).Summary, run.Surroundings.Error);
+                Write(
+                    (await run.Agent.CallAsync(RoleApi.Get.At(role), cancellationToken)).Summary,
+                    run.Surroundings.Error
+                );
         }
         catch (HoldfastException)
         {

@@ -11,13 +11,36 @@ internal sealed class LogsCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly Argument<string?> _role = new("ROLE") { Description = "The role, job or sync.", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<string?> _node = Arguments.Text("--node", "Show this node's own log, or with ROLE only the lines from this node.", "NODE");
-    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Keep showing new lines until Ctrl-C." };
-    private readonly Option<string?> _since = Arguments.Text("--since", "Earliest time: an age such as 10m, or a local time such as '2026-11-21 13:05'.", "TIME");
+    private readonly Argument<string?> _role = new("ROLE")
+    {
+        Description = "The role, job or sync.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<string?> _node = Arguments.Text(
+        "--node",
+        "Show this node's own log, or with ROLE only the lines from this node.",
+        "NODE"
+    );
+    private readonly Option<bool> _follow = new("--follow", "-f")
+    {
+        Description = "Keep showing new lines until Ctrl-C.",
+    };
+    private readonly Option<string?> _since = Arguments.Text(
+        "--since",
+        "Earliest time: an age such as 10m, or a local time such as '2026-11-21 13:05'.",
+        "TIME"
+    );
     private readonly Option<string?> _until = Arguments.Text("--until", "Latest time, in the same forms.", "TIME");
-    private readonly Option<int?> _limit = new("--limit", "-n") { Description = "Number of newest lines, up to 5000. The default is 200, or 5000 with --since or --run.", HelpName = "COUNT" };
-    private readonly Option<string?> _source = Arguments.Text("--source", "Show only this source, such as a resource or events.", "NAME");
+    private readonly Option<int?> _limit = new("--limit", "-n")
+    {
+        Description = "Number of newest lines, up to 5000. The default is 200, or 5000 with --since or --run.",
+        HelpName = "COUNT",
+    };
+    private readonly Option<string?> _source = Arguments.Text(
+        "--source",
+        "Show only this source, such as a resource or events.",
+        "NAME"
+    );
     private readonly Option<string?> _run = Arguments.Text("--run", "Show only the output of this job run.", "RUN");
 
     public static Verb Create() => new LogsCommand().CreateVerb();
@@ -29,7 +52,17 @@ internal sealed class LogsCommand
             "holdfast logs web",
             "holdfast logs nightly --since 12h",
             "holdfast logs --node b --follow"
-        ) { _role, _node, _follow, _since, _until, _limit, _source, _run }.Does(RunAsync);
+        )
+        {
+            _role,
+            _node,
+            _follow,
+            _since,
+            _until,
+            _limit,
+            _source,
+            _run,
+        }.Does(RunAsync);
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
@@ -38,7 +71,10 @@ internal sealed class LogsCommand
             throw new UsageException("invalid", $"--limit must be a number from 0 to {LogApi.MaxLines}.");
         if (run.Get(_follow) && run.Has(_until))
             throw new UsageException("invalid", "--follow cannot be combined with --until.");
-        var call = Subject(run).With("source", run.Get(_source)).With("since", Time(run, _since)).With("until", Time(run, _until));
+        var call = Subject(run)
+            .With("source", run.Get(_source))
+            .With("since", Time(run, _since))
+            .With("until", Time(run, _until));
         var page = await run.Agent.CallAsync(call.With("limit", $"{limit}"), cancellationToken);
         if (run.Get(_follow))
         {
@@ -47,7 +83,12 @@ internal sealed class LogsCommand
         }
 
         if (page is { Lines: [], Missing: [var gap] } && run.Has(_node))
-            throw new HoldfastException(ErrorKind.Unavailable, "logs.unavailable", gap.Reason, "The files are in /var/lib/holdfast/log on that node.");
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "logs.unavailable",
+                gap.Reason,
+                "The files are in /var/lib/holdfast/log on that node."
+            );
         run.Report.Result(page, _ =>
         {
             foreach (var line in page.Lines)
@@ -55,7 +96,9 @@ internal sealed class LogsCommand
             if (page is { Lines: [], Truncated: false })
                 run.Report.Info("No matching log lines.");
             if (page.Truncated && !run.Has(_limit))
-                run.Report.Warn($"Only the newest {page.Lines.Count} lines are shown. See earlier ones with --limit or --until.");
+                run.Report.Warn(
+                    $"Only the newest {page.Lines.Count} lines are shown. See earlier ones with --limit or --until."
+                );
             run.Report.WarnAll(page.Missing.Select(missing => missing.Reason));
         });
     }
@@ -73,10 +116,17 @@ internal sealed class LogsCommand
         };
 
     private static string? Time(Invocation run, Option<string?> option) =>
-        LogTimes.Parse(option.Name, run.Get(option), TimeZoneInfo.Local, run.Surroundings.Time)?.ToString("O", CultureInfo.InvariantCulture);
+        LogTimes
+            .Parse(option.Name, run.Get(option), TimeZoneInfo.Local, run.Surroundings.Time)
+            ?.ToString("O", CultureInfo.InvariantCulture);
 
     /// <summary>Polls with the cursor, so that a restart of any agent loses and repeats nothing.</summary>
-    private static async Task FollowAsync(Invocation run, Contract<LogPage> call, LogPage page, CancellationToken cancellationToken)
+    private static async Task FollowAsync(
+        Invocation run,
+        Contract<LogPage> call,
+        LogPage page,
+        CancellationToken cancellationToken
+    )
     {
         var report = run.Report;
         HashSet<string> reported = [];

@@ -20,7 +20,10 @@ internal static class SupportBundleCommand
             "Save status, events, configuration and logs in one file. It covers all nodes, and secrets are masked.",
             "holdfast support-bundle",
             "holdfast support-bundle --out /tmp/outage.tar.gz"
-        ) { file }.Does((run, cancellationToken) => RunAsync(run, run.Get(file), cancellationToken));
+        )
+        {
+            file,
+        }.Does((run, cancellationToken) => RunAsync(run, run.Get(file), cancellationToken));
     }
 
     private static async Task RunAsync(Invocation run, string? path, CancellationToken cancellationToken)
@@ -33,7 +36,9 @@ internal static class SupportBundleCommand
         {
             run.Report.WarnAll(manifest.Missing);
             run.Report.Info($"Saved {manifest.Files.Count} files to {path}.");
-            run.Report.Info("Known secrets are masked. Review it before you share it: it has names, addresses and program output.");
+            run.Report.Info(
+                "Known secrets are masked. Review it before you share it: it has names, addresses and program output."
+            );
         });
     }
 
@@ -46,6 +51,11 @@ internal static class SupportBundleCommand
                 return JsonSerializer.Deserialize(entry.DataStream!, ContractJson.Of<SupportManifest>())!;
         }
 
-        throw new HoldfastException(ErrorKind.Unavailable, "support-bundle.incomplete", $"'{path}' is incomplete: it has no manifest.", "Create another one.");
+        throw new HoldfastException(
+            ErrorKind.Unavailable,
+            "support-bundle.incomplete",
+            $"'{path}' is incomplete: it has no manifest.",
+            "Create another one."
+        );
     }
 }

@@ -18,7 +18,15 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     private static readonly LogQuery Web = new("web", 5000);
 
     private readonly TempDirectory _folder = new("holdfast-logs-");
-    private readonly EventJournal _journal = new(null, NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance) { Node = "a" };
+    private readonly EventJournal _journal = new(
+        null,
+        NodeClock.Instance,
+        TimeProvider.System,
+        NullLogger<EventJournal>.Instance
+    )
+    {
+        Node = "a",
+    };
     private ClusterView _view = new() { Revision = 1 };
     private string? _sealed = "swordfish\nsecond line";
     private LogKeeper _keeper = null!;
@@ -46,7 +54,10 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     [InlineData("login with in-url failed", "login with ${URL} failed")]
     [InlineData("got in-argument", "got ***masked***")]
     [InlineData("token=unknown", "token=***masked***")]
-    [InlineData("\e]0;title\a\e[2J\r\u009b\u202e\ufdd3\t<b>ü", "\\x1b]0;title\\x07\\x1b[2J\\x0d\\x9b\\u202e\\ufdd3\t<b>ü")]
+    [InlineData(
+        "\e]0;title\a\e[2J\r\u009b\u202e\ufdd3\t<b>ü",
+        "\\x1b]0;title\\x07\\x1b[2J\\x0d\\x9b\\u202e\\ufdd3\t<b>ü"
+    )]
     public async Task A_line_is_plain_text_without_secrets(string printed, string shown)
     {
         Print(App, printed + "\n");
@@ -84,7 +95,10 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     public async Task No_cut_shows_a_part_of_a_secret()
     {
         _keeper.AppendOutput("web/app", "rst-v4lue".PadRight(4091) + "\nlast", output => output);
-        Print(App, new string('.', LogMask.MaxLineLength - 8) + "first-v4lue" + new string('.', 200_000) + "\nhalf first-v4");
+        Print(
+            App,
+            new string('.', LogMask.MaxLineLength - 8) + "first-v4lue" + new string('.', 200_000) + "\nhalf first-v4"
+        );
         var before = await ReadAsync(Web);
         Assert.Empty(await TextsAsync(Web with { After = before.Positions }));
         Print(App, "lue\n");
@@ -117,10 +131,16 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     public async Task The_files_of_earlier_releases_are_read_and_masked()
     {
         await File.WriteAllBytesAsync(_folder[App], [.. "first-v4lue "u8, 0xff, 10]);
-        await File.WriteAllTextAsync(_folder["web.log"], "2026-03-01T12:00:00Z r1#1 first-v4lue\ncontinued\n2026-03-01T12:01:00Z r2#1 two\n");
+        await File.WriteAllTextAsync(
+            _folder["web.log"],
+            "2026-03-01T12:00:00Z r1#1 first-v4lue\ncontinued\n2026-03-01T12:01:00Z r2#1 two\n"
+        );
         RestartAgent();
 
-        Assert.Equal([("${A}", false), ("continued", true), ("two", false), ("${A} \ufffd", true)], (await ReadAsync(Web)).Lines.Select(line => (line.Text, line.Estimated)));
+        Assert.Equal(
+            [("${A}", false), ("continued", true), ("two", false), ("${A} \ufffd", true)],
+            (await ReadAsync(Web)).Lines.Select(line => (line.Text, line.Estimated))
+        );
         Assert.Equal(Noon, Assert.Single((await ReadAsync(Web with { Run = "r1" })).Lines).At);
     }
 
@@ -200,13 +220,16 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
         _logs?.Dispose();
         _keeper = new(_folder.Path, TimeProvider.System, NullLogger.Instance, Kept);
         _keeper.Look();
-        var masks = new LogMasks(_folder["masks"], (_, _) => Task.FromResult<string?>(_sealed ?? throw new IOException("No key.")));
+        var masks = new LogMasks(_folder["masks"], (_, _) =>
+            Task.FromResult<string?>(_sealed ?? throw new IOException("No key."))
+        );
         _logs = new(_keeper, masks, _journal, () => _view, isInstalled: false, TimeProvider.System);
     }
 
     private Task DeclareAsync(string variables)
     {
-        var yaml = $$"""roles: { web: { resources: { app: { type: process, command: [app, --password=in-argument], environment: { {{variables}} } } } } }""";
+        var yaml =
+            $$"""roles: { web: { resources: { app: { type: process, command: [app, --password=in-argument], environment: { {{variables}} } } } } }""";
         var role = Assert.Single(DeclarationReader.Read(yaml, "web.yaml", null).Roles);
         _view = _view with { Roles = _view.Roles.SetItem(role.Name, new(role, 1)) };
         return _logs.RememberSecretsAsync(_view, CancellationToken.None);
@@ -221,5 +244,6 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
 
     private Task<LogExcerpt> ReadAsync(LogQuery query) => _logs.ReadAsync(query, CancellationToken.None);
 
-    private async Task<IEnumerable<string>> TextsAsync(LogQuery query) => (await ReadAsync(query)).Lines.Select(line => line.Text);
+    private async Task<IEnumerable<string>> TextsAsync(LogQuery query) =>
+        (await ReadAsync(query)).Lines.Select(line => line.Text);
 }

@@ -46,10 +46,16 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         {
             await lab.UntilAsync(async () => (await FollowedAsync(c)).Count > 0, "c follows the log");
             await a.PowerOffAsync();
-            await lab.UntilAsync(async () => (await FollowedAsync(c))[^1].Node == "b", "the follower shows the new owner");
+            await lab.UntilAsync(
+                async () => (await FollowedAsync(c))[^1].Node == "b",
+                "the follower shows the new owner"
+            );
             Assert.Matches("warning: The log of node a is missing", await c.ShellAsync("holdfast logs counter 2>&1"));
             await cluster.RefusedAsync(c, 5, "logs.unavailable", "logs", "--node", "a");
-            Assert.Matches("warning: nodes/a: Node a cannot be reached", await c.ShellAsync("holdfast support-bundle --out /tmp/bundle.tar.gz 2>&1"));
+            Assert.Matches(
+                "warning: nodes/a: Node a cannot be reached",
+                await c.ShellAsync("holdfast support-bundle --out /tmp/bundle.tar.gz 2>&1")
+            );
             var bundle = await c.ShellAsync("tar -xzOf /tmp/bundle.tar.gz && rm /tmp/bundle.tar.gz");
             AssertComplete(Parse(bundle), "b");
             Assert.DoesNotMatch("pl4nted|PRIVATE KEY", bundle);
@@ -57,7 +63,10 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
             await a.PowerOnAsync();
             await lab.AllUpAsync();
             await cluster.MoveAsync(c, "counter", "a");
-            await lab.UntilAsync(async () => (await FollowedAsync(c)).DistinctBy(line => line.Epoch).Count() == 3, "the follower shows the move");
+            await lab.UntilAsync(
+                async () => (await FollowedAsync(c)).DistinctBy(line => line.Epoch).Count() == 3,
+                "the follower shows the move"
+            );
             AssertComplete(await FollowedAsync(c), "a", "b", "a");
         }
         finally
@@ -68,23 +77,34 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         var merged = Parse(await cluster.CommandAsync(b, "logs", "counter", "--since", "1h"));
         AssertComplete(merged, "a", "b", "a");
         Assert.Equal(merged.GroupBy(line => line.Epoch).SelectMany(run => run), merged);
-        Assert.Matches("b events: Role counter is online", await cluster.CommandAsync(c, "logs", "--node", "b", "--since", "1h"));
+        Assert.Matches(
+            "b events: Role counter is online",
+            await cluster.CommandAsync(c, "logs", "--node", "b", "--since", "1h")
+        );
     }
 
-    private static string Follow => ": >/tmp/followed; setsid holdfast logs counter --follow --since 1h </dev/null >>/tmp/followed 2>&1 & echo $!";
+    private static string Follow =>
+        ": >/tmp/followed; setsid holdfast logs counter --follow --since 1h </dev/null >>/tmp/followed 2>&1 & echo $!";
 
     /// <summary>Each start of the service counts from 1, so a restart, a lost line and a repeated one all show.</summary>
     private static void AssertComplete(List<Line> lines, params string[] owners)
     {
         var runs = lines.GroupBy(line => line.Epoch).ToList();
         Assert.Equal(owners, runs.Select(run => run.First().Node));
-        Assert.All(runs, run => Assert.Equal(run.Select((_, index) => $"{index + 1}"), run.Select(line => line.Number)));
+        Assert.All(runs, run =>
+            Assert.Equal(run.Select((_, index) => $"{index + 1}"), run.Select(line => line.Number))
+        );
     }
 
-    private static async Task<List<Line>> FollowedAsync(LabHost host) => Parse(await host.ShellAsync("cat /tmp/followed"));
+    private static async Task<List<Line>> FollowedAsync(LabHost host) =>
+        Parse(await host.ShellAsync("cat /tmp/followed"));
 
     private static List<Line> Parse(string log) =>
-        [.. Counted().Matches(log).Select(match => new Line(match.Groups[1].Value, match.Groups[2].Value, match.Groups[3].Value))];
+        [
+            .. Counted()
+                .Matches(log)
+                .Select(match => new Line(match.Groups[1].Value, match.Groups[2].Value, match.Groups[3].Value)),
+        ];
 
     [GeneratedRegex(@" (\w) app: (\S+) (\d+) \$\{LOGIN\}")]
     private static partial Regex Counted();

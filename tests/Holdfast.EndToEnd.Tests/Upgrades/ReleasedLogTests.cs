@@ -34,7 +34,10 @@ public sealed class ReleasedLogTests : IAsyncLifetime
             """
         );
         await _lab.OnlineAsync("old", a);
-        await _lab.UntilAsync(async () => (await cluster.RoleAsync(a, "broken")).Text("state") == "failed", "broken fails");
+        await _lab.UntilAsync(
+            async () => (await cluster.RoleAsync(a, "broken")).Text("state") == "failed",
+            "broken fails"
+        );
         await cluster.CommandAsync(a, "role", "stop", "old", "--wait");
 
         await a.StopProductAsync();
@@ -47,7 +50,10 @@ public sealed class ReleasedLogTests : IAsyncLifetime
         Assert.Matches(Named, await a.ShellAsync("holdfast logs old 2>&1"));
         Assert.Matches(Named, await a.ShellAsync("holdfast role explain broken"));
         Assert.Matches(Named, await a.ShellAsync("holdfast support-bundle --out /tmp/bundle.tar.gz 2>&1"));
-        Assert.Matches(@"as \$\{LOGIN\}", await a.ShellAsync("tar -xzOf /tmp/bundle.tar.gz holdfast-support/nodes/b/events.json"));
+        Assert.Matches(
+            @"as \$\{LOGIN\}",
+            await a.ShellAsync("tar -xzOf /tmp/bundle.tar.gz holdfast-support/nodes/b/events.json")
+        );
         Assert.DoesNotMatch("pl4nted", await a.ShellAsync("tar -xzOf /tmp/bundle.tar.gz"));
     }
 }

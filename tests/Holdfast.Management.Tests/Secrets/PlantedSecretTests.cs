@@ -175,14 +175,33 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
         Assert.Matches($"{Mark}-sealed", await File.ReadAllTextAsync($"{dev.State}/log/printer.app.log"));
 
         Assert.DoesNotMatch("warning", await dev.RunAsync(0, ["support-bundle", "--out", _files["cli.tar.gz"]]));
-        await File.WriteAllBytesAsync(_files["rest.tar.gz"], await dev.Admin.Http.GetByteArrayAsync("api/v1/support-bundle"));
+        await File.WriteAllBytesAsync(
+            _files["rest.tar.gz"],
+            await dev.Admin.Http.GetByteArrayAsync("api/v1/support-bundle")
+        );
 
         foreach (var file in (string[])["cli.tar.gz", "rest.tar.gz"])
         {
             var unpacked = await TestProcess.RunAsync("tar", "-xzOf", _files[file]);
             Assert.Equal(0, unpacked.ExitCode);
-            Assert.Empty(Regex.Matches(unpacked.Output, $".{{0,60}}({Mark}|plainword|{dev.OneTimePassword}|{DevService.AdminPassword}|PRIVATE KEY)"));
-            foreach (var part in (string[])["app: A=${A}", "app: B=${B}", "type: process", "job.failed", "heartbeatUrl", "pg_dump", "answeredBy"])
+            Assert.Empty(
+                Regex.Matches(
+                    unpacked.Output,
+                    $".{{0,60}}({Mark}|plainword|{dev.OneTimePassword}|{DevService.AdminPassword}|PRIVATE KEY)"
+                )
+            );
+            foreach (
+                var part in (string[])
+                    [
+                        "app: A=${A}",
+                        "app: B=${B}",
+                        "type: process",
+                        "job.failed",
+                        "heartbeatUrl",
+                        "pg_dump",
+                        "answeredBy",
+                    ]
+            )
                 Assert.Contains(part, unpacked.Output, StringComparison.Ordinal);
         }
 

@@ -18,19 +18,25 @@ export function LastOutput({ role = '', job = '', run, lines = 30 }: Props) {
   const ofRole = useGet(role ? '/roles/{role}' : null, { role }, 5_000);
   const ofJob = useGet(job && !run ? '/jobs/{job}' : null, { job }, 5_000);
   const ofRun = useGet(job && run ? '/roles/{role}/logs' : null, { role: job, run, limit: lines }, 15_000);
-  const failed = [ofJob.data?.job.present, ofJob.data?.job.last].find(one => one?.lastOutput);
+  const failed = [ofJob.data?.job.present, ofJob.data?.job.last].find((one) => one?.lastOutput);
   const log = role ? ofRole.data?.summary.lastOutput : run ? ofRun.data : failed?.lastOutput;
   if (!log) return <ProblemNote error={ofRole.error ?? ofJob.error ?? ofRun.error} />;
-  const fullLog = role
-    ? path`/roles/${role}?tab=logs`
-    : withQuery(path`/jobs/${job}`, { run: run ?? failed?.id });
+  const fullLog = role ? path`/roles/${role}?tab=logs` : withQuery(path`/jobs/${job}`, { run: run ?? failed?.id });
   return (
     <Stack gap={4} mt="xs">
       <Group justify="space-between">
-        <Text size="sm" fw={600}>Last output</Text>
-        <Text size="sm"><Link to={fullLog}>Full log</Link></Text>
+        <Text size="sm" fw={600}>
+          Last output
+        </Text>
+        <Text size="sm">
+          <Link to={fullLog}>Full log</Link>
+        </Text>
       </Group>
-      <LogLines log={{ ...log, lines: log.lines.slice(-lines) }} label={`Last output of ${role || job}`} empty="No output was recorded." />
+      <LogLines
+        log={{ ...log, lines: log.lines.slice(-lines) }}
+        label={`Last output of ${role || job}`}
+        empty="No output was recorded."
+      />
     </Stack>
   );
 }

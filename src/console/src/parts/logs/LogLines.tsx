@@ -19,15 +19,27 @@ export function LogLines({ log, label, empty }: Props) {
   }, [log.lines]);
   return (
     <>
-      {log.missing.map(gap => (
-        <Text key={gap.reason} role="status" size="sm" c="var(--warn)">{gap.reason}</Text>
+      {log.missing.map((gap) => (
+        <Text key={gap.reason} role="status" size="sm" c="var(--warn)">
+          {gap.reason}
+        </Text>
       ))}
-      {log.lines.length === 0 && log.missing.length === 0 && <Text size="sm" c="dimmed">{empty}</Text>}
+      {log.lines.length === 0 && log.missing.length === 0 && (
+        <Text size="sm" c="dimmed">
+          {empty}
+        </Text>
+      )}
       {log.lines.length > 0 && (
-        <pre ref={box} className="mono log-lines" role="region" aria-label={label} tabIndex={0}
+        <pre
+          ref={box}
+          className="mono log-lines"
+          role="region"
+          aria-label={label}
+          tabIndex={0}
           onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) => {
             isAtEnd.current = scrollHeight - scrollTop - clientHeight < 20;
-          }}>
+          }}
+        >
           {log.lines.map((line, index) => (
             <span key={index} className={line.source === 'events' ? 'log-event' : undefined}>
               <span className="log-origin" title={line.estimated ? 'Printed at this time or earlier' : undefined}>

@@ -38,7 +38,10 @@ export function LogView({ role = '', node = '', run, reveal }: Props) {
   const { data, error, isPending } = role ? ofRole : ofNode;
   const all = data?.lines;
   const lines = useMemo(
-    () => (all ?? []).filter(line => `${line.node} ${line.source}: ${line.text}`.toLowerCase().includes(search.toLowerCase())),
+    () =>
+      (all ?? []).filter((line) =>
+        `${line.node} ${line.source}: ${line.text}`.toLowerCase().includes(search.toLowerCase()),
+      ),
     [all, search],
   );
   const frame = useRef<HTMLDivElement>(null);
@@ -57,21 +60,51 @@ export function LogView({ role = '', node = '', run, reveal }: Props) {
     else setUntil(all?.[0]?.at ?? '');
   }
 
-  const save = () => download(`${role || node}.log`, lines.map(line => `${line.at} ${line.node} ${line.source}: ${line.text}\n`).join(''));
+  const save = () =>
+    download(
+      `${role || node}.log`,
+      lines.map((line) => `${line.at} ${line.node} ${line.source}: ${line.text}\n`).join(''),
+    );
   return (
     <Stack gap="xs" ref={frame}>
       <Group gap="sm" align="end">
-        <NativeSelect label="Since" data={periods} value={since} onChange={event => { setSince(event.currentTarget.value); showNewest(); }} />
-        <TextInput label="Filter these lines" value={search} onChange={event => setSearch(event.currentTarget.value)} />
-        <Checkbox label="Follow" mb={8} checked={follows} onChange={() => { setFollows(!follows); if (!follows) showNewest(); }} />
-        <Button variant="default" ml="auto" disabled={lines.length === 0} onClick={save}>Download log</Button>
+        <NativeSelect
+          label="Since"
+          data={periods}
+          value={since}
+          onChange={(event) => {
+            setSince(event.currentTarget.value);
+            showNewest();
+          }}
+        />
+        <TextInput
+          label="Filter these lines"
+          value={search}
+          onChange={(event) => setSearch(event.currentTarget.value)}
+        />
+        <Checkbox
+          label="Follow"
+          mb={8}
+          checked={follows}
+          onChange={() => {
+            setFollows(!follows);
+            if (!follows) showNewest();
+          }}
+        />
+        <Button variant="default" ml="auto" disabled={lines.length === 0} onClick={save}>
+          Download log
+        </Button>
       </Group>
       <ProblemNote error={error} />
       {isPending && <Skeleton height={80} />}
       {data?.truncated && (
         <Group gap="xs">
-          <Text size="sm" c="dimmed">Showing {count(data.lines.length, 'line')}.</Text>
-          <Button size="compact-xs" variant="default" onClick={showEarlier}>Show earlier lines</Button>
+          <Text size="sm" c="dimmed">
+            Showing {count(data.lines.length, 'line')}.
+          </Text>
+          <Button size="compact-xs" variant="default" onClick={showEarlier}>
+            Show earlier lines
+          </Button>
         </Group>
       )}
       {data && <LogLines log={{ ...data, lines }} label={`Log of ${role || node}`} empty="No matching log lines." />}
