@@ -21,7 +21,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task No_response_below_administrator_and_no_support_bundle_has_a_secret()
+    public async Task No_response_below_administrator_has_a_secret()
     {
         await PlantAsync();
 
