@@ -30,6 +30,7 @@ declare -A package_of=(
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
   [guestfish]=guestfish [mkntfs]=ntfs-3g [hivexsh]=libhivex-bin
+  [promtool]=prometheus
   [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
@@ -54,8 +55,8 @@ package_needs=(xz zsh fish mandoc mmdebstrap systemd-nspawn)
 sync_needs=(rsync git ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 # What the tests of node deployment run.
 deploy_needs=(ssh sshd sudo)
-# What the tests of the management service run: a mail server.
-management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
+# What the tests of the management service run: a mail server and Prometheus.
+management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py prometheus promtool)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM and a file server in it.
 machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.
@@ -220,7 +221,7 @@ install_packages() (
   say "Installing ${wanted[*]}: $(awk -F "' " '/^\x27/ { split($2, part, " "); bytes += part[2]; count++ } END { printf "%d package(s), %.1f MB to fetch", count, bytes / 1e6 }' <<<"$uris"). Their services are not started."
 
   # Holdfast or the tests run these: the packages' own units would take their ports at the next boot.
-  declare -A units_of=([etcd]=etcd [corosync]=corosync [pacemakerd]=pacemaker [patroni]=patroni [nginx]=nginx [named]=named [smbd]="smbd nmbd samba-ad-dc" [ganesha.nfsd]="nfs-ganesha rpcbind" [memcached]=memcached [iscsid]="iscsid open-iscsi" [tgtd]=tgt
+  declare -A units_of=([etcd]=etcd [prometheus]=prometheus [corosync]=corosync [pacemakerd]=pacemaker [patroni]=patroni [nginx]=nginx [named]=named [smbd]="smbd nmbd samba-ad-dc" [ganesha.nfsd]="nfs-ganesha rpcbind" [memcached]=memcached [iscsid]="iscsid open-iscsi" [tgtd]=tgt
     [swift-proxy-server]=swift-proxy [swift-account-server]="swift-account swift-account-auditor swift-account-reaper swift-account-replicator"
     [swift-container-server]="swift-container swift-container-auditor swift-container-replicator swift-container-sharder swift-container-sync swift-container-updater"
     [swift-object-server]="swift-object swift-object-auditor swift-object-expirer swift-object-reconstructor swift-object-replicator swift-object-updater")

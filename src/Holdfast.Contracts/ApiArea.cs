@@ -29,7 +29,7 @@ public static class ApiArea
         (Policies, "Backup policies and protected items."),
         (Vaults, "Vaults, snapshots and restores."),
         (History, "Job runs, events, role ownership, audit log and charts."),
-        (Alerts, "Alerts, rules, channels and mutes."),
+        (Alerts, "Alerts, rules, channels, mutes and report schedules."),
         (People, "Users, API tokens, access grants and approvals."),
         (Settings, "Settings of the management service."),
         (Metrics, "Prometheus metrics."),

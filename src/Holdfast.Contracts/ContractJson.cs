@@ -38,6 +38,7 @@ public static class ContractJson
             yield return Fleet.FleetJson.Default;
             yield return DisasterRecoveryJson.Default;
             yield return CoverageJson.Default;
+            yield return Reports.ReportJson.Default;
             yield return KeysJson.Default;
         }
     }

@@ -32,6 +32,7 @@ internal sealed class NodeLook(
             ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
+            LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),
             LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, Vault),
             LookKind.Keys => CallAsync(ListingHelpers.ListKeys, Vault),

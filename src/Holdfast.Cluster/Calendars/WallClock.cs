@@ -1,7 +1,7 @@
 namespace Holdfast.Cluster.Calendars;
 
 /// <summary>Instants of local times, also where clocks change.</summary>
-internal static class WallClock
+public static class WallClock
 {
     /// <summary>When a local time comes, or, when it does not exist, when the clocks jump over it; of two equal ones the first.</summary>
     public static DateTimeOffset FirstAt(DateTime local, TimeZoneInfo zone)

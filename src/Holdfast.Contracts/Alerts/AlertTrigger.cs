@@ -184,4 +184,8 @@ public enum AlertTrigger
     /// <summary>The fleet server does not answer, or refuses the jobs of the policies. Needs record format 3.</summary>
     [JsonStringEnumMemberName("fleet-server-problem")]
     FleetServerProblem,
+
+    /// <summary>A scheduled report cannot be delivered. Needs record format 3.</summary>
+    [JsonStringEnumMemberName("report-failed")]
+    ReportFailed,
 }

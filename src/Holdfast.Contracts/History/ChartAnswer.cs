@@ -7,7 +7,7 @@ namespace Holdfast.Contracts.History;
 public sealed record ChartAnswer(IReadOnlyList<ChartLine> Series);
 
 /// <summary>One line.</summary>
-/// <param name="Unit">bytes/s, ratio or s.</param>
+/// <param name="Unit">bytes, bytes/s, ratio or s.</param>
 public sealed record ChartLine(string Name, string Unit, IReadOnlyList<ChartPointInfo> Points);
 
 /// <summary>One step of a line: <c>[time, mean, largest]</c>.</summary>

@@ -88,7 +88,8 @@ public static class HistoryApi
         new(
             Group,
             "/charts/{chart}",
-            "Returns the time series of a chart (throughput, deduplication, outages or rpo), at most 500 points each."
+            "Returns the time series of a chart (throughput, deduplication, outages, rpo, duration, vaultSize, "
+                + "vaultFree or fleetVaultSize), at most 500 points each."
         )
         {
             Query =

@@ -52,6 +52,9 @@ public enum LookKind
 
     /// <summary>The node's unfinished disaster recoveries.</summary>
     UnfinishedRecoveries,
+
+    /// <summary>The size and free space of a vault. It needs no password.</summary>
+    Usage,
 }
 
 /// <summary>

@@ -11,14 +11,14 @@ internal sealed class AlertSmtpClient(X509Certificate2Collection? authorities) :
 {
     private readonly List<(string Address, int Status, string Response)> _rejected = [];
 
-    /// <exception cref="AlertDeliveryException">The server rejected at least one recipient.</exception>
-    public void ThrowIfAnyRecipientRejected()
+    /// <summary>The error that names the rejected recipients; null if there are none.</summary>
+    public AlertDeliveryException? Rejection()
     {
         if (_rejected.Count == 0)
-            return;
+            return null;
 
         var recipients = _rejected.Select(item => $"{item.Address} ({item.Status} {item.Response})");
-        throw new AlertDeliveryException(
+        return new AlertDeliveryException(
             $"the mail server rejected {string.Join(", ", recipients)}",
             permanent: _rejected.All(item => item.Status >= 500)
         );
@@ -31,7 +31,7 @@ internal sealed class AlertSmtpClient(X509Certificate2Collection? authorities) :
         SmtpResponse response
     ) => _rejected.Add((mailbox.Address, (int)response.StatusCode, response.Response));
 
-    protected override void OnNoRecipientsAccepted(MimeMessage message) => ThrowIfAnyRecipientRejected();
+    protected override void OnNoRecipientsAccepted(MimeMessage message) { if (Rejection() is { } rejection) throw rejection; }
 
     protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
         string host,

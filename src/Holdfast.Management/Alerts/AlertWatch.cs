@@ -33,6 +33,9 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     /// <summary>Gets whether the cluster has quorum and the alert rules were evaluated lately.</summary>
     public bool IsWatching => follower.Status is { Store: not "no-quorum" } && _evaluated is { } at && time.GetElapsedTime(at) < LongInterval * 2;
 
+    /// <summary>Gets the jobs that have run, as last read.</summary>
+    public IReadOnlyList<JobDetail> Jobs { get; private set; } = [];
+
     /// <summary>Looks until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -124,15 +127,18 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     private async Task<IReadOnlyList<JobFacts>> JobsAsync(IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
     {
         List<JobFacts> facts = [];
+        List<JobDetail> details = [];
         var specs = roles.ToDictionary(spec => spec.Name.Value, StringComparer.Ordinal);
         foreach (var job in await agent.CallAsync(JobApi.List, cancellationToken))
         {
             if (job.Last is null) continue;
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
-            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs));
+            details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));
+            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs));
         }
 
+        Jobs = details;
         return facts;
     }
 

@@ -61,6 +61,7 @@ public static class DefaultAlertRules
         Rule("fleet-machine-silent", AlertTrigger.FleetMachineSilent, AlertSeverity.Warning),
         Rule("fleet-vault-problem", AlertTrigger.FleetVaultProblem, AlertSeverity.Warning),
         Rule("fleet-server-problem", AlertTrigger.FleetServerProblem, AlertSeverity.Critical) with { For = TimeSpan.FromMinutes(1) },
+        Rule("report-failed", AlertTrigger.ReportFailed, AlertSeverity.Warning),
         Rule("history-incomplete", AlertTrigger.HistoryIncomplete, AlertSeverity.Warning) with { For = TimeSpan.FromHours(1) },
     ];
 

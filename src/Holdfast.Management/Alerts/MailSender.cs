@@ -16,16 +16,42 @@ public sealed class MailSender(string cluster, TimeProvider time)
     private const int MaxSubjectLength = 200;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Sends one message.</summary>
+    /// <summary>Sends one alert notification.</summary>
     /// <exception cref="AlertDeliveryException">The server did not accept it for every recipient.</exception>
     public async Task SendAsync(MailChannel channel, AlertDelivery delivery, CancellationToken cancellationToken)
+    {
+        var alert = delivery.Message;
+        var subject = AlertText.Headline(cluster, alert);
+        if (await SendAsync(channel, delivery.Id, subject, Compose, cancellationToken) is { } rejection)
+            throw rejection;
+
+        void Compose(MimeMessage message)
+        {
+            message.Body = new TextPart("plain")
+            {
+                Text = AlertText.MailBody(cluster, alert),
+                ContentTransferEncoding = ContentEncoding.Base64,
+            };
+            if (alert.Alert.Length > 0) // One thread per alert.
+                message.References.Add($"{alert.Alert}@{message.From.Mailboxes.Single().Domain}");
+            message.Headers.Add("X-Holdfast-Alert", alert.Alert.Length > 0 ? alert.Alert : "test");
+        }
+    }
+
+    /// <summary>Sends a message with any content.</summary>
+    /// <param name="id">The same for every retry, so that mail clients can drop duplicates.</param>
+    /// <param name="compose">Adds the body.</param>
+    /// <returns>Null, or the error for the rejected recipients if others were accepted.</returns>
+    /// <exception cref="AlertDeliveryException">The server did not confirm it for any recipient.</exception>
+    internal async Task<AlertDeliveryException?> SendAsync(MailChannel channel, string id, string subject, Action<MimeMessage> compose, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var message = Compose(channel, delivery);
-            await SubmitAsync(channel, message, linked.Token);
+            using var message = CreateMessage(channel, id, subject);
+            compose(message);
+            return await SubmitAsync(channel, message, linked.Token);
         }
         catch (Exception exception)
             when (!cancellationToken.IsCancellationRequested && Describe(exception, channel) is { } reason)
@@ -36,7 +62,7 @@ public sealed class MailSender(string cluster, TimeProvider time)
         }
     }
 
-    private static async Task SubmitAsync(MailChannel channel, MimeMessage message, CancellationToken cancellationToken)
+    private static async Task<AlertDeliveryException?> SubmitAsync(MailChannel channel, MimeMessage message, CancellationToken cancellationToken)
     {
         // Never Auto or StartTlsWhenAvailable: both fall back to plain text.
         var security = channel.Security switch
@@ -54,30 +80,20 @@ public sealed class MailSender(string cluster, TimeProvider time)
             await client.AuthenticateAsync(user, password, cancellationToken);
         await client.SendAsync(message, cancellationToken);
         await client.DisconnectAsync(quit: true, cancellationToken);
-        client.ThrowIfAnyRecipientRejected();
+        return client.Rejection();
     }
 
-    private MimeMessage Compose(MailChannel channel, AlertDelivery delivery)
+    private MimeMessage CreateMessage(MailChannel channel, string id, string subject)
     {
-        var alert = delivery.Message;
         var from = new MailboxAddress("", channel.From);
         var message = new MimeMessage
         {
             From = { from },
-            Subject = string.Concat(AlertText.Headline(cluster, alert).EnumerateRunes().Take(MaxSubjectLength)),
+            Subject = string.Concat(subject.EnumerateRunes().Take(MaxSubjectLength)),
             Date = time.GetUtcNow(),
-            // The same for every retry, so that mail clients can drop duplicates.
-            MessageId = $"{delivery.Id}@{from.Domain}",
-            Body = new TextPart("plain")
-            {
-                Text = AlertText.MailBody(cluster, alert),
-                ContentTransferEncoding = ContentEncoding.Base64,
-            },
+            MessageId = $"{id}@{from.Domain}",
         };
         message.To.AddRange(channel.To.Select(address => new MailboxAddress("", address)));
-        if (alert.Alert.Length > 0)
-            message.References.Add($"{alert.Alert}@{from.Domain}"); // One thread per alert.
-        message.Headers.Add("X-Holdfast-Alert", alert.Alert.Length > 0 ? alert.Alert : "test");
         message.Headers.Add("Auto-Submitted", "auto-generated"); // Suppresses out-of-office replies (RFC 3834).
         return message;
     }

@@ -33,6 +33,7 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
             if (rule.Trigger is AlertTrigger.VmPaused or AlertTrigger.VmUnresponsive) await format.RequireAsync("A rule for virtual machines", http.RequestAborted, Alerts.Sources.VmSignals.SinceFormat);
             if (rule.Trigger is >= AlertTrigger.TokenExpiring and <= AlertTrigger.SsoUnavailable) await format.RequireAsync("A rule for tokens or sign-in", http.RequestAborted, People.SignInRecord.SinceFormat);
             if (rule.Trigger is >= AlertTrigger.FleetMachineSilent and <= AlertTrigger.FleetServerProblem) await format.RequireAsync("A rule for the fleet", http.RequestAborted, Contracts.Fleet.FleetServerLink.SinceFormat);
+            if (rule.Trigger == AlertTrigger.ReportFailed) await format.RequireAsync("A rule for reports", http.RequestAborted, Reports.ReportStore.SinceFormat);
             if (rule.Trigger >= AlertTrigger.RecoveryProblem) await format.RequireAsync("A rule for recoveries, syncs, databases, vaults or the history", http.RequestAborted);
             await desk.PutRuleAsync(NodeApi.Part(http, "name"), rule, by, http.RequestAborted);
             return new Done($"Rule {rule.Name} saved. {alerts.Report().Annotate(rule).Problem}".TrimEnd());

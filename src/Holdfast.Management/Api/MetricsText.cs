@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
@@ -16,7 +17,7 @@ using Holdfast.Management.Syncs;
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, FleetWatch fleet, HistoryKeeper history, ManagementOptions options)
+internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, FleetWatch fleet, HistoryKeeper history, ManagementOptions options, IReadOnlyList<Action<StringBuilder>> writers)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -38,6 +39,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         SyncMetrics.Write(text, syncs.Syncs);
         DatabaseMetrics.Write(text, databases.Databases);
         FleetMetrics.Write(text, fleet.Latest);
+        foreach (var write in writers) write(text);
         return text.ToString();
     }
 
@@ -46,6 +48,7 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_store_ok", "Whether the cluster has quorum.", [("", cluster.Store == "no-quorum" ? 0 : 1)]);
         Family(text, "holdfast_node_up", "Whether a node holds a valid lease.", cluster.Nodes.Select(node => ($"node=\"{Label(node.Name)}\"", node.State == "up" ? 1d : 0)));
         Family(text, "holdfast_role_online", "Whether a role is online.", cluster.Roles.Select(role => ($"role=\"{Label(role.Name)}\",node=\"{Label(role.Owner ?? "")}\"", role.State == "online" ? 1d : 0)));
+        Family(text, "holdfast_role_failed", "Whether a role should be online, but has failed or is blocked.", cluster.Roles.Select(role => ($"role=\"{Label(role.Name)}\"", role.Desired == DesiredState.Online && (role.State == "failed" || role.Blocked) ? 1d : 0)));
         var stored = history.Report(cluster);
         Family(text, "holdfast_history_complete", "Whether the history is complete.", [("", stored.Complete ? 1 : 0)]);
         if (stored.Redundant is { } redundant)
@@ -66,6 +69,10 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
             text.Append(' ').Append(value.ToString("R", CultureInfo.InvariantCulture)).Append('\n');
         }
     }
+
+    /// <summary>Writes a gauge without the samples whose value is unknown.</summary>
+    internal static void Gauge(StringBuilder text, string name, string help, IEnumerable<(string Labels, double? Value)> samples) =>
+        Family(text, name, help, samples.Where(sample => sample.Value is not null).Select(sample => (sample.Labels, sample.Value!.Value)));
 
     internal static string Label(string value) => value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 }

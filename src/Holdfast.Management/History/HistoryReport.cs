@@ -125,7 +125,7 @@ internal static class HistoryReport
             yield return Warn($"History has {stuck.Count - MostWarnings} more gaps.", "See 'holdfast history status'.");
     }
 
-    private static string Describe(HistoryGap gap)
+    public static string Describe(HistoryGap gap)
     {
         var period = Period(gap.From, gap.To);
         return gap.Source switch

@@ -4,6 +4,7 @@ using Holdfast.Management.Alerts;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Api;
 using Holdfast.Management.Approvals;
+using Holdfast.Management.Capacity;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
@@ -16,6 +17,7 @@ using Holdfast.Management.Machines;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Recoveries;
+using Holdfast.Management.Reports;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Settings;
 using Holdfast.Management.Syncs;
@@ -38,6 +40,8 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly WorkDesk _work;
     private readonly JobKeeper _jobs;
     private readonly FleetLink _fleet;
+    private readonly CapacityWatch _capacity;
+    private readonly ReportWatch _reports;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
     public ServiceParts(ManagementOptions options, IDeclarationSchema schema, AgentLink agent, Documents documents, string cluster, AgentClock time, ILoggerFactory loggers)
@@ -95,6 +99,17 @@ internal sealed class ServiceParts : IAsyncDisposable
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
         var coverage = new CoverageWatch(agent, topology, new VaultLister(vaults, probes, _repository, time), policies, vaults, fleetWatch, acceptances, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
 
+        // Vault capacity and reports.
+        var sizes = new CapacityHistory(_repository.Samples, time);
+        _capacity = new CapacityWatch(vaults, probes, fleetWatch, sizes, time, loggers.CreateLogger<CapacityWatch>());
+        var reportBuilder = new ReportBuilder(
+            cluster, _repository.Operations, () => _follower.Status is { } status ? history.Report(status) : null,
+            coverage, fleetWatch, new FleetRunReader(agent), _capacity, sizes, settings, time);
+        var reportStore = new ReportStore(documents, time);
+        var mailer = new ReportMailer(new MailSender(cluster, time), () => alertDesk.Channels, channelSecrets.OpenAsync, () => settings.Current.ConsoleAddress);
+        var scheduler = new ReportScheduler(reportStore, reportBuilder, mailer, time, loggers.CreateLogger<ReportScheduler>());
+        _reports = new ReportWatch(reportStore, scheduler, mailer, _alerts, time, loggers.CreateLogger<ReportWatch>());
+
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
         var subjects = new ActSubjects(agent, policies, vaults, people, settings);
@@ -118,17 +133,19 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
+            .. new ReportOperations(reportBuilder, reportStore, mailer, format, time).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time));
-        Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options);
+        Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options,
+            [new VaultMetrics(vaults, probes, _capacity).Write, text => JobMetrics.Write(text, alertWatch.Jobs), _reports.WriteMetrics]);
         _loops =
         [
             _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
             catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync, heartbeat.RunAsync, time.RunAsync,
-            fleetWatch.RunAsync,
+            fleetWatch.RunAsync, _capacity.RunAsync, _reports.RunAsync,
             stop => _signIn.RunAsync(_alerts, stop),
         ];
     }
@@ -149,7 +166,9 @@ internal sealed class ServiceParts : IAsyncDisposable
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _collector.Committed += collected => Tell(collected, cancellationToken);
-        await await Task.WhenAny(_loops.Select(loop => loop(cancellationToken)));
+        var ended = await Task.WhenAny(_loops.Select(loop => loop(cancellationToken)));
+        if (cancellationToken.IsCancellationRequested) await _reports.DrainAsync();
+        await ended;
     }
 
     /// <inheritdoc/>
@@ -180,6 +199,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             if (run.Row.Ended is null) continue;
             _work.Tell(run.Row.Job);
             _jobs.Tell();
+            if (run.Row.Vault is { } vault) _capacity.MarkUsed(vault);
         }
     }
 }

@@ -95,6 +95,10 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
     }
 
     /// <inheritdoc/>
+    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+        inner.FreeBytesAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) => inner.RemoveLeftoversAsync(writtenBefore, cancellationToken);
 
     /// <inheritdoc/>

@@ -108,6 +108,11 @@ public sealed class DirectoryBackend : IVaultBackend
     internal Task<SafeFileHandle> OpenAsync(VaultFile file, CancellationToken cancellationToken) => Run(() => Open(file), cancellationToken);
 
     /// <inheritdoc/>
+    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+        // Some FUSE file systems report zero for all sizes.
+        Run(() => new DriveInfo(Location) is { TotalSize: > 0 } disk ? disk.AvailableFreeSpace : (long?)null, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) =>
         Run(() => _layout.Folders.Where(Directory.Exists).Sum(folder => Leftovers.Remove(folder, writtenBefore, cancellationToken)), cancellationToken);
 

@@ -62,6 +62,10 @@ public sealed class LimitedBackend : IVaultBackend
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => _inner.RemoveAsync(file, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+        _inner.FreeBytesAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) => _inner.RemoveLeftoversAsync(writtenBefore, cancellationToken);
 
     /// <inheritdoc/>

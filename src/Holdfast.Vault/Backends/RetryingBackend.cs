@@ -94,6 +94,10 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => AgainAsync(() => inner.RemoveAsync(file, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
+    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+        AgainAsync(() => inner.FreeBytesAsync(cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) =>
         AgainAsync(() => inner.RemoveLeftoversAsync(writtenBefore, cancellationToken), cancellationToken);
 

@@ -83,6 +83,13 @@ public sealed class SftpBackend : IVaultBackend
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) =>
         QueryAsync(file, client => _tree.LengthAsync(client, file), cancellationToken);
 
+    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+        QueryAsync(
+            VaultFile.Config,
+            async client => (long?)(await client.StatFileSystemAsync(_tree.Layout.Root))?.FreeBytes,
+            cancellationToken
+        );
+
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) =>
         ChangeAsync(
             file.Kind,

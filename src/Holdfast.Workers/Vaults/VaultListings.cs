@@ -20,6 +20,7 @@ internal static class VaultListings
     public static HelperHandler[] Handlers() =>
         [
             ListingHelpers.ProbeVault.HandledBy(ProbeVaultAsync),
+            ListingHelpers.MeasureVault.HandledBy(MeasureVaultAsync),
             ListingHelpers.ListSnapshots.HandledBy(ListSnapshotsAsync),
             ListingHelpers.ListDatabases.HandledBy(ListDatabasesAsync),
             ListingHelpers.ListKeys.HandledBy(ListKeysAsync),
@@ -42,14 +43,31 @@ internal static class VaultListings
 
     private static async Task<Done> ProbeVaultAsync(VaultTarget request, HelperContext context, CancellationToken stop)
     {
-        var vaults = new HelperVaults(context)
+        await using var backend = ConnectUncached(request, context);
+        return await ProbeAsync(backend, stop);
+    }
+
+    private static async Task<VaultUsage> MeasureVaultAsync(VaultTarget request, HelperContext context, CancellationToken stop)
+    {
+        await using var backend = ConnectUncached(request, context);
+
+        // An empty mount point must not pass for an empty vault.
+        var size = await backend.LengthAsync(VaultFile.Config, stop) ?? throw VaultErrors.NotOne(backend);
+        foreach (var kind in Enum.GetValues<VaultFileKind>().Except([VaultFileKind.Config, VaultFileKind.Lock]))
+        {
+            await foreach (var file in backend.ListAsync(kind, stop))
+                size += file.Length;
+        }
+
+        return new(size, await backend.FreeBytesAsync(stop));
+    }
+
+    private static IVaultBackend ConnectUncached(VaultTarget vault, HelperContext context) =>
+        new HelperVaults(context)
         {
             UsesCaches = false,
             Retry = new() { GiveUpAfter = TimeSpan.FromSeconds(5) },
-        };
-        await using var backend = vaults.Connect(request.Location);
-        return await ProbeAsync(backend, stop);
-    }
+        }.Connect(vault.Location);
 
     private static async Task<SnapshotLine[]> ListSnapshotsAsync(
         SnapshotsRequest request,

@@ -68,6 +68,7 @@ internal static class HoldfastCommandLine
             CalendarCommands.Create(),
             PolicyCommands.Create(),
             CoverageCommands.Create(),
+            Reports.ReportCommands.Create(),
             FleetCommands.Create(),
             WorkerCommand.Create(),
             HelperCommand.Create(),

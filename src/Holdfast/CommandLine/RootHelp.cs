@@ -21,7 +21,7 @@ internal static class RootHelp
         ("Use a snapshot without restoring it", ["mount", "export", "iscsi", "vm", "recovery"]),
         ("Recover from a disaster", ["recover"]),
         ("Synchronize directories", ["sync"]),
-        ("Schedule backups and jobs", ["policy", "fleet", "coverage", "job", "calendar", "scheduler"]),
+        ("Schedule backups and jobs", ["policy", "fleet", "coverage", "report", "job", "calendar", "scheduler"]),
         ("Monitor and troubleshoot", ["alert", "events", "doctor", "what-if", "can-i-reboot", "rehearse"]),
         (
             "Manage access and settings",

@@ -49,6 +49,7 @@ const routes: [string, PageOf][] = [
   ['/vaults', page(() => import('./pages/Vaults'), 'Vaults')],
   ['/vaults/:vault', page(() => import('./pages/Vault'), 'Vault')],
   ['/alerts', page(() => import('./pages/Alerts'), 'Alerts')],
+  ['/reports', page(() => import('./pages/Reports'), 'Reports')],
   ['/charts', page(() => import('./pages/Charts'), 'Charts')],
   ['/events', page(() => import('./pages/Events'), 'Events')],
   ['/audit', page(() => import('./pages/Audit'), 'Audit')],

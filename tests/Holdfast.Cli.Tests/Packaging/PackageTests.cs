@@ -18,6 +18,7 @@ public sealed class PackageTests
             test -L deb/usr/bin/holdfast
             ls deb/lib/systemd/system/holdfast.service deb/usr/share/man/man1/holdfast-role-move.1.gz
             ls deb/usr/share/bash-completion/completions/holdfast deb/usr/share/zsh/vendor-completions/_holdfast
+            ls deb/usr/share/holdfast/monitoring/prometheus-rules.yml deb/usr/share/holdfast/monitoring/grafana-dashboard.json
             ls deb/usr/share/fish/vendor_completions.d/holdfast.fish deb/usr/lib/holdfast/console/index.html
             tar -xf holdfast-*-linux-x64.tar.gz
             diff -r holdfast-*/ deb/usr/lib/holdfast

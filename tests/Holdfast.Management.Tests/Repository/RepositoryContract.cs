@@ -51,6 +51,47 @@ public abstract class RepositoryContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_summary_counts_each_run_in_the_period_in_which_it_ended()
+    {
+        var end = Start.AddDays(1);
+        await PutAsync([
+            Run("nightly", 0, at: Start.AddDays(-9)) with { Ended = Start },
+            Run("nightly", 1, state: "failed") with { Ended = Start.AddHours(3), Reason = "disk full" },
+            Run("nightly", 2) with { Ended = Start.AddHours(1), Figures = ImmutableSortedDictionary<string, long>.Empty.Add("incomplete", 1) },
+            Run("nightly", 3, state: "missed") with { Ended = Start.AddHours(2) },
+            Run("nightly", 4, state: "skipped") with { Ended = Start.AddHours(4) },
+            Run("nightly", 5) with { Ended = end },
+            Run("nightly", 6, state: "running"),
+        ]);
+
+        Assert.Equal([new("nightly", "backup", 1, 1, 1, 1, 1, Start, "disk full")], await _database.Operations.SummarizeAsync(Start, end, default));
+        Assert.Equal([new("nightly", "backup", 1, LastSuccess: end)], await _database.Operations.SummarizeAsync(end, end.AddDays(1), default));
+    }
+
+    [Theory]
+    [InlineData("office")]
+    [InlineData("fleet:laptop")]
+    public async Task Growth_and_its_trend_come_from_measurements_and_are_unknown_before_the_first(string name)
+    {
+        var history = new Capacity.CapacityHistory(_database.Samples, _time);
+        List<long?> rates = [];
+        foreach (var day in Enumerable.Range(0, 8))
+        {
+            _time.Now = Start.AddDays(day);
+            rates.Add((await history.RecordAsync([new(name, _time.Now, 1000 + (100 * day), 5000)], default))[name]);
+        }
+
+        Assert.Equal([null, 100, 100, 100, 100, 100, 100, 100], rates);
+        Assert.Equal(100, await GrowthAsync(6, 7));
+        Assert.Equal(700, await GrowthAsync(0, 7));
+        Assert.Equal(200, await GrowthAsync(1, 3));
+        Assert.Null(await GrowthAsync(-1, 7));
+
+        async Task<long?> GrowthAsync(int from, int to) =>
+            (await history.WithGrowthAsync([new(name, SizeBytes: 1700)], Start.AddDays(from).AddMinutes(30), Start.AddDays(to).AddMinutes(30), default))[0].GrowthBytes;
+    }
+
+    [Fact]
     public async Task Fence_secrets_in_old_events_and_audit_entries_are_masked()
     {
         const string Stored = "fence_test token=sesame";

@@ -10,6 +10,8 @@ public static class ListingHelpers
 {
     public static HelperCall<VaultTarget, Done> ProbeVault => new("probe-vault", ListingHelperJson.Default);
 
+    public static HelperCall<VaultTarget, VaultUsage> MeasureVault => new("measure-vault", ListingHelperJson.Default);
+
     public static HelperCall<SnapshotsRequest, SnapshotLine[]> ListSnapshots =>
         new("list-snapshots", ListingHelperJson.Default);
 
@@ -51,6 +53,9 @@ public sealed record CompareRequest(VaultTarget Vault, string Before, string Aft
 /// <param name="RunDirectory">The directory of the agent's socket.</param>
 public sealed record LocalAgentRequest(string RunDirectory);
 
+/// <param name="FreeBytes">Null if the storage does not report it.</param>
+public sealed record VaultUsage(long SizeBytes, long? FreeBytes);
+
 public sealed record StatisticsLine(
     int Snapshots,
     long RestoreFiles,
@@ -70,6 +75,7 @@ public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
 )]
 [JsonSerializable(typeof(VaultTarget))]
 [JsonSerializable(typeof(Done))]
+[JsonSerializable(typeof(VaultUsage))]
 [JsonSerializable(typeof(SnapshotsRequest))]
 [JsonSerializable(typeof(SnapshotLine[]))]
 [JsonSerializable(typeof(DatabaseBackupInfo[]))]

@@ -14,4 +14,16 @@ public enum Chart
 
     /// <summary>Seconds since the last good copy of each protected thing.</summary>
     Rpo,
+
+    /// <summary>Seconds that the completed runs of each backup job took.</summary>
+    Duration,
+
+    /// <summary>Bytes in each registered vault, and on the fleet server.</summary>
+    VaultSize,
+
+    /// <summary>Bytes that are left for each of them.</summary>
+    VaultFree,
+
+    /// <summary>Bytes in the vault of each fleet machine.</summary>
+    FleetVaultSize,
 }

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.Data.Common;
 using System.Text.Json;
 using Dapper;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Reports;
 using Holdfast.Management.Repository.Queries;
 
 namespace Holdfast.Management.Repository.Tables;
@@ -24,6 +26,8 @@ public sealed class OperationsTable
             OR (operations.provisional > excluded.provisional AND excluded.ended IS NOT NULL)
         """;
 
+    // Only the due time has an index, so a search by the end needs a bound.
+    private static readonly TimeSpan LongestRun = TimeSpan.FromDays(30);
     private static readonly KeyedList List = new("operations", "due", "key, job, run, kind, due, started, ended, state, reason, node, attempts, resumed, retried, snapshot, vault, figures, policy, thing");
     private readonly RepositoryDatabase _database;
 
@@ -51,6 +55,25 @@ public sealed class OperationsTable
             // The inner order makes SQLite take the few of that time, and not the index that has all by state.
             "SELECT state, count(*) FROM (SELECT state FROM operations WHERE due >= @from ORDER BY due DESC, key DESC LIMIT @most) AS counted GROUP BY state", new { from = Stamp.Of(from), most = (long)MostCounted }, cancellationToken: cancellationToken)))
         .ToImmutableSortedDictionary(row => row.State, row => row.Count, StringComparer.Ordinal), cancellationToken);
+
+    /// <summary>Counts, for each job, the runs that ended at or after one time and before another.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public Task<List<RunSummary>> SummarizeAsync(DateTimeOffset from, DateTimeOffset to, CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
+    {
+        Dictionary<string, RunSummary> jobs = [];
+        var rows = connection.QueryUnbufferedAsync<Stored>(
+            "SELECT job, kind, ended, state, reason, figures FROM operations WHERE due >= @earliest AND ended >= @from AND ended < @to ORDER BY ended",
+            new { earliest = Stamp.Of(from - LongestRun), from = Stamp.Of(from), to = Stamp.Of(to) });
+        await foreach (var row in rows.WithCancellation(cancellationToken))
+        {
+            var figures = JsonSerializer.Deserialize(row.Figures, StoredJson.Default.DictionaryStringInt64)!;
+            var status = RunFigures.StatusOf(Enum.Parse<JobState>(row.State, ignoreCase: true), attempts: 0, figures);
+            var summary = jobs.GetValueOrDefault(row.Job) ?? new(row.Job, row.Kind);
+            jobs[row.Job] = summary.Add(status, Stamp.From(row.Ended!.Value), row.Reason);
+        }
+
+        return jobs.Values.ToList();
+    }, cancellationToken);
 
     internal static KeyedSelect Select(OperationsQuery query) => List.Build(
         query, Filter.Indexed("job", query.Job), Filter.Indexed("thing", query.Thing), Filter.Indexed("policy", query.Policy), Filter.Indexed("state", query.State), Filter.Indexed("node", query.Node), Filter.Indexed("kind", query.Kind));

@@ -55,6 +55,18 @@ public sealed class SamplesTable
         return [.. subjects.Order(StringComparer.Ordinal).Select(name => new ChartSeries(name, Unit(chart), Fewer([.. points[name]], step * 1000)))];
     }, cancellationToken);
 
+    /// <summary>The last value of each subject in the two hours before a time, at the finest step that is still kept.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public Task<Dictionary<string, double>> ReadAtAsync(Chart chart, DateTimeOffset at, CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
+    {
+        var from = at.AddHours(-2);
+        var values = new { chart = Word(chart), step = StepFor(from, at, _time.GetUtcNow()), from = Stamp.Of(from), to = Stamp.Of(at) };
+        var points = await connection.QueryAsync<Stored>(new CommandDefinition(
+            "SELECT subject, at, count, total, largest FROM samples WHERE chart = @chart AND step = @step AND at >= @from AND at < @to ORDER BY at DESC",
+            values, cancellationToken: cancellationToken));
+        return points.DistinctBy(point => point.Subject).ToDictionary(point => point.Subject, point => point.Largest);
+    }, cancellationToken);
+
     /// <summary>The finest step that still has all of a time and no more points than a line may have.</summary>
     internal static long StepFor(DateTimeOffset from, DateTimeOffset to, DateTimeOffset now)
     {
@@ -96,7 +108,7 @@ public sealed class SamplesTable
     /// <summary>A chart in the database.</summary>
     internal static string Word(Chart chart) => chart.ToString().ToLowerInvariant();
 
-    private static string Unit(Chart chart) => chart switch { Chart.Throughput => "bytes/s", Chart.Deduplication => "ratio", _ => "s" };
+    private static string Unit(Chart chart) => chart switch { Chart.Throughput => "bytes/s", Chart.Deduplication => "ratio", Chart.VaultSize or Chart.VaultFree or Chart.FleetVaultSize => "bytes", _ => "s" };
 
     internal sealed class Stored
     {
