@@ -45,7 +45,7 @@ internal sealed class ReportBuilder(
         if (machines?.Count(machine => machine.Truncated) is > 0 and var truncated)
             warnings.Add(
                 $"Earlier runs of {Plural.Of(truncated, "fleet machine")} are unknown: "
-                    + $"the fleet server keeps the last {ReportSections.FleetRunsKept} of each."
+                    + $"the fleet server has at most the last {ReportSections.FleetRunsKept} of each."
             );
 
         var covered = coverage.Latest ?? await TryAsync("Coverage is unknown", coverage.ReportAsync);

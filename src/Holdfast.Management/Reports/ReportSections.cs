@@ -38,6 +38,9 @@ internal static class ReportSections
 
     public static RunSummary FleetRuns(FleetMachineDetail detail, ReportPeriod period)
     {
+        if (detail.Machine.State == FleetMachineState.Damaged)
+            return new(detail.Machine.Name, "backup", LastProblem: "Its records are damaged.", Truncated: true);
+
         var finished = detail.Runs.Where(run => run.Ended is not null).OrderBy(run => run.Ended).ToList();
         var isTruncated = finished.Count >= FleetRunsKept && finished[0].Ended >= period.From;
         return finished

@@ -6,6 +6,7 @@ namespace Holdfast.Management.Tests.Monitoring;
 public sealed class PrometheusRuleTests
 {
     [Fact]
+    [Slow]
     public async Task Every_shipped_rule_has_a_unit_test_that_passes()
     {
         var rules = PrometheusServer.Shipped("prometheus-rules.yml");

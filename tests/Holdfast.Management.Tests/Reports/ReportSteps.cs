@@ -23,6 +23,7 @@ internal static class ReportSteps
         var scratch = Directory.CreateDirectory(Path.Join(vault.Folder, "scratch")).FullName;
         await File.WriteAllBytesAsync(Path.Join(data, "file"), RandomNumberGenerator.GetBytes(4 << 20));
         var job = $"kind: Job, schedule: on-demand, user: {Environment.UserName}, retries: {{ permanent: 0, transient: 0 }}";
+        var missing = $"{vault.Folder}/<b>no</b> login;=1+1 password=Hunter2x";
         var target = $"vault: {vault.Location}, password-file: {vault.Folder}/key";
         await dev.DeclareAsync(
             $$"""
@@ -30,7 +31,7 @@ internal static class ReportSteps
             ---
             { {{job}}, name: verify, run: proof, {{target}}, scratch: {{scratch}} }
             ---
-            { {{job}}, name: export, run: command, command: [sh, -c, 'echo "<b>no</b> login;=1+1 password=Hunter2x" >&2; exit 2'] }
+            { {{job}}, name: export, run: check, vault: '{{missing}}', password-file: {{vault.Folder}}/key }
             """
         );
         await dev.RunAsync(0, ["job", "run", "documents", "--wait"]);

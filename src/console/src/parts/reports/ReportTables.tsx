@@ -78,7 +78,7 @@ export function RunTable({ of, runs }: { of: 'jobs' | 'fleet'; runs: RunSummary[
         { title: 'Missed', cell: row => problems(row.missed), look: 'right', when: any(row => row.missed) },
         { title: 'Skipped', cell: row => row.skipped, look: 'right', when: any(row => row.skipped) },
         { title: 'Last success', cell: row => <When at={row.lastSuccess} />, look: 'tight' },
-        { title: 'Last problem', cell: row => row.lastProblem ?? '–', look: 'wide', when: any(row => row.problems) },
+        { title: 'Last problem', cell: row => row.lastProblem ?? '–', look: 'wide', when: any(row => row.lastProblem) },
       ]}
     />
   );
