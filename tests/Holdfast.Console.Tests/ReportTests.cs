@@ -27,6 +27,7 @@ public sealed class ReportTests(Browser browser, DevService dev) : IClassFixture
         await window.SeesAsync("<b>no</b> login");
         await SeesChartAsync("Vault growth, 30 days: office");
         await SeesChartAsync("Backup duration, 30 days: documents");
+        await window.CheckLayoutAsync("reports-unscheduled");
 
         await page.GetByRole(AriaRole.Radio, new() { Name = "Last 24 hours" }).PressAsync("ArrowRight");
         await window.SeesAsync("+2.6");

@@ -24,7 +24,7 @@ internal static class FleetCapacity
                 MachinePrefix + machine.Name,
                 now,
                 machine.VaultBytes,
-                machine.Settings.QuotaBytes - machine.VaultBytes is { } left ? Math.Clamp(left, 0, server.FreeBytes) : null
+                machine.QuotaBytes - machine.VaultBytes is { } left ? Math.Clamp(left, 0, server.FreeBytes) : null
             ),
         ];
     }

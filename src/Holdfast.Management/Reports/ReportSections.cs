@@ -92,7 +92,13 @@ internal static class ReportSections
             : new(item.Id, ItemVerification.Unverified, null);
 
     private static ItemVerification LastCheck(CoverageItem item, FleetMachine? machine) =>
-        new(item.Id, ReportText.Unknown, null);
+        machine switch
+        {
+            null or { State: FleetMachineState.Damaged } => new(item.Id, ReportText.Unknown, null),
+            { CheckFailed: true } => new(item.Id, ItemVerification.Failed, machine.LastCheck),
+            { LastCheck: { } at } => new(item.Id, ItemVerification.Passed, at),
+            _ => new(item.Id, ItemVerification.Unverified, null),
+        };
 
     private static RunStatus StatusOf(FleetRun run) =>
         run.State switch

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Capacity;
@@ -78,6 +79,22 @@ public sealed class ReportContentTests
         var summary = ReportSections.FleetRuns(new(Machine("laptop"), runs), new(Now.AddDays(-days), Now));
 
         Assert.Equal((succeeded, truncated), (summary.Succeeded, summary.Truncated));
+    }
+
+    [Fact]
+    public void A_fleet_machine_is_verified_by_the_last_check_of_its_vault()
+    {
+        var fleet = View(
+            Machine("a") with { LastCheck = Now },
+            Machine("b") with { LastCheck = Now, CheckFailed = true },
+            Machine("c"),
+            Machine("d") with { State = FleetMachineState.Damaged }
+        );
+        var items = fleet.Machines.Select(machine => new CoverageItem("fleet-machine", machine.Name) { Gaps = [], Policies = [], Jobs = [], Copies = [] });
+
+        var results = ReportSections.Verification(new([.. items], []), fleet);
+
+        Assert.Equal(["b failed", "c unverified", "d unknown", "a passed"], results.Select(one => $"{one.Item[^1]} {one.Status}"));
     }
 
     [Fact]
