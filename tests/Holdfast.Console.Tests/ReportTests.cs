@@ -34,7 +34,10 @@ public sealed class ReportTests(Browser browser, DevService dev) : IClassFixture
         await page.Keyboard.PressAsync("Tab");
         var download = await page.RunAndWaitForDownloadAsync(() => page.Keyboard.PressAsync("Enter"));
         Assert.EndsWith("period=weekly", download.Url);
-        Assert.Contains("\"job\",\"documents\",\"backup\",,1,0", await File.ReadAllTextAsync(await download.PathAsync()));
+        Assert.Contains(
+            "\"job\",\"documents\",\"backup\",,1,0",
+            await File.ReadAllTextAsync(await download.PathAsync())
+        );
 
         await EnterAsync("Add schedule…");
         await page.GetByLabel("Frequency").PressAsync("ArrowDown");
@@ -46,7 +49,9 @@ public sealed class ReportTests(Browser browser, DevService dev) : IClassFixture
         await EnterAsync("Save");
         await window.SeesAsync("Monday at 18:30");
         await EnterAsync("Send now: summary");
-        await Wait.ForValueAsync(server.NextAsync, mail => mail.Text("content")!.Contains("X-Holdfast-Report: summary", StringComparison.Ordinal));
+        await Wait.ForValueAsync(server.NextAsync, mail =>
+            mail.Text("content")!.Contains("X-Holdfast-Report: summary", StringComparison.Ordinal)
+        );
         await window.GoAsync("/reports", "Reports");
         await SeesChartAsync("Vault growth, 30 days: office");
         await window.CheckLayoutAsync("reports");
@@ -59,7 +64,8 @@ public sealed class ReportTests(Browser browser, DevService dev) : IClassFixture
         await window.CheckLayoutAsync("report-charts");
         Assert.Empty(window.Faults);
 
-        Task EnterAsync(string button) => page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).PressAsync("Enter");
+        Task EnterAsync(string button) =>
+            page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).PressAsync("Enter");
 
         Task SeesChartAsync(string name) =>
             Assertions.Expect(page.GetByRole(AriaRole.Img, new() { Name = name }).Locator("canvas")).ToBeVisibleAsync();

@@ -31,7 +31,11 @@ internal sealed class AlertSmtpClient(X509Certificate2Collection? authorities) :
         SmtpResponse response
     ) => _rejected.Add((mailbox.Address, (int)response.StatusCode, response.Response));
 
-    protected override void OnNoRecipientsAccepted(MimeMessage message) { if (Rejection() is { } rejection) throw rejection; }
+    protected override void OnNoRecipientsAccepted(MimeMessage message)
+    {
+        if (Rejection() is { } rejection)
+            throw rejection;
+    }
 
     protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
         string host,

@@ -46,7 +46,10 @@ internal sealed class ReportOperations(
     private ReportScheduleStatus Describe(ScheduledReport report) =>
         new(
             report.Name,
-            report.Schedule with { Revision = Revisions.Of(report.Schedule, ReportJson.Default.ReportSchedule) },
+            report.Schedule with
+            {
+                Revision = Revisions.Of(report.Schedule, ReportJson.Default.ReportSchedule),
+            },
             TimeZoneInfo.TryFindSystemTimeZoneById(report.Schedule.Zone, out _) ? report.NextDue() : null,
             report.LastSent,
             mailer.ProblemOf(report)
@@ -58,7 +61,10 @@ internal sealed class ReportOperations(
         EntityName.Require(name, "report schedule");
         var schedule = ReportCalendar.Parse(request).ToSchedule(request.Channel);
         if (mailer.ChannelOf(schedule) is null)
-            throw Invalid("channel", $"there is no email channel named '{schedule.Channel}'; add it as an alert channel first");
+            throw Invalid(
+                "channel",
+                $"there is no email channel named '{schedule.Channel}'; add it as an alert channel first"
+            );
         await format.RequireAsync("A report schedule", http.RequestAborted, ReportStore.SinceFormat);
         await store.PutAsync(name, schedule, request.Revision, by, http.RequestAborted);
         var next = store.Require(name).NextDue();

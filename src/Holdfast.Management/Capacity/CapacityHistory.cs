@@ -25,7 +25,15 @@ internal sealed class CapacityHistory(SamplesTable samples, TimeProvider time)
         return rates;
 
         async Task<IReadOnlyList<ChartPoint>> ReadAsync(Chart chart, VaultCapacity vault) =>
-            (await samples.ReadAsync(chart, now - CapacityTrend.Window, now.AddSeconds(1), vault.Name, cancellationToken))
+            (
+                await samples.ReadAsync(
+                    chart,
+                    now - CapacityTrend.Window,
+                    now.AddSeconds(1),
+                    vault.Name,
+                    cancellationToken
+                )
+            )
                 .Single()
                 .Points;
     }

@@ -78,7 +78,13 @@ internal sealed partial class CapacityWatch(
         VaultCapacity result;
         try
         {
-            var usage = await vaults.LookAsync(ListingHelpers.MeasureVault, vault, null, new(LookKind.Usage), cancellationToken);
+            var usage = await vaults.LookAsync(
+                ListingHelpers.MeasureVault,
+                vault,
+                null,
+                new(LookKind.Usage),
+                cancellationToken
+            );
             _unsaved[vault.Name] = result = new(vault.Name, time.GetUtcNow(), usage.SizeBytes, usage.FreeBytes);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)

@@ -13,10 +13,14 @@ internal static class JobMetrics
         // A skipped run must not hide the failure before it.
         var runs = (
             from detail in jobs
-            from run in detail.Runs.Where(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed).Take(1)
+            from run in detail
+                .Runs.Where(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed)
+                .Take(1)
             select (Labels: $"name=\"{Label(detail.Job.Name)}\",kind=\"{Label(detail.Job.Kind)}\"", Run: run)
         ).ToList();
-        PerJob("success", "Whether a job's last run completed in full.", run => run.Status == RunStatus.Completed ? 1 : 0);
+        PerJob("success", "Whether a job's last run completed in full.", run =>
+            run.Status == RunStatus.Completed ? 1 : 0
+        );
         PerJob("duration_seconds", "Duration of a job's last run.", run => run.DurationSeconds);
         PerJob("timestamp_seconds", "End of a job's last run.", run => run.Ended?.ToUnixTimeSeconds());
 

@@ -12,14 +12,20 @@ internal sealed class FleetRunReader(AgentLink agent)
 {
     /// <exception cref="IOException">The fleet server did not answer its last poll.</exception>
     /// <exception cref="HoldfastException">It does not answer now.</exception>
-    public async Task<IReadOnlyList<RunSummary>> ReadAsync(FleetView fleet, ReportPeriod period, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<RunSummary>> ReadAsync(
+        FleetView fleet,
+        ReportPeriod period,
+        CancellationToken cancellationToken
+    )
     {
         if (fleet.Error is { } error)
             throw new IOException(error);
 
         ConcurrentBag<RunSummary> summaries = [];
         await Parallel.ForEachAsync(
-            fleet.Machines.Where(machine => machine.State != FleetMachineState.Revoked || machine.LastContact >= period.From),
+            fleet.Machines.Where(machine =>
+                machine.State != FleetMachineState.Revoked || machine.LastContact >= period.From
+            ),
             new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancellationToken },
             async (machine, stop) =>
             {

@@ -76,7 +76,9 @@ internal sealed class ReportBuilder(
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                warnings.Add($"{consequence}. {(timeout.IsCancellationRequested ? "The query timed out." : error.Message)}");
+                warnings.Add(
+                    $"{consequence}. {(timeout.IsCancellationRequested ? "The query timed out." : error.Message)}"
+                );
                 return null;
             }
         }

@@ -66,7 +66,12 @@ internal static partial class ReportCsv
         };
 
     private static Row RowOf(ItemVerification item) =>
-        new() { ["name"] = item.Item, ["status"] = item.Status, ["time_utc"] = item.At };
+        new()
+        {
+            ["name"] = item.Item,
+            ["status"] = item.Status,
+            ["time_utc"] = item.At,
+        };
 
     private static Row RowOf(VaultCapacity vault) =>
         new()

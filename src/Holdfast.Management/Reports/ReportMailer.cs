@@ -29,16 +29,27 @@ internal sealed class ReportMailer(
 
     /// <returns>Null, or which recipients were rejected while the others received the message.</returns>
     /// <exception cref="AlertDeliveryException">The server did not confirm the message.</exception>
-    public async Task<string?> SendAsync(ScheduledReport scheduled, SummaryReport report, CancellationToken cancellationToken)
+    public async Task<string?> SendAsync(
+        ScheduledReport scheduled,
+        SummaryReport report,
+        CancellationToken cancellationToken
+    )
     {
         if (ChannelOf(scheduled.Schedule) is not { Mail: { } server } channel)
             throw new AlertDeliveryException(NoChannel(scheduled.Schedule), permanent: true);
 
         var link = consoleAddress() is { } address ? $"\n{address.TrimEnd('/')}/reports\n" : "";
         var body = new BodyBuilder { TextBody = $"{string.Join('\n', ReportText.Lines(report, MaxRows))}\n{link}" };
-        body.Attachments.Add(ReportCsv.FileName(report), ReportCsv.Write(report), new("text", "csv") { Charset = "utf-8" });
+        body.Attachments.Add(
+            ReportCsv.FileName(report),
+            ReportCsv.Write(report),
+            new("text", "csv") { Charset = "utf-8" }
+        );
         var rejected = await mail.SendAsync(
-            server with { Password = await openSecret(channel, cancellationToken) },
+            server with
+            {
+                Password = await openSecret(channel, cancellationToken),
+            },
             $"report.{scheduled.Id:N}.{report.To.ToUnixTimeMilliseconds()}",
             $"[{report.Cluster}] Holdfast {scheduled.Schedule.Period} report: {report.Headline}",
             message =>

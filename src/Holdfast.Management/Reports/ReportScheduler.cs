@@ -46,7 +46,11 @@ internal sealed partial class ReportScheduler(
             {
                 var reason = error is AlertDeliveryException failed ? failed.Reason : error.Message.TrimEnd('.');
                 LogNotSent(logger, scheduled.Name, reason);
-                _failures[scheduled.Id] = (time.GetTimestamp(), scheduled.Schedule, mailer.ChannelOf(scheduled.Schedule));
+                _failures[scheduled.Id] = (
+                    time.GetTimestamp(),
+                    scheduled.Schedule,
+                    mailer.ChannelOf(scheduled.Schedule)
+                );
                 _unsaved = (scheduled.Id, stored => stored with { Error = ReportSections.Sanitize(reason) });
             }
 

@@ -33,7 +33,10 @@ internal static class ReportSections
         [
             .. from runs in summaries
             orderby runs.Problems == 0, runs.Succeeded > 0, runs.Name
-            select runs with { LastProblem = Sanitize(runs.LastProblem) },
+            select runs with
+            {
+                LastProblem = Sanitize(runs.LastProblem),
+            },
         ];
 
     public static RunSummary FleetRuns(FleetMachineDetail detail, ReportPeriod period)
@@ -45,9 +48,8 @@ internal static class ReportSections
         var isTruncated = finished.Count >= FleetRunsKept && finished[0].Ended >= period.From;
         return finished
             .Where(run => run.Job != FleetRestoreJob && run.Ended >= period.From && run.Ended < period.To)
-            .Aggregate(
-                new RunSummary(detail.Machine.Name, "backup", Truncated: isTruncated),
-                (sum, run) => sum.Add(StatusOf(run), run.Ended!.Value, $"{run.Job}: {run.Reason}")
+            .Aggregate(new RunSummary(detail.Machine.Name, "backup", Truncated: isTruncated), (sum, run) =>
+                sum.Add(StatusOf(run), run.Ended!.Value, $"{run.Job}: {run.Reason}")
             );
     }
 
@@ -77,7 +79,10 @@ internal static class ReportSections
         [
             .. from vault in vaults
             orderby vault.SizeBytes is not null, vault.DaysUntilFull ?? long.MaxValue, vault.Name
-            select vault with { Note = Sanitize(vault.Note) },
+            select vault with
+            {
+                Note = Sanitize(vault.Note),
+            },
         ];
 
     /// <summary>Why the history may lack runs of a period.</summary>

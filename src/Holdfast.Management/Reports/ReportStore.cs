@@ -30,14 +30,27 @@ internal sealed partial class ReportStore(Documents documents, TimeProvider time
 
     /// <summary>Creates or changes a schedule. A changed one continues where its last report ended.</summary>
     /// <exception cref="HoldfastException">Codes <c>report.changed</c>, <c>request.invalid</c>.</exception>
-    public Task PutAsync(string name, ReportSchedule schedule, string? revision, Person by, CancellationToken cancellationToken)
+    public Task PutAsync(
+        string name,
+        ReportSchedule schedule,
+        string? revision,
+        Person by,
+        CancellationToken cancellationToken
+    )
     {
         return ChangeAsync(Put, by.Did($"set report schedule {name}"), cancellationToken);
 
         ImmutableList<ScheduledReport> Put(ImmutableList<ScheduledReport> reports)
         {
             var present = reports.Find(report => report.Name == name);
-            Revisions.Require(revision, present?.Schedule, schedule, ReportJson.Default.ReportSchedule, "report.changed", $"report schedule {name}");
+            Revisions.Require(
+                revision,
+                present?.Schedule,
+                schedule,
+                ReportJson.Default.ReportSchedule,
+                "report.changed",
+                $"report schedule {name}"
+            );
             if (present is not null)
                 return reports.Replace(present, present with { Schedule = schedule });
             return reports.Count < MaxSchedules
@@ -53,11 +66,18 @@ internal sealed partial class ReportStore(Documents documents, TimeProvider time
             cancellationToken
         );
 
-    public Task UpdateAsync(Guid id, Func<ScheduledReport, ScheduledReport> change, CancellationToken cancellationToken) =>
-        UpdateAsync(id, change, null, cancellationToken);
+    public Task UpdateAsync(
+        Guid id,
+        Func<ScheduledReport, ScheduledReport> change,
+        CancellationToken cancellationToken
+    ) => UpdateAsync(id, change, null, cancellationToken);
 
-    public Task UpdateAsync(Guid id, Func<ScheduledReport, ScheduledReport> change, DocumentAudit? audit, CancellationToken cancellationToken) =>
-        ChangeAsync(reports => reports.ConvertAll(one => one.Id == id ? change(one) : one), audit, cancellationToken);
+    public Task UpdateAsync(
+        Guid id,
+        Func<ScheduledReport, ScheduledReport> change,
+        DocumentAudit? audit,
+        CancellationToken cancellationToken
+    ) => ChangeAsync(reports => reports.ConvertAll(one => one.Id == id ? change(one) : one), audit, cancellationToken);
 
     private async Task ChangeAsync(
         Func<ImmutableList<ScheduledReport>, ImmutableList<ScheduledReport>> change,

@@ -47,7 +47,11 @@ internal static class VaultListings
         return await ProbeAsync(backend, stop);
     }
 
-    private static async Task<VaultUsage> MeasureVaultAsync(VaultTarget request, HelperContext context, CancellationToken stop)
+    private static async Task<VaultUsage> MeasureVaultAsync(
+        VaultTarget request,
+        HelperContext context,
+        CancellationToken stop
+    )
     {
         await using var backend = ConnectUncached(request, context);
 

@@ -28,7 +28,11 @@ internal static class ReportCommands
 
     private static Verb Show()
     {
-        var period = Arguments.Text("--period", "daily (the last 24 hours, the default) or weekly (the last 7 days).", "PERIOD");
+        var period = Arguments.Text(
+            "--period",
+            "daily (the last 24 hours, the default) or weekly (the last 7 days).",
+            "PERIOD"
+        );
         var csv = new Option<bool>("--csv") { Description = "Print CSV, for a spreadsheet." };
         return new Verb(
             "show",
@@ -53,8 +57,15 @@ internal static class ReportCommands
                 }
 
                 if (run.Json)
-                    throw new UsageException("conflicting-options", "--csv and --json cannot be combined.", "Choose one of them.");
-                var file = await run.Agent.DownloadAsync(ReportApi.GetCsv.With("period", run.Get(period)), cancellationToken);
+                    throw new UsageException(
+                        "conflicting-options",
+                        "--csv and --json cannot be combined.",
+                        "Choose one of them."
+                    );
+                var file = await run.Agent.DownloadAsync(
+                    ReportApi.GetCsv.With("period", run.Get(period)),
+                    cancellationToken
+                );
 
                 // The cells are escaped already, and the line ends must stay CRLF.
                 await run.Report.Screen.WriteAsync(Encoding.UTF8.GetString(file));
@@ -92,8 +103,7 @@ internal static class ReportCommands
         }.Does(
             async (run, cancellationToken) =>
             {
-                var present =
-                    await FindAsync(run, run.Get(name), cancellationToken)
+                var present = await FindAsync(run, run.Get(name), cancellationToken)
                     ?? new(run.Get(channel) ?? throw NotFound(run.Get(name)), Revision: Revisions.None);
                 var becomesDaily = ReportSchedule.Daily.Equals(run.Get(period), StringComparison.OrdinalIgnoreCase);
                 var schedule = present with
@@ -104,7 +114,9 @@ internal static class ReportCommands
                     At = run.Get(at) ?? present.At,
                     Zone = run.Get(zone) ?? present.Zone,
                 };
-                run.Report.Done(await run.Agent.CallAsync(ReportApi.PutSchedule.At(run.Get(name)), schedule, cancellationToken));
+                run.Report.Done(
+                    await run.Agent.CallAsync(ReportApi.PutSchedule.At(run.Get(name)), schedule, cancellationToken)
+                );
             }
         );
     }
@@ -132,14 +144,20 @@ internal static class ReportCommands
             async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Delete report schedule {run.Get(name)}?");
-                run.Report.Done(await run.Agent.CallAsync(ReportApi.DeleteSchedule.At(run.Get(name)), cancellationToken));
+                run.Report.Done(
+                    await run.Agent.CallAsync(ReportApi.DeleteSchedule.At(run.Get(name)), cancellationToken)
+                );
             }
         );
     }
 
     private static Argument<string> Name() => new("NAME") { Description = "The schedule's name." };
 
-    private static async Task<ReportSchedule?> FindAsync(Invocation run, string name, CancellationToken cancellationToken) =>
+    private static async Task<ReportSchedule?> FindAsync(
+        Invocation run,
+        string name,
+        CancellationToken cancellationToken
+    ) =>
         (await run.Agent.CallAsync(ReportApi.ListSchedules, cancellationToken))
             .FirstOrDefault(status => status.Name == name)
             ?.Schedule;

@@ -14,7 +14,11 @@ public sealed class ReportFailoverTests(ThreeManagedNodes lab)
         await lab.ReadyAsync();
         var (owner, client) = (await lab.ServingAsync(), lab.Lab.Client);
         var other = lab.Cluster.Hosts.First(host => host != owner);
-        client.Start($"/usr/bin/python3 -m aiosmtpd -n -l {client.Address}:2525 -c aiosmtpd.handlers.Mailbox /tmp/mail".Split(' '));
+        client.Start(
+            $"/usr/bin/python3 -m aiosmtpd -n -l {client.Address}:2525 -c aiosmtpd.handlers.Mailbox /tmp/mail".Split(
+                ' '
+            )
+        );
         await RunAsync(
             $"alert channel add mail --smtp {client.Address} --port 2525 --security none "
                 + "--from holdfast@example.org --to ops@example.org"
@@ -37,6 +41,7 @@ public sealed class ReportFailoverTests(ThreeManagedNodes lab)
 
         Task RunAsync(string command) => lab.Cluster.CommandAsync(other, command.Split(' '));
 
-        async Task<string> CountAsync() => (await client.ShellAsync("grep -rls '^X-Holdfast-Report' /tmp/mail/new | wc -l")).Trim();
+        async Task<string> CountAsync() =>
+            (await client.ShellAsync("grep -rls '^X-Holdfast-Report' /tmp/mail/new | wc -l")).Trim();
     }
 }

@@ -54,9 +54,14 @@ public sealed class MonitoredCluster : IAsyncLifetime
         await Dev.RunAsync(0, ["job", "run", backup.Text("name")!, "--wait"]);
         await BackUpMachineAsync(Own(new DevFleet(Dev)));
         using var scraper = await Dev.WithTokenAsync("viewer", "metrics");
-        Prometheus = Own(new PrometheusServer(Dev.Address, scraper.Http.DefaultRequestHeaders.Authorization!.Parameter!));
+        Prometheus = Own(
+            new PrometheusServer(Dev.Address, scraper.Http.DefaultRequestHeaders.Authorization!.Parameter!)
+        );
         await Dev.AddPastSizesAsync(Vault);
-        await Wait.ForValueAsync(() => Prometheus.QueryAsync("holdfast_vault_time_until_full_seconds"), fresh => fresh.Length == 2);
+        await Wait.ForValueAsync(
+            () => Prometheus.QueryAsync("holdfast_vault_time_until_full_seconds"),
+            fresh => fresh.Length == 2
+        );
     }
 
     public async Task DisposeAsync()
@@ -75,9 +80,14 @@ public sealed class MonitoredCluster : IAsyncLifetime
     private async Task BackUpMachineAsync(DevFleet fleet)
     {
         await fleet.StartAsync();
-        var enrollment = await Dev.Admin.PostAsync("fleet/enrollments", new { name = "laptop", settings = new { quotaBytes = 1 << 20 } });
+        var enrollment = await Dev.Admin.PostAsync(
+            "fleet/enrollments",
+            new { name = "laptop", settings = new { quotaBytes = 1 << 20 } }
+        );
         await fleet.SucceedsOnAsync("laptop", "fleet", "enroll", enrollment.Text("token")!);
-        await Dev.Admin.WaitForAsync("fleet", status => status.GetProperty("machines")[0].GetProperty("jobs").GetArrayLength() > 0);
+        await Dev.Admin.WaitForAsync("fleet", status =>
+            status.GetProperty("machines")[0].GetProperty("jobs").GetArrayLength() > 0
+        );
         await Dev.Admin.PostAsync("fleet/machines/laptop/run");
         await fleet.SucceedsOnAsync("laptop", "fleet", "run");
     }

@@ -19,9 +19,12 @@ public sealed partial class MonitoringTests(MonitoredCluster cluster) : IClassFi
     public async Task Every_query_of_the_dashboard_returns_data()
     {
         var prometheus = cluster.Prometheus;
-        var dashboard = JsonElement.Parse(await File.ReadAllTextAsync(PrometheusServer.Shipped("grafana-dashboard.json")));
+        var dashboard = JsonElement.Parse(
+            await File.ReadAllTextAsync(PrometheusServer.Shipped("grafana-dashboard.json"))
+        );
         var variable = dashboard.GetProperty("templating").GetProperty("list")[1].Text("query")!.Split('(', ',', ')');
-        var job = (await prometheus.GetAsync($"label/{variable[2].Trim()}/values?match[]={variable[1]}"))[0].GetString();
+        var job = (await prometheus.GetAsync($"label/{variable[2].Trim()}/values?match[]={variable[1]}"))[0]
+            .GetString();
 
         Dictionary<string, JsonElement[]> results = [];
         foreach (var panel in dashboard.GetProperty("panels").EnumerateArray())
@@ -60,7 +63,10 @@ public sealed partial class MonitoringTests(MonitoredCluster cluster) : IClassFi
                 await Wait.ForValueAsync(() => prometheus.QueryAsync(selector), found => found.Length > 0, selector);
         }
 
-        var alerts = await Wait.ForValueAsync(() => prometheus.QueryAsync("ALERTS{alertname='HoldfastJobFailed'}"), found => found.Length > 0);
+        var alerts = await Wait.ForValueAsync(
+            () => prometheus.QueryAsync("ALERTS{alertname='HoldfastJobFailed'}"),
+            found => found.Length > 0
+        );
         Assert.Equal("export", Assert.Single(alerts).GetProperty("metric").Text("name"));
     }
 
@@ -75,7 +81,9 @@ public sealed partial class MonitoringTests(MonitoredCluster cluster) : IClassFi
         Assert.Contains(report.Gaps!, gap => IsData(gap.Item) && gap.Kind == "no-off-node-copy");
         Assert.Contains(report.Verification!, item => IsData(item.Item) && item.Status == "passed");
         var vaults = report.Vaults.ToDictionary(vault => vault.Name);
-        var size = new DirectoryInfo(cluster.Vault.Location).GetFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        var size = new DirectoryInfo(cluster.Vault.Location)
+            .GetFiles("*", SearchOption.AllDirectories)
+            .Sum(file => file.Length);
         Assert.Equal(size, vaults["office"].SizeBytes);
         Assert.InRange(vaults["office"].GrowthBytes!.Value, 23 * 16384, 26 * 16384);
         Assert.InRange(vaults["office"].BytesPerDay!.Value, 23 * 16384, 25 * 16384);
@@ -99,13 +107,19 @@ public sealed partial class MonitoringTests(MonitoredCluster cluster) : IClassFi
     [Fact]
     public async Task A_stopped_fleet_server_and_a_missing_vault_are_unknown_and_the_rest_is_still_reported()
     {
-        var gone = new { location = Path.Join(cluster.Vault.Folder, "gone"), passwordFile = $"{cluster.Vault.Folder}/key" };
+        var gone = new
+        {
+            location = Path.Join(cluster.Vault.Folder, "gone"),
+            passwordFile = $"{cluster.Vault.Folder}/key",
+        };
         await Dev.Admin.PutAsync("vaults/gone", gone);
         await Dev.RunAsync(0, ["role", "stop", DevFleet.Role, "--wait"]);
         try
         {
             var report = await ReportAsync(report =>
-                report.Vaults.Any(vault => vault.Note?.StartsWith("It is unreachable", StringComparison.Ordinal) == true)
+                report.Vaults.Any(vault =>
+                    vault.Note?.StartsWith("It is unreachable", StringComparison.Ordinal) == true
+                )
                 && report.Vaults.Count(vault => vault.SizeBytes is null) == 2
             );
 

@@ -20,7 +20,13 @@ public sealed class PrometheusRuleTests
 
     [Fact]
     public Task The_example_configuration_is_valid() =>
-        RecoverySteps.RunAsync("promtool", "check", "config", "--syntax-only", PrometheusServer.Shipped("prometheus.yml"));
+        RecoverySteps.RunAsync(
+            "promtool",
+            "check",
+            "config",
+            "--syntax-only",
+            PrometheusServer.Shipped("prometheus.yml")
+        );
 
     private static HashSet<string> ValuesOf(string file, string key) =>
         [.. File.ReadLines(file).SelectMany(line => line.Split(key).Skip(1))];

@@ -43,7 +43,9 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
 
     public async Task<JsonElement> GetAsync(string path)
     {
-        await Wait.UntilAsync(() => _process.HasExited || _process.Errors.Contains("Server is ready", StringComparison.Ordinal));
+        await Wait.UntilAsync(() =>
+            _process.HasExited || _process.Errors.Contains("Server is ready", StringComparison.Ordinal)
+        );
         Assert.False(_process.HasExited, _process.Errors);
         using var response = await _http.GetAsync($"http://{Address().Match(_process.Errors).Value}/api/v1/{path}");
         var body = await response.Content.ReadAsStringAsync();

@@ -12,7 +12,11 @@ public sealed class ReportCalendarTests
     [Theory]
     [InlineData("daily", null, 365)]
     [InlineData("Weekly", "Sun", 52)]
-    public void The_periods_of_a_year_are_adjacent_although_the_clocks_skip_and_repeat_that_time(string period, string? day, int count)
+    public void The_periods_of_a_year_are_adjacent_although_the_clocks_skip_and_repeat_that_time(
+        string period,
+        string? day,
+        int count
+    )
     {
         var report = Scheduled(new("mail", period, "2:30", "Europe/Berlin", day));
         List<ReportPeriod> sent = [];

@@ -85,16 +85,35 @@ public sealed class ReportContentTests
     public void A_fleet_machine_is_verified_by_the_last_check_of_its_vault()
     {
         var fleet = View(
-            Machine("a") with { LastCheck = Now },
-            Machine("b") with { LastCheck = Now, CheckFailed = true },
+            Machine("a") with
+            {
+                LastCheck = Now,
+            },
+            Machine("b") with
+            {
+                LastCheck = Now,
+                CheckFailed = true,
+            },
             Machine("c"),
-            Machine("d") with { State = FleetMachineState.Damaged }
+            Machine("d") with
+            {
+                State = FleetMachineState.Damaged,
+            }
         );
-        var items = fleet.Machines.Select(machine => new CoverageItem("fleet-machine", machine.Name) { Gaps = [], Policies = [], Jobs = [], Copies = [] });
+        var items = fleet.Machines.Select(machine => new CoverageItem("fleet-machine", machine.Name)
+        {
+            Gaps = [],
+            Policies = [],
+            Jobs = [],
+            Copies = [],
+        });
 
         var results = ReportSections.Verification(new([.. items], []), fleet);
 
-        Assert.Equal(["b failed", "c unverified", "d unknown", "a passed"], results.Select(one => $"{one.Item[^1]} {one.Status}"));
+        Assert.Equal(
+            ["b failed", "c unverified", "d unknown", "a passed"],
+            results.Select(one => $"{one.Item[^1]} {one.Status}")
+        );
     }
 
     [Fact]
@@ -125,7 +144,8 @@ public sealed class ReportContentTests
 
         Assert.Equal(expected, vault.Forecast);
 
-        static ChartPoint[] Daily(int[] values) => [.. values.Select((value, day) => new ChartPoint(Now.AddDays(day), value, value))];
+        static ChartPoint[] Daily(int[] values) =>
+            [.. values.Select((value, day) => new ChartPoint(Now.AddDays(day), value, value))];
     }
 
     /// <summary>Reads CSV with an independent parser.</summary>

@@ -91,7 +91,10 @@ public sealed class ReportSchedulerTests : IAsyncLifetime, IReportStore, IReport
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 2)]
-    public async Task An_unsaved_delivery_is_repeated_only_after_a_crash_and_keeps_its_message_id(bool crashes, int copies)
+    public async Task An_unsaved_delivery_is_repeated_only_after_a_crash_and_keeps_its_message_id(
+        bool crashes,
+        int copies
+    )
     {
         var owner = NewOwner();
         _writesLeft = 1;
@@ -133,7 +136,11 @@ public sealed class ReportSchedulerTests : IAsyncLifetime, IReportStore, IReport
         Assert.Single(await ReceivedAsync());
     }
 
-    Task IReportStore.UpdateAsync(Guid id, Func<ScheduledReport, ScheduledReport> change, CancellationToken cancellationToken)
+    Task IReportStore.UpdateAsync(
+        Guid id,
+        Func<ScheduledReport, ScheduledReport> change,
+        CancellationToken cancellationToken
+    )
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_writesLeft-- <= 0)
@@ -167,7 +174,14 @@ public sealed class ReportSchedulerTests : IAsyncLifetime, IReportStore, IReport
         _channel = new()
         {
             Name = "mail",
-            Mail = new() { Host = "127.0.0.1", Port = _server.Port, Security = MailSecurity.None, From = "holdfast@example.org", To = [.. recipients] },
+            Mail = new()
+            {
+                Host = "127.0.0.1",
+                Port = _server.Port,
+                Security = MailSecurity.None,
+                From = "holdfast@example.org",
+                To = [.. recipients],
+            },
         };
 
     /// <summary>Everything that arrived before a marker that is sent now.</summary>

@@ -33,8 +33,12 @@ public sealed class ReportServiceTests(DevService dev) : IClassFixture<DevServic
         using var csv = new MemoryStream();
         await ((MimePart)Assert.Single(scheduled.Attachments)).Content!.DecodeToAsync(csv);
         Assert.Contains(ReportContentTests.ParseCsv(csv.ToArray()), row => row["section"] == "gap");
-        Assert.True((await dev.Admin.GetAsync("report-schedules"))[0].GetProperty("next").GetDateTimeOffset() > at.AddHours(23));
-        await dev.Admin.WaitForAsync("alerts?rule=report-failed", page => page.GetProperty("items").GetArrayLength() == 0);
+        Assert.True(
+            (await dev.Admin.GetAsync("report-schedules"))[0].GetProperty("next").GetDateTimeOffset() > at.AddHours(23)
+        );
+        await dev.Admin.WaitForAsync("alerts?rule=report-failed", page =>
+            page.GetProperty("items").GetArrayLength() == 0
+        );
         await RunAsync(0, "send morning");
         using var additional = await NextReportAsync(server);
         Assert.NotEqual(scheduled.MessageId, additional.MessageId);
@@ -71,20 +75,34 @@ public sealed class ReportServiceTests(DevService dev) : IClassFixture<DevServic
     }
 
     private static Task<MimeMessage> NextReportAsync(MailServer server) =>
-        Wait.ForValueAsync(() => ReportSchedulerTests.NextAsync(server), mail => mail.Headers.Contains("X-Holdfast-Report"));
+        Wait.ForValueAsync(
+            () => ReportSchedulerTests.NextAsync(server),
+            mail => mail.Headers.Contains("X-Holdfast-Report")
+        );
 
-    private Task<string> RunAsync(int exitCode, string command) => dev.RunAsync(exitCode, ["report", .. command.Split(' ')]);
+    private Task<string> RunAsync(int exitCode, string command) =>
+        dev.RunAsync(exitCode, ["report", .. command.Split(' ')]);
 
     /// <summary>Makes the schedule older, so that its first report is overdue after a restart.</summary>
     private async Task BackdateAsync(DateTimeOffset created)
     {
         using var agent = dev.OnSocket("agent.sock");
         var path = $"v1{Contracts.Nodes.DocumentApi.List.Target}";
-        var stored = (await agent.GetFromJsonAsync<JsonElement[]>(path))!.Single(one => one.Text("name") == "report-schedules");
+        var stored = (await agent.GetFromJsonAsync<JsonElement[]>(path))!.Single(one =>
+            one.Text("name") == "report-schedules"
+        );
         var value = JsonObject.Create(stored.GetProperty("value"))!;
         value["reports"]![0]!["created"] = created;
         var epoch = (await dev.Admin.GetAsync("roles/management")).GetProperty("summary").GetProperty("epoch");
-        using var response = await agent.PutAsJsonAsync($"{path}/report-schedules", new { revision = stored.GetProperty("revision"), epoch, value });
+        using var response = await agent.PutAsJsonAsync(
+            $"{path}/report-schedules",
+            new
+            {
+                revision = stored.GetProperty("revision"),
+                epoch,
+                value,
+            }
+        );
         Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
     }
 }

@@ -12,7 +12,18 @@ internal static class ReportSteps
     public static Task SetMailChannelAsync(this DevService dev, int port, string to = "ops@example.org") =>
         dev.Admin.PutAsync(
             "channels/mail",
-            new { name = "mail", mail = new { host = "127.0.0.1", port, security = "none", from = "holdfast@example.org", to = (string[])[to] } }
+            new
+            {
+                name = "mail",
+                mail = new
+                {
+                    host = "127.0.0.1",
+                    port,
+                    security = "none",
+                    from = "holdfast@example.org",
+                    to = (string[])[to],
+                },
+            }
         );
 
     /// <summary>Runs a backup, its verification and a job that fails.</summary>
@@ -22,7 +33,8 @@ internal static class ReportSteps
         var data = Directory.CreateDirectory(Path.Join(vault.Folder, "data")).FullName;
         var scratch = Directory.CreateDirectory(Path.Join(vault.Folder, "scratch")).FullName;
         await File.WriteAllBytesAsync(Path.Join(data, "file"), RandomNumberGenerator.GetBytes(4 << 20));
-        var job = $"kind: Job, schedule: on-demand, user: {Environment.UserName}, retries: {{ permanent: 0, transient: 0 }}";
+        var job =
+            $"kind: Job, schedule: on-demand, user: {Environment.UserName}, retries: {{ permanent: 0, transient: 0 }}";
         var missing = $"{vault.Folder}/<b>no</b> login;=1+1 password=Hunter2x";
         var target = $"vault: {vault.Location}, password-file: {vault.Folder}/key";
         await dev.DeclareAsync(

@@ -24,7 +24,13 @@ export function Reports() {
       title="Reports"
       actions={
         <>
-          <SegmentedControl size="xs" aria-label="Period" data={periods} value={period} onChange={value => setQuery({ period: value })} />
+          <SegmentedControl
+            size="xs"
+            aria-label="Period"
+            data={periods}
+            value={period}
+            onChange={(value) => setQuery({ period: value })}
+          />
           <Button component="a" variant="default" href={base + target('GET /report/csv', { period }).url} download>
             Download CSV
           </Button>
@@ -60,7 +66,7 @@ function Summary({ report }: { report: SummaryReport }) {
       </Text>
       {report.warnings.length > 0 && (
         <Alert color="yellow" variant="outline" mt="sm" p="sm" role="status">
-          {report.warnings.map(warning => (
+          {report.warnings.map((warning) => (
             <Text key={warning} size="sm" style={{ overflowWrap: 'anywhere' }}>
               {warning}
             </Text>

@@ -19,7 +19,7 @@ export function ChartPanel({ kind, title, days, worst }: Props) {
   // Rounded to the minute, so that a return to the page uses the cached response.
   const from = new Date(Math.ceil(useNow() / 60_000) * 60_000 - days * 86_400_000).toISOString();
   const { data, error } = useGet('/charts/{chart}', { chart: kind, from });
-  const empty = data && !data.series.some(series => series.points.length > 0);
+  const empty = data && !data.series.some((series) => series.points.length > 0);
   return (
     <Panel title={data?.series.length === maxSeries ? `${title} (the ${maxSeries} most recent)` : title}>
       <ProblemNote error={data ? null : error} />

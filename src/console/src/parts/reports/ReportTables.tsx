@@ -32,7 +32,12 @@ function Section<T>({ title, rows, empty, ...table }: SectionProps<T>) {
   );
   return (
     <Panel title={title} actions={toggle} flush>
-      <DataTable label={title} rows={expanded ? all : all.slice(0, firstRows)} empty={rows ? empty : 'Unknown. The warning at the top says why.'} {...table} />
+      <DataTable
+        label={title}
+        rows={expanded ? all : all.slice(0, firstRows)}
+        empty={rows ? empty : 'Unknown. The warning at the top says why.'}
+        {...table}
+      />
     </Panel>
   );
 }
@@ -40,23 +45,30 @@ function Section<T>({ title, rows, empty, ...table }: SectionProps<T>) {
 const size = (value: number | null) => (value === null ? 'unknown' : bytes(value));
 const growth = (value: number | null) => (value ? `${value < 0 ? '−' : '+'}${bytes(Math.abs(value))}` : size(value));
 const urgency = (days: number | null): Tone => (days === null ? 'calm' : days < 3 ? 'bad' : days < 30 ? 'warn' : 'ok');
-const problems = (count: number) => (count > 0 ? <Text span inherit fw={700} c="var(--bad)">{count}</Text> : 0);
+const problems = (count: number) =>
+  count > 0 ? (
+    <Text span inherit fw={700} c="var(--bad)">
+      {count}
+    </Text>
+  ) : (
+    0
+  );
 
 export function CapacityTable({ vaults }: { vaults: VaultCapacity[] }) {
   return (
     <Section
       title="Vaults"
       rows={vaults}
-      rowKey={row => row.name}
+      rowKey={(row) => row.name}
       empty="No vault is registered."
       columns={[
-        { title: 'Vault', cell: row => row.name },
-        { title: 'Size', cell: row => size(row.sizeBytes), look: 'right' },
-        { title: 'Growth', cell: row => growth(row.growthBytes), look: 'right' },
-        { title: 'Free', cell: row => size(row.freeBytes), look: 'right' },
-        { title: 'Time until full', cell: row => <State of={row.forecast} tone={urgency(row.daysUntilFull)} /> },
-        { title: 'Measured', cell: row => <When at={row.measured} />, look: 'tight' },
-        { title: 'Note', cell: row => row.note ?? '–', look: 'wide', when: vaults.some(row => row.note) },
+        { title: 'Vault', cell: (row) => row.name },
+        { title: 'Size', cell: (row) => size(row.sizeBytes), look: 'right' },
+        { title: 'Growth', cell: (row) => growth(row.growthBytes), look: 'right' },
+        { title: 'Free', cell: (row) => size(row.freeBytes), look: 'right' },
+        { title: 'Time until full', cell: (row) => <State of={row.forecast} tone={urgency(row.daysUntilFull)} /> },
+        { title: 'Measured', cell: (row) => <When at={row.measured} />, look: 'tight' },
+        { title: 'Note', cell: (row) => row.note ?? '–', look: 'wide', when: vaults.some((row) => row.note) },
       ]}
     />
   );
@@ -68,17 +80,34 @@ export function RunTable({ of, runs }: { of: 'jobs' | 'fleet'; runs: RunSummary[
     <Section
       title={of === 'jobs' ? 'Job runs' : 'Fleet backups'}
       rows={runs}
-      rowKey={row => row.name}
+      rowKey={(row) => row.name}
       empty="No run ended in this period."
       columns={[
-        { title: of === 'jobs' ? 'Job' : 'Machine', cell: row => <Link to={path`/${of}/${row.name}`}>{row.name}</Link> },
-        { title: 'Succeeded', cell: row => (row.truncated ? `at least ${row.succeeded}` : row.succeeded), look: 'right' },
-        { title: 'Failed', cell: row => problems(row.failed), look: 'right' },
-        { title: 'Incomplete', cell: row => problems(row.incomplete), look: 'right', when: any(row => row.incomplete) },
-        { title: 'Missed', cell: row => problems(row.missed), look: 'right', when: any(row => row.missed) },
-        { title: 'Skipped', cell: row => row.skipped, look: 'right', when: any(row => row.skipped) },
-        { title: 'Last success', cell: row => <When at={row.lastSuccess} />, look: 'tight' },
-        { title: 'Last problem', cell: row => row.lastProblem ?? '–', look: 'wide', when: any(row => row.lastProblem) },
+        {
+          title: of === 'jobs' ? 'Job' : 'Machine',
+          cell: (row) => <Link to={path`/${of}/${row.name}`}>{row.name}</Link>,
+        },
+        {
+          title: 'Succeeded',
+          cell: (row) => (row.truncated ? `at least ${row.succeeded}` : row.succeeded),
+          look: 'right',
+        },
+        { title: 'Failed', cell: (row) => problems(row.failed), look: 'right' },
+        {
+          title: 'Incomplete',
+          cell: (row) => problems(row.incomplete),
+          look: 'right',
+          when: any((row) => row.incomplete),
+        },
+        { title: 'Missed', cell: (row) => problems(row.missed), look: 'right', when: any((row) => row.missed) },
+        { title: 'Skipped', cell: (row) => row.skipped, look: 'right', when: any((row) => row.skipped) },
+        { title: 'Last success', cell: (row) => <When at={row.lastSuccess} />, look: 'tight' },
+        {
+          title: 'Last problem',
+          cell: (row) => row.lastProblem ?? '–',
+          look: 'wide',
+          when: any((row) => row.lastProblem),
+        },
       ]}
     />
   );
@@ -89,12 +118,12 @@ export function GapTable({ gaps }: { gaps: SummaryReport['gaps'] }) {
     <Section
       title="Coverage gaps"
       rows={gaps}
-      rowKey={row => `${row.item} ${row.kind}`}
+      rowKey={(row) => `${row.item} ${row.kind}`}
       empty="No gaps."
       columns={[
-        { title: 'Item', cell: row => <Link to="/coverage">{row.item}</Link> },
-        { title: 'State', cell: row => <State of={row.accepted ? 'accepted' : 'open'} /> },
-        { title: 'Reason', cell: row => row.reason, look: 'wide' },
+        { title: 'Item', cell: (row) => <Link to="/coverage">{row.item}</Link> },
+        { title: 'State', cell: (row) => <State of={row.accepted ? 'accepted' : 'open'} /> },
+        { title: 'Reason', cell: (row) => row.reason, look: 'wide' },
       ]}
     />
   );
@@ -105,12 +134,12 @@ export function VerificationTable({ items }: { items: SummaryReport['verificatio
     <Section
       title="Verification"
       rows={items}
-      rowKey={row => row.item}
+      rowKey={(row) => row.item}
       empty="There is nothing to verify."
       columns={[
-        { title: 'Item', cell: row => row.item },
-        { title: 'Result', cell: row => <State of={row.status} /> },
-        { title: 'Verified', cell: row => <When at={row.at} />, look: 'tight' },
+        { title: 'Item', cell: (row) => row.item },
+        { title: 'Result', cell: (row) => <State of={row.status} /> },
+        { title: 'Verified', cell: (row) => <When at={row.at} />, look: 'tight' },
       ]}
     />
   );
