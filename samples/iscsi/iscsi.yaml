@@ -1,6 +1,6 @@
 # A fault-tolerant iSCSI target. Initiators log in at the virtual IP address, and reconnect to it after a failover.
 # The image, the CHAP secret and the persistent reservations are on the shared disk.
-# See docs/guides/recovery-in-a-cluster.md.
+# See docs/guides/start-a-vm.md.
 roles:
   san:
     resources:

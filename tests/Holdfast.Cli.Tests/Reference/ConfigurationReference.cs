@@ -59,7 +59,7 @@ internal static class ConfigurationReference
             | `failovers` | Failovers for resource failures before the role is failed. | `{PolicyText.Format(
                 role.Failovers
             )}` |
-            | `quarantine` | Delay before a failed role is retried (1m to 30d), `until-started`, or [`default`](../guides/timing-and-fencing.md#restarts-and-retries). | `{PolicyText.FormatQuarantine(
+            | `quarantine` | Delay before a failed role is retried (1m to 30d), `until-started`, or [`default`](../guides/highly-available-service.md#restarts-and-retries). | `{PolicyText.FormatQuarantine(
                 role
             )}` |
             | `start-tier` | Lower tiers are online before higher ones start (0 to 1000). | {role.StartTier} |
@@ -187,7 +187,7 @@ internal static class ConfigurationReference
     private const string Syncs = $"""
         ## Sync
 
-        See [sync in a cluster](../guides/sync-cluster.md). The name must differ from those of roles and jobs.
+        See [sync in a cluster](../guides/sync.md#sync-in-a-cluster). The name must differ from those of roles and jobs.
 
         {Header}
         | `rule` | `mirror`, `copy`, `newer-only` or `multi-way` (or `two-way`). | required |
@@ -196,10 +196,10 @@ internal static class ConfigurationReference
         | `user` | The account of all endpoints. Only root preserves the owners of files. | `nobody` |
         | `exclude` | Up to 200 patterns, as in backups. | none |
         | `bandwidth` | Limit per second for the whole sync. A lower limit of the session's node applies instead. | unlimited |
-        | `keep-versions` | How long overwritten and deleted files can be restored, from `1d` to `3650d`. Frequent versions of a file are [thinned](../guides/sync-folders.md#files-that-are-overwritten-often). | `30d` |
-        | `keep-size` | The most space that kept versions [may take](../guides/sync-folders.md#the-space-of-kept-versions) on each endpoint's file system. Needs record format 3. | a fifth of the file system |
+        | `keep-versions` | How long overwritten and deleted files can be restored, from `1d` to `3650d`. Frequent versions of a file are [thinned](../design/sync.md#kept-versions). | `30d` |
+        | `keep-size` | The most space that kept versions [may take](../guides/sync.md#undo-a-change) on each endpoint's file system. Needs record format 3. | a fifth of the file system |
         | `brake` | A map of [limits](#brake). `off` applies every change without confirmation, even if a source is empty. | on |
-        | `locking` | [Locks files](../guides/sync-locking.md) across endpoints. Needs a multi-way monitor and `user: root`. | `false` |
+        | `locking` | [Locks files](../guides/sync-shares.md#lock-open-files) across endpoints. Needs a multi-way monitor and `user: root`. | `false` |
         | `schedule` | `monitor`, or a job's schedule. | `monitor` |
         | `timezone`, `window`, `blackout` | When it may work, as for a job. | always |
         | `days`, `exclude-days`, `missed`, `late`, `jitter`, `retries`, `concurrency` | As for a job; not for monitors. | |

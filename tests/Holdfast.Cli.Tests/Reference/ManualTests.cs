@@ -1,6 +1,8 @@
+using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Resources;
+using Holdfast.Testing.Manual;
 
 namespace Holdfast.Cli.Tests.Reference;
 
@@ -8,12 +10,13 @@ namespace Holdfast.Cli.Tests.Reference;
 [Tier(Tier.Quick), Area(Area.Management)]
 public sealed partial class ManualTests
 {
+    private static readonly string[] DocumentedDirectories = ["docs", "bench", "samples", "src", "tests"];
     private static readonly string[] Guides = [.. Pages("docs/guides"), Path.Combine(Repository.Root, "README.md")];
 
     [Fact]
     public void Every_link_leads_to_an_existing_file_and_heading()
     {
-        var pages = Pages("docs").Concat(Pages("bench")).Concat(Directory.EnumerateFiles(Repository.Root, "*.md"));
+        var pages = DocumentedDirectories.SelectMany(Pages).Concat(Directory.EnumerateFiles(Repository.Root, "*.md"));
 
         AssertNone(
             from page in pages
@@ -29,10 +32,42 @@ public sealed partial class ManualTests
     }
 
     [Fact]
+    public void The_index_lists_every_guide_once()
+    {
+        var index = File.ReadAllText(Path.Combine(Repository.Root, "docs", "README.md"));
+        var listed = Link()
+            .Matches(index)
+            .Where(link => !link.Groups["anchor"].Success)
+            .Select(link => link.Groups["file"].Value)
+            .Where(file => Path.GetDirectoryName(file) == "guides");
+
+        Assert.Equal(Pages("docs/guides").Select(Path.GetFileName).Order(), listed.Select(Path.GetFileName).Order());
+    }
+
+    [Fact]
+    public void Every_command_in_a_sentence_has_known_subcommands_and_options()
+    {
+        var root = HoldfastCommandLine.Build();
+        var mentions = Guides.SelectMany(guide => InlineCommand().Matches(File.ReadAllText(guide))).ToList();
+
+        Assert.NotEmpty(mentions);
+        AssertNone(
+            from mention in mentions
+            let parsed = HoldfastCommandLine.Parse(root, [.. CommandWords.Split(mention.Groups["arguments"].Value)])
+            // A sentence may omit required arguments. An unknown option is unmatched, or taken for an argument.
+            where
+                parsed.UnmatchedTokens.Count > 0
+                || parsed.Tokens.Any(token => token is { Type: TokenType.Argument, Value: ['-', '-', ..] })
+            select mention.Value
+        );
+    }
+
+    [Fact]
     public void Every_command_in_a_guide_parses()
     {
         var root = HoldfastCommandLine.Build();
         var commands = Blocks("sh")
+            .Concat(Blocks("console"))
             .SelectMany(block => Command().Matches(block.Replace("\\\n", " ")))
             .Select(match => match.Groups["arguments"].Value)
             .ToList();
@@ -69,13 +104,19 @@ public sealed partial class ManualTests
     }
 
     private static IEnumerable<string> Pages(string directory) =>
-        Directory.EnumerateFiles(Path.Combine(Repository.Root, directory), "*.md", SearchOption.AllDirectories);
+        Directory
+            .EnumerateFiles(Path.Combine(Repository.Root, directory), "*.md", SearchOption.AllDirectories)
+            .Where(page =>
+                !Path.GetRelativePath(Repository.Root, page)
+                    .Split('/')
+                    .Any(part => part is "node_modules" or "bin" or "obj")
+            );
 
     private static IEnumerable<string> Blocks(string language) =>
         from guide in Guides
-        from block in Block().Matches(File.ReadAllText(guide))
-        where block.Groups["language"].Value == language
-        select block.Groups["body"].Value.Replace("\n" + block.Groups["indent"].Value, "\n");
+        from block in CodeBlock.Parse(File.ReadAllText(guide))
+        where block.Language == language
+        select block.Text;
 
     private static IEnumerable<string> Anchors(string page) =>
         File.ReadLines(page)
@@ -85,14 +126,11 @@ public sealed partial class ManualTests
     [GeneratedRegex(@"\]\((?<file>[^):#\s]*)(#(?<anchor>[^)]+))?\)")]
     private static partial Regex Link();
 
-    [GeneratedRegex(
-        @"^(?<indent> *)```(?<language>\w*)(?<body>\n.*?)```",
-        RegexOptions.Multiline | RegexOptions.Singleline
-    )]
-    private static partial Regex Block();
+    [GeneratedRegex(@"`holdfast\s(?<arguments>[^`]+)`")]
+    private static partial Regex InlineCommand();
 
     [GeneratedRegex(
-        """(^|\| )(sudo (-u \w+ |-E )*)?holdfast (?<arguments>('[^']*'|"[^"]*"|[^|<>&;#\n])+)""",
+        """(^|^\$ |\| |\$\()(sudo (-u \w+ |-E )*)?holdfast (?<arguments>('[^']*'|"[^"]*"|[^|<>&;#)\n])+)""",
         RegexOptions.Multiline
     )]
     private static partial Regex Command();

@@ -48,7 +48,7 @@ internal static class PropertyReference
         {
             page.Add($"## {kind.Name}");
             if (kind.SinceFormat > 1)
-                page.Add($"Needs [record format](../guides/upgrade.md) {kind.SinceFormat}.");
+                page.Add($"Needs [record format](../guides/maintenance.md#upgrade) {kind.SinceFormat}.");
             page.Table(Header, kind.Properties.Select(Row));
         }
 
