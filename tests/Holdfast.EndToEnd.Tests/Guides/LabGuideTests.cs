@@ -123,17 +123,28 @@ public sealed partial class LabGuideTests : IAsyncLifetime
 
         await A.ShellAsync(guide.Take("Create and connect"));
         await A.ShellAsync("psql shop -c 'CREATE TABLE kept AS SELECT 42'");
+        var first = await PrimaryAsync();
         await A.ShellAsync(guide.Take("Operate"));
 
         guide.AssertAllTaken();
-        Assert.Contains("10.0.0.101", await B.ShellAsync("ip address"), StringComparison.Ordinal);
+        var second = await PrimaryAsync();
+        Assert.NotSame(first, second);
         await A.UntilAsync("holdfast database status orders --json | grep -c '\"health\": *\"healthy\"'", "1");
-        await B.PowerOffAsync();
-        await A.UntilAsync(query, "42\n32MB");
+        var certificate = await A.ShellAsync("cat $PGSSLROOTCERT");
+        var variables = await A.ShellAsync("export -p | grep ' PG'");
+        await _lab.Client.ShellAsync($"{variables}\necho '{certificate}' >$PGSSLROOTCERT");
+        await second.PowerOffAsync();
+        await _lab.Client.UntilAsync(query, "42\n32MB");
     }
 
     private static string Sql(string statement, string connection = "postgres") =>
         $"runuser -u postgres -- psql -Atq -c \"{statement}\" {connection}";
+
+    private async Task<LabHost> PrimaryAsync()
+    {
+        var addresses = await Task.WhenAll(_lab.Hosts.Select(host => host.ShellAsync("ip address show to 10.0.0.101")));
+        return Assert.Single(_lab.Hosts.Where((_, index) => addresses[index].Length > 0));
+    }
 
     private async Task<Guide> CreateClusterAsync()
     {
