@@ -66,7 +66,7 @@ public sealed partial class LabGuideTests : IAsyncLifetime
     }
 
     [ClusterFact]
-    public async Task The_policy_restores_all_but_the_excluded_files_and_the_job_runs()
+    public async Task The_policy_restores_all_but_the_excluded_files_and_every_job_runs()
     {
         var guide = new Guide("backup-policies.md");
         await CreateClusterAsync();
@@ -77,6 +77,10 @@ public sealed partial class LabGuideTests : IAsyncLifetime
 
         guide.AssertAllTaken();
         Assert.Equal("report", await A.ShellAsync("cat /srv/restored/*"));
+        var jobs = (await A.ShellAsync("holdfast job list | awk '/^gold-/ { print $1 }'")).Split();
+        Assert.Equal(4, jobs.Length);
+        foreach (var job in jobs)
+            await A.ShellAsync($"holdfast job run {job} --wait");
         Assert.EndsWith("/srv/data", await A.ShellAsync("cat /var/log/usage"), StringComparison.Ordinal);
     }
 
