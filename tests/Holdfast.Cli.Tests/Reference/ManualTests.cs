@@ -69,7 +69,9 @@ public sealed partial class ManualTests
         var commands = Blocks("sh")
             .Concat(Blocks("console"))
             .SelectMany(block => Command().Matches(block.Replace("\\\n", " ")))
-            .Select(match => match.Groups["arguments"].Value)
+            .Select(match =>
+                match.Groups["arguments"].Value.Replace("$TIME", "2026-11-21 13:05:00+01", StringComparison.Ordinal)
+            )
             .ToList();
 
         Assert.NotEmpty(commands);
