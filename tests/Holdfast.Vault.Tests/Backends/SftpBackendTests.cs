@@ -24,6 +24,15 @@ public sealed class SftpBackendTests(SshServer server) : BackendContract, IClass
         Assert.Contains(quoted, error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task It_reports_the_free_space_of_the_server()
+    {
+        var free = new DriveInfo(_scratch.Path).AvailableFreeSpace;
+
+        // Other tests write to the same disk.
+        Assert.InRange(await Backend.FreeBytesAsync(Never) ?? -1, free / 2, free * 2);
+    }
+
     protected override Task<IVaultBackend> OpenAsync() => Task.FromResult(Open("-F", server["config"]));
 
     private IVaultBackend Open(params string[] arguments) =>
