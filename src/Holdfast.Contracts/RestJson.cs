@@ -47,6 +47,7 @@ namespace Holdfast.Contracts;
 [JsonSerializable(typeof(SheetConfirmation))]
 [JsonSerializable(typeof(StoredVaults))]
 [JsonSerializable(typeof(IReadOnlyList<SnapshotFile>))]
+[JsonSerializable(typeof(RestoreSourceList))]
 [JsonSerializable(typeof(RestoreAsked))]
 [JsonSerializable(typeof(RestoreAnswer))]
 [JsonSerializable(typeof(IReadOnlyList<DatabaseInVault>))]

@@ -90,11 +90,10 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
         await window.KeepAsync("first-run-overview");
         await ClickAsync(Button("Restore files…"));
         await ClickAsync(_page.GetByLabel("Restore report.bin"));
-        await ClickAsync(Button("Next"));
-        await FillAsync(Field("Directory"), In("restored"));
-        await ClickAsync(Button("Next"));
+        await FillAsync(Field("Target directory"), In("restored"));
+        await ClickAsync(Button("Preview"));
         await ClickAsync(Button("Restore"));
-        await Assertions.Expect(_page.Locator("h1 + .badge")).ToHaveTextAsync("Completed");
+        await window.ResultAsync();
         await window.SeesAsync("Restored 1 file,");
     }
 

@@ -108,29 +108,26 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
     private static async Task RestoreAsync(Window window, DevFleet fleet, string data)
     {
         var page = window.Page;
-        await Link(window, "Browse").ClickAsync();
-        foreach (var directory in data.Split('/', StringSplitOptions.RemoveEmptyEntries))
-            await page.GetByRole(AriaRole.Table)
-                .GetByRole(AriaRole.Link, new() { Name = directory, Exact = true })
-                .ClickAsync();
+        await window.GoAsync("/restore", "Restore");
+        await window.RestoreItem("web1").ClickAsync();
+        await window.RestorePoint().ClickAsync();
 
         var file = await page.RunAndWaitForDownloadAsync(() => Link(window, $"Download {Markup}").ClickAsync());
         Assert.Equal("content", await File.ReadAllTextAsync(await file.PathAsync()));
-        var folder = await page.RunAndWaitForDownloadAsync(() => Link(window, $"Download ZIP of {data}").ClickAsync());
+        var folder = await page.RunAndWaitForDownloadAsync(() => Link(window, "Download this directory").ClickAsync());
         await using (var archive = await ZipFile.OpenReadAsync(await folder.PathAsync()))
             Assert.Contains(archive.Entries, entry => entry.Length == "content".Length);
         await window.CheckLayoutAsync("fleet-snapshot");
 
-        await window.PressAsync($"Restore {Markup}");
-        await page.GetByLabel("Target directory on web1").FillAsync(fleet.PathOf("restored"));
-        await window.PressAsync("Show commands");
+        await page.GetByLabel($"Restore {Markup}").CheckAsync();
+        await window.PreviewAsync(fleet.PathOf("restored"), "cannot be checked from here");
+        await page.GetByText("Restore with a command instead").ClickAsync();
         await window.SeesAsync("holdfast fleet restore");
-        await window.CheckLayoutAsync("fleet-restore");
-        await window.PressAsync("Restore on the machine");
-        await page.GetByLabel("to confirm").FillAsync("web1");
-        await window.PressAsync("Restore");
-        await Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+        await window.CheckPageAsync("fleet-restore");
+        await window.ConfirmOverwriteAsync();
+        await window.ResultAsync("Waiting for the next poll");
         await fleet.SucceedsOnAsync("web1", "fleet", "run");
+        await window.ResultAsync();
         Assert.Equal("content", await File.ReadAllTextAsync(fleet.PathOf($"restored{data}/{Markup}")));
     }
 
@@ -151,10 +148,14 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await window.SeesAsync("<b>pc</b>");
         await window.SeesAsync("Unreported");
         await Link(window, "Browse").ClickAsync();
-        await Link(window, "C:").ClickAsync();
-        await Link(window, "Users").ClickAsync();
-        await Expect(Link(window, @"Download ZIP of C:\Users")).ToBeVisibleAsync();
-        await window.SeesAsync(@"C:\Users");
+        await window.PressAsync("C:/");
+        await window.PressAsync("Users/");
+        await Expect(Link(window, "Download report.txt")).ToBeVisibleAsync();
+        Assert.StartsWith(
+            @"C:\",
+            await window.Page.GetByLabel("Target directory").InputValueAsync(),
+            StringComparison.Ordinal
+        );
         await window.CheckLayoutAsync("fleet-windows");
     }
 

@@ -17,11 +17,10 @@ public sealed class RecoveryTests(Browser browser)
         var page = window.Page;
         await window.GoAsync("/snapshots", "Snapshots");
 
-        await window.PressAsync($"Instant recovery of {snapshot[..8]}");
-        await window.SeesAsync("Start iSCSI…");
-        await window.KeepAsync("recovery-menu");
-        await page.GetByRole(AriaRole.Menuitem, new() { Name = "Start VM…" }).ClickAsync();
+        await page.GetByLabel($"Restore from {snapshot[..8]}").ClickAsync();
+        await window.ChooseMethodAsync("Virtual machine");
         await page.GetByLabel("Memory").FillAsync("32M");
+        await window.PreviewAsync(target: null, "without a network");
         await window.KeepAsync("recovery-start-vm");
         await window.PressAsync("Start VM");
 
@@ -52,8 +51,7 @@ public sealed class RecoveryTests(Browser browser)
 
         Assert.Null(await browser.Service.FileWithAsync("typed-secret"));
         Assert.NotNull(await browser.Service.FileWithAsync($"admin used the keyboard of {name}"));
-        await window.GoAsync($"/restore/machines/{snapshot}", $"Restore from {snapshot[..8]}");
-        await page.GetByText("Files inside the image").ClickAsync();
+        await window.GoAsync($"/restore/machines/{snapshot}?inside=true", "Restore");
         await window.SeesAsync("note.txt");
         await window.KeepAsync("recovery-inside");
         Assert.Empty(window.Faults);

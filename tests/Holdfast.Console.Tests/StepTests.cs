@@ -1,5 +1,4 @@
 using Holdfast.Management.Tests.Service;
-using Holdfast.Protection.Tests.Databases;
 using Microsoft.Playwright;
 
 namespace Holdfast.Console.Tests;
@@ -307,29 +306,17 @@ public sealed class StepTests(Browser browser)
         await Assertions.Expect(page.GetByLabel("Files matching register*, table").GetByText(Contents.Register).First).ToBeVisibleAsync();
         await window.KeepAsync("find");
         Assert.Empty(await window.AxeFaultsAsync());
-        await window.GoAsync("/snapshots", "Snapshots");
-        await page.GetByRole(AriaRole.Link, new() { Name = $"Restore from {contents.Snapshot[..8]}" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = $"{Contents.Register} from {contents.Snapshot[..8]}" }).ClickAsync();
 
-        foreach (var folder in contents.Papers.Split('/', StringSplitOptions.RemoveEmptyEntries)) await page.GetByRole(AriaRole.Button, new() { Name = folder + "/", Exact = true }).ClickAsync();
-        await page.GetByLabel($"Restore {Contents.Register}").CheckAsync();
-        await window.KeepAsync("restore-files");
-        await window.PressAsync("Next");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Target node" }).ClickAsync();
-        await page.GetByRole(AriaRole.Option, new() { Name = contents.Machine, Exact = true }).ClickAsync();
+        await Assertions.Expect(page.GetByLabel($"Restore {Contents.Register}")).ToBeCheckedAsync();
         var target = Path.Combine(browser.Service.State, "restored");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
-        var dryRun = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await page.RouteAsync("**/api/v1/restores", route => dryRun.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync()); // Holds back the dry run.
-        await window.PressAsync("Next");
-        var restore = page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true });
-        await Assertions.Expect(restore).ToBeDisabledAsync();
-        await (await dryRun.Task).ContinueAsync();
-        await Assertions.Expect(page.GetByLabel("Planned changes, table").GetByText(Contents.Register)).ToBeVisibleAsync();
-        await window.KeepAsync("restore-dry-run");
-        Assert.False(Directory.Exists(target));
-        await restore.ClickAsync();
+        await window.PreviewAsync(target, "Restores 1 file");
+        await window.PressAsync("Restore");
 
-        await Assertions.Expect(page.Locator("h1 + .badge")).ToHaveTextAsync("Completed", new() { Timeout = 90_000 });
+        await window.ResultAsync();
+        await window.GoAsync("/things", "Protected items");
+        await page.GetByLabel($"Restore points of {contents.Papers}").ClickAsync();
+        await Assertions.Expect(window.RestoreItem(contents.Papers)).ToBeVisibleAsync();
         Assert.Equal("Run 1\n", await File.ReadAllTextAsync(Path.Join(target, contents.Papers, Contents.Register)));
         Assert.Empty(window.Faults);
     }
@@ -392,42 +379,6 @@ public sealed class StepTests(Browser browser)
 
     [ConsoleFact]
     [Slow]
-    public async Task A_database_is_found_in_a_vault_and_brought_back_as_it_was_at_the_end_of_a_backup()
-    {
-        await using var vault = await KnownVault.CreateAsync(browser.Service, "databases");
-        using (var server = PostgresServer.Create())
-        {
-            await vault.RunAsync("database", "backup", "shop", "--data", server.Data);
-        }
-
-        await using var window = await browser.SignedInAsync();
-        var page = window.Page;
-        await window.GoAsync("/vaults", "Vaults");
-        await window.PressAsync("Restore a database from databases");
-        await window.HeadingAsync("Restore a database");
-        await ChooseAsync(page, "Database", "shop (postgresql");
-        await page.GetByRole(AriaRole.Radio, new() { Name = "The end of a base backup" }).CheckAsync();
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Base backup" }).ClickAsync();
-        await page.GetByRole(AriaRole.Option).First.ClickAsync();
-        await window.KeepAsync("restore-database");
-        Assert.Empty(await window.AxeFaultsAsync());
-        await window.PressAsync("Next");
-        await ChooseAsync(page, "Target node", (await browser.Service.Admin.GetAsync("nodes"))[0].GetProperty("name").GetString()!);
-        var target = Path.Combine(vault.Folder, "restored");
-        await page.GetByRole(AriaRole.Textbox, new() { Name = "Directory" }).FillAsync(target);
-        await window.PressAsync("Next");
-        await window.SeesAsync("shop is restored from base backup");
-        await window.KeepAsync("restore-database-dry-run");
-        Assert.False(Directory.Exists(target));
-        await page.GetByRole(AriaRole.Button, new() { Name = "Restore", Exact = true }).ClickAsync();
-
-        await Assertions.Expect(page.Locator("h1 + .badge")).ToHaveTextAsync("Completed", new() { Timeout = 90_000 });
-        Assert.Contains("recovery_target = 'immediate'", await File.ReadAllTextAsync(Path.Combine(target, "postgresql.auto.conf")), StringComparison.Ordinal);
-        Assert.Empty(window.Faults);
-    }
-
-    [ConsoleFact]
-    [Slow]
     public async Task A_snapshot_is_put_on_hold_released_forgotten_by_its_name_and_brought_back()
     {
         await using var vault = await KnownVault.CreateAsync(browser.Service, "shelf");
@@ -455,7 +406,7 @@ public sealed class StepTests(Browser browser)
             await page.GetByRole(AriaRole.Button, new() { Name = $"Actions for {short8}" }).ClickAsync();
             await page.GetByRole(AriaRole.Menuitem, new() { Name = item }).ClickAsync();
             var dialog = page.GetByRole(AriaRole.Dialog);
-            if (typed) await dialog.GetByRole(AriaRole.Textbox, new() { NameRegex = new("^Type") }).FillAsync(short8);
+            if (typed) await dialog.GetByRole(AriaRole.Textbox, new() { NameRegex = new("^Type") }).FillAsync(verb.Split(' ')[0].ToLowerInvariant());
             await window.KeepAsync("snapshot-" + verb.ToLowerInvariant().Replace(' ', '-'));
             await dialog.GetByRole(AriaRole.Button, new() { Name = verb, Exact = true }).ClickAsync();
             await Assertions.Expect(dialog).ToBeHiddenAsync();

@@ -31,6 +31,18 @@ public sealed record SnapshotRow
     /// <summary>Gets whether a recovery saved it before erasing a disk. It is no restore point.</summary>
     public bool SafetyCopy { get; init; }
 
+    /// <summary>Gets whether its backup missed data, or a repair removed some.</summary>
+    public bool LacksData { get; init; }
+
+    /// <summary>Gets whether it is a machine backup.</summary>
+    public bool Machine { get; init; }
+
+    /// <summary>Gets the type of a database backup: full, differential, incremental or log. Its host is the database's name.</summary>
+    public string? DatabaseBackup { get; init; }
+
+    /// <summary>Gets the volumes whose content it holds: a UUID, or ROLE/RESOURCE for a shared one. Null until its vault has been listed.</summary>
+    public IReadOnlyList<string>? Volumes { get; init; }
+
     /// <summary>Gets how many bytes it added to the vault; null when nobody counted.</summary>
     public long? DeltaBytes { get; init; }
 

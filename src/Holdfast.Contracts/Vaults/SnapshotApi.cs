@@ -13,6 +13,7 @@ public static class SnapshotApi
 
     private static readonly ApiGroup Group = new(ApiArea.Vaults, ApiServers.Rest);
     private static readonly (string, string) InVault = ("vault", "Vault name or location.");
+    private static readonly (string, string) ByText = ("text", "Filter by a part of the host, item or path.");
     private static readonly (string, string)[] InImage =
     [
         ("inside", "If true, the path is in the file systems inside a volume image."),
@@ -31,8 +32,17 @@ public static class SnapshotApi
                 ("thing", "Same as item."),
                 ("host", "Filter by host."),
                 ("node", "Filter by the node that created the snapshot."),
+                ("id", "Filter by the start of the ID."),
+                ("source", "With vault: a snapshot ID. Lists the restore points that have its host and paths."),
+                ByText,
                 .. HistoryApi.Paging,
             ],
+        };
+
+    public static Contract<RestoreSourceList> ListSources =>
+        new(Group, "/restore-sources", "Lists what can be restored: the catalog, grouped by vault, host and paths.")
+        {
+            Query = [("vault", "Filter by vault name or location."), ("item", "Filter by protected item."), ByText],
         };
 
     public static Contract<IReadOnlyList<SnapshotFile>> ListFiles =>

@@ -27,7 +27,7 @@ internal sealed class VolumeScenario : IDisasterScenario
                 },
                 new(
                     "snapshot",
-                    "Snapshot ID",
+                    "Snapshot",
                     "The snapshot to write back, or one for each disk, separated by commas. The default is the newest complete one.",
                     "ID"
                 ),

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
+using Microsoft.AspNetCore.Http;
 using static Holdfast.Management.Api.ListQueries;
 
 namespace Holdfast.Management.Api;
@@ -39,9 +40,15 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             Paged(http, new PlacementsQuery(Text(http, "role"), Text(http, "node"))), http.RequestAborted)),
         SnapshotApi.List.HandledBy(async (http, _) =>
         {
-            var page = await repository.Snapshots.ListAsync(
-                Paged(http, new SnapshotsQuery(Text(http, "vault") is { } vault ? locationOf(vault) : null, Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"))), http.RequestAborted);
-            return page with { Items = [.. page.Items.Select(row => row with { VaultUnreachable = isUnreachable(row.Vault) })] };
+            var query = new SnapshotsQuery(VaultOf(http), Text(http, "item") ?? Text(http, "thing"), Text(http, "host"), Text(http, "node"), Text(http, "id"), Text(http, "source"), Text(http, "text"));
+            if (query is { Source: not null, Vault: null }) throw Invalid("source", "needs vault");
+            var page = await repository.Snapshots.ListAsync(Paged(http, query), http.RequestAborted);
+            return page with { Items = [.. page.Items.Select(WithReachability)] };
+        }),
+        SnapshotApi.ListSources.HandledBy(async (http, _) =>
+        {
+            var list = await repository.Snapshots.ListSourcesAsync(VaultOf(http), Text(http, "item"), Text(http, "text"), http.RequestAborted);
+            return list with { Sources = [.. list.Sources.Select(source => source with { Latest = WithReachability(source.Latest) })] };
         }),
         HistoryApi.GetChart.HandledBy(async (http, _) =>
         {
@@ -52,4 +59,8 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             return new ChartAnswer([.. series.Select(line => new ChartLine(line.Name, line.Unit, [.. line.Points.Select(point => new ChartPointInfo(point.At, point.Mean, point.Largest))]))]);
         }),
     ];
+
+    private string? VaultOf(HttpContext http) => Text(http, "vault") is { } vault ? locationOf(vault) : null;
+
+    private SnapshotRow WithReachability(SnapshotRow row) => row with { VaultUnreachable = isUnreachable(row.Vault) };
 }

@@ -99,8 +99,14 @@ internal static class SnapshotKinds
         var snapshot = await FindAsync(vaults, vault, node: null, id, cancellationToken);
         if (IsMachine(snapshot))
             return new(SnapshotKind.Files) { Machine = true };
+        if (snapshot.DatabaseBackup is not null)
+            return new(SnapshotKind.Database);
         if (await IsImageAsync(vaults, vault, node: null, snapshot, cancellationToken))
             return new(SnapshotKind.Image);
+        if (snapshot.Consistency is not null)
+            return new(SnapshotKind.Files);
+
+        // An earlier release reports neither field.
         var backups = await vaults.LookAsync(
             ListingHelpers.ListDatabases,
             vault,

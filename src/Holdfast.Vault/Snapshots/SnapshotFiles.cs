@@ -9,6 +9,7 @@ namespace Holdfast.Vault.Snapshots;
 public static class SnapshotFiles
 {
     private const int ReadAtOnce = 8;
+    private const int IdDigits = 64;
 
     /// <summary>Reads all of them, the trash too, the oldest first.</summary>
     /// <param name="vault">The vault.</param>
@@ -44,6 +45,21 @@ public static class SnapshotFiles
     public static async Task<Snapshot> LoadAsync(VaultRepository vault, string id, CancellationToken cancellationToken) =>
         SnapshotJson.Read(id, await vault.LoadUnpackedAsync(new(VaultFileKind.Snapshot, id), cancellationToken));
 
+    /// <summary>Reads the snapshot with a full ID, and no other. Null for any other name, and if it is missing or damaged.</summary>
+    public static async Task<Snapshot?> TryLoadAsync(VaultRepository vault, string? name, CancellationToken cancellationToken)
+    {
+        if (name is not { Length: IdDigits } || !name.All(char.IsAsciiHexDigitLower)) return null;
+        try
+        {
+            // The cache may still have a snapshot that was removed.
+            return await vault.Backend.LengthAsync(new(VaultFileKind.Snapshot, name), cancellationToken) is null ? null : await LoadAsync(vault, name, cancellationToken);
+        }
+        catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
+        {
+            return null;
+        }
+    }
+
     /// <summary>Finds the one that is meant by <c>latest</c> or the beginning of an id.</summary>
     /// <param name="vault">The vault.</param>
     /// <param name="choice">What is meant.</param>
@@ -53,6 +69,7 @@ public static class SnapshotFiles
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>; <c>vault.damaged</c> or <c>snapshot.damaged</c> when it is there and cannot be read.</exception>
     public static async Task<Snapshot> FindAsync(VaultRepository vault, SnapshotChoice choice, SnapshotFilter filter, Action<VaultFile, HoldfastException> unreadable, CancellationToken cancellationToken)
     {
+        if (await TryLoadAsync(vault, choice.Name, cancellationToken) is { } exact) return exact;
         var damaged = new ConcurrentQueue<(VaultFile File, HoldfastException Error)>();
         var all = await ListAsync(vault, (file, error) => damaged.Enqueue((file, error)), cancellationToken);
         if (!all.Any(snapshot => choice.Names(snapshot.Id)) && damaged.FirstOrDefault(one => choice.Names(one.File.Name)) is { Error: { } named }) throw named;

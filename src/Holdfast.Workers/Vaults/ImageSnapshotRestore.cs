@@ -1,5 +1,6 @@
 using Holdfast.Blocks.Exports;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
@@ -34,8 +35,7 @@ internal sealed class ImageSnapshotRestore(
         Utf8Values.RequireUtf8(target, "--target");
         if (target.EndsWith('/'))
             Directory.CreateDirectory(target);
-        if (Directory.Exists(target))
-            target = Path.Join(target, Path.GetFileName(source));
+        target = FileIn(target);
 
         await options.ConfirmOverwrite(target == source, () => Task.FromResult(Path.Exists(target) ? target : null));
         var meter = new ImageMeter(target, time);
@@ -71,6 +71,39 @@ internal sealed class ImageSnapshotRestore(
             )
         );
     }
+
+    /// <summary>The file or device that a restore would write, and whether it exists.</summary>
+    public RestorePreview Preview(StoredImage image, string target)
+    {
+        var (file, length) = (FileIn(target), image.Layout.Length);
+        var exists = Path.Exists(file);
+        return new(
+            [new("action", exists ? "update" : "create", file, length)],
+            [],
+            new(
+                "summary",
+                snapshot.Id,
+                FilesRestored: 1,
+                BytesRestored: length,
+                BytesWritten: 0,
+                Deleted: 0,
+                FilesVerified: 0,
+                Failures: 0,
+                SecondsElapsed: 0,
+                DryRun: true,
+                Overwritten: exists ? 1 : 0,
+                Preserved: 0,
+                Unmatched: [],
+                snapshot.Facts.IsIncomplete,
+                RelativeSources: null
+            )
+        );
+    }
+
+    private string FileIn(string target) =>
+        target.EndsWith('/') || Directory.Exists(target)
+            ? Path.Join(target, Path.GetFileName(snapshot.Paths[0]))
+            : target;
 
     // The backing files on disk may have changed since, and other VMs may use them, so they are not touched.
     private async Task<ImageRestoreResult> MergeAsync(

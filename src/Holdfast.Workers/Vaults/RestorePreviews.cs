@@ -38,6 +38,12 @@ internal static class RestorePreviews
             context.Time,
             stop
         );
+        if (
+            request is { Inside: false, Includes: [] }
+            && await restore.PreviewImageAsync(request.Target, stop) is { } image
+        )
+            return image;
+
         var options = new SnapshotRestoreOptions
         {
             Target = request.Target,

@@ -1,5 +1,6 @@
 using Holdfast.Blocks.ImageFiles;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Reporting;
@@ -59,6 +60,12 @@ internal sealed class SnapshotRestore(
         && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
             ? await new ImageSnapshotRestore(vault, snapshot, report, time).RunAsync(image, options, cancellationToken)
         : await RestoreFilesAsync(options, directory, inside: null, cancellationToken);
+
+    /// <summary>Previews the restore of a whole image. Null if the snapshot holds files.</summary>
+    public async Task<RestorePreview?> PreviewImageAsync(string target, CancellationToken cancellationToken) =>
+        directory.Length == 0 && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
+            ? new ImageSnapshotRestore(vault, snapshot, report, time).Preview(image, target)
+            : null;
 
     private async Task<RestoreOutcome> RestoreInsideAsync(
         InsideImage inside,

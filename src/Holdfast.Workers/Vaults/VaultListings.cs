@@ -58,6 +58,8 @@ internal static class VaultListings
     )
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        if (await SnapshotFiles.TryLoadAsync(vault.Repository, request.Snapshot, stop) is { } exact)
+            return [VaultLines.ToLine(exact)];
         var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
         var all = await SnapshotFiles.ListAsync(vault.Repository, omit, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Trash = true };

@@ -264,6 +264,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         await Cluster.CommandAsync(a, "job", "run", (await JobsAsync("recover-")).Single(), "--wait");
         Assert.Equal("newer\n", await owner.ShellAsync($"cat {Data}/newer"));
 
+        await RestoreFromTimelineAsync(window, checksums);
         await ResumeInterruptedRecoveryAsync(window, checksums);
         await GiveUpInterruptedRecoveryAsync(window);
         Assert.Empty(window.Faults);
@@ -286,6 +287,19 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             $"cd {Data}; mkdir sub; head -c 4M /dev/urandom >large; echo small >sub/small; chown postgres .; chmod 750 ."
         );
         return await host.ShellAsync(Checksums);
+    }
+
+    private async Task RestoreFromTimelineAsync(Window window, string checksums)
+    {
+        await window.GoAsync($"/restore?vault={_directory}", "Restore");
+        await window.RestoreItem($"{Data} on").Last.ClickAsync();
+        await window.RestorePoint().ClickAsync();
+        await window.ChooseMethodAsync("Shared volume");
+        await window.PreviewAsync(target: null, "with a new ext4 file system");
+        await window.CheckLayoutAsync("restore-shared-volume");
+        await window.ConfirmOverwriteAsync();
+        await window.ResultAsync();
+        Assert.Equal(checksums, await (await lab.OnlineAsync(Role)).ShellAsync(Checksums));
     }
 
     private async Task ResumeInterruptedRecoveryAsync(Window window, string checksums)

@@ -227,6 +227,31 @@ public abstract class RepositoryContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Restore_sources_group_snapshots_and_omit_forgotten_ones_and_WAL()
+    {
+        static CatalogueEntry Entry(string id, int hour, string path) => new() { Id = id, Taken = Start.AddHours(hour), Host = "a", Paths = [path] };
+        CatalogueEntry[] entries =
+        [
+            Entry("a1", 1, "/srv/ä"), Entry("a2", 2, "/srv/ä"), Entry("a3", 3, "/srv/ä") with { Status = "forgotten" }, Entry("b1", 4, "/srv/ä") with { Host = "b" }, Entry("c1", 5, "/wal"),
+            Entry("d1", 6, "/wal") with { Host = "shop", Facts = new() { DatabaseBackup = "log" } }, Entry("e1", 7, "/holdfast-cluster/office/1/manifest.json"),
+        ];
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", entries, Start, default);
+        await _database.Snapshots.ReplaceCatalogueAsync("v2", [entries[0]], Start, default);
+
+        Assert.Equal("c1:1 b1:1 a2:2 a1:1", await SourcesAsync(null, null));
+        Assert.Equal("b1:1 a2:2", await SourcesAsync("v1", "SRV/ä"));
+        Assert.Equal("", await SourcesAsync(null, "%"));
+        Assert.Equal("a2 a1", await IdsAsync(new(Vault: "v1", Source: "a1")));
+        Assert.Equal("a1", await IdsAsync(new(Vault: "v1", Source: "a2") { To = Start.AddHours(2) }));
+        Assert.Equal("b1", await IdsAsync(new(Vault: "v1", Id: "b")));
+        Assert.Equal("d1", await IdsAsync(new(Vault: "v1", Text: "shop")));
+
+        async Task<string> SourcesAsync(string? vault, string? text) =>
+            string.Join(' ', (await _database.Snapshots.ListSourcesAsync(vault, null, text, default)).Sources.Select(source => $"{source.Latest.Id}:{source.Count}"));
+        async Task<string> IdsAsync(SnapshotsQuery query) => string.Join(' ', (await _database.Snapshots.ListAsync(query, default)).Items.Select(row => row.Id));
+    }
+
+    [Fact]
     public async Task A_listing_replaces_the_catalogue_of_its_vault_alone_and_keeps_what_only_results_knew()
     {
         static CatalogueEntry Entry(string id, int hour) => new() { Id = id, Taken = Start.AddHours(hour), Host = "a", Paths = ["/srv/ä"], Tags = ["t"] };

@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Text.Json;
 using Dapper;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
 
@@ -41,6 +42,21 @@ public sealed class SnapshotsTable
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
     public Task<IReadOnlyList<SnapshotSeries>> ListSeriesAsync(CancellationToken cancellationToken) =>
         _database.ReadAsync(connection => SnapshotSeriesQuery.RunAsync(connection, cancellationToken), cancellationToken);
+
+    /// <summary>Lists what can be restored. A filter that is null matches everything.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public async Task<RestoreSourceList> ListSourcesAsync(string? vault, string? item, string? text, CancellationToken cancellationToken)
+    {
+        Filter[] filters = [Filter.Indexed("vault", vault), Filter.Indexed("thing", item), RestoreSourceQuery.Matching(text)];
+        var groups = await _database.ReadAsync(connection => RestoreSourceQuery.RunAsync(connection, filters, RestoreSourceList.Limit + 1, cancellationToken), cancellationToken);
+        List<RestoreSource> sources = [];
+        foreach (var group in groups.Take(RestoreSourceList.Limit))
+        {
+            if (await FindAsync(group.Vault, group.Latest, cancellationToken) is { } latest) sources.Add(new(latest, group.Total, Stamp.From(group.Oldest)));
+        }
+
+        return new(sources, groups.Count > RestoreSourceList.Limit);
+    }
 
     /// <summary>Finds a snapshot; null when the catalogue has none such.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
@@ -96,7 +112,13 @@ public sealed class SnapshotsTable
         return true;
     }, cancellationToken);
 
-    internal static KeyedSelect Select(SnapshotsQuery query) => List.Build(query, Filter.Indexed("thing", query.Thing), Filter.Indexed("host", query.Host), Filter.Indexed("node", query.Node), Filter.Indexed("vault", query.Vault));
+    internal static KeyedSelect Select(SnapshotsQuery query) => List.Build(
+        query,
+        // These three count as indexed, so that the database skips other rows and a rare match is on the first page.
+        query.Id is { } id ? Filter.Beginning("id", id) with { IsIndexed = true } : default,
+        RestoreSourceQuery.SameSourceAs(query.Source),
+        RestoreSourceQuery.Matching(query.Text) with { IsIndexed = true },
+        Filter.Indexed("thing", query.Thing), Filter.Indexed("host", query.Host), Filter.Indexed("node", query.Node), Filter.Indexed("vault", query.Vault));
 
     /// <summary>Writes a snapshot of a vault that was seen; what is null leaves what is known.</summary>
     internal static async Task PutAsync(DbTransaction transaction, string vault, CatalogueEntry entry, string? operation, string? thing)
@@ -183,6 +205,7 @@ public sealed class SnapshotsTable
         private SnapshotRow Show(CatalogFacts? facts) => new()
         {
             Consistency = facts?.Consistency ?? SnapshotRow.UnknownConsistency, SafetyCopy = facts?.SafetyCopy == true,
+            LacksData = Status == "partial" || facts is { Incomplete: true } or { Repaired: true }, Machine = facts?.Machine == true, DatabaseBackup = facts?.DatabaseBackup, Volumes = facts?.Volumes,
             Id = Id, Vault = Vault, Status = Status, Name = Name, Type = Type, DeltaBytes = DeltaBytes, UsedBytes = UsedBytes, SharedVolumes = Read(SharedVolumes),
             Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at), BootRun) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,
         };

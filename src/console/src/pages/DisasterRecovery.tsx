@@ -13,6 +13,7 @@ import { UnfinishedRecoveries } from '../parts/disaster/UnfinishedRecoveries';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
+import { scenarioLabels } from '../parts/restore/labels';
 import { go, Link } from '../parts/router';
 import { told } from '../parts/told';
 
@@ -61,6 +62,7 @@ export function DisasterRecovery() {
       setStep(1);
     }
   };
+  const labelOf = scenarioLabels(scenario?.options);
   const verb = planned?.plan.resumes ? 'Resume recovery' : 'Start recovery';
   const problem = step === 0 ? scenarios.error : isPlanChanged(start.error) ? start.error : planning.error;
 
@@ -97,8 +99,8 @@ export function DisasterRecovery() {
           {step === 1 && scenario && (
             <ScenarioFields scenario={scenario} vaults={vaults} draft={draft} onChange={setDraft} />
           )}
-          {step === 2 && planned && <PlanView plan={planned.plan} node={planned.node} />}
-          <ProblemNote error={problem} />
+          {step === 2 && planned && <PlanView plan={planned.plan} node={planned.node} labelOf={labelOf} />}
+          <ProblemNote error={problem} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
             {step > 0 && (
               <Button variant="default" onClick={() => setStep(step - 1)}>

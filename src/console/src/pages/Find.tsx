@@ -1,6 +1,5 @@
 import { Button, Group, Select, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
 import type { FoundFile } from '../api/management';
@@ -9,6 +8,7 @@ import { DataTable } from '../parts/DataTable';
 import { Download, downloads } from '../parts/Download';
 import { bytes, moment } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
+import { restoreLink } from '../parts/restore/links';
 import { Link, setQuery, usePlace } from '../parts/router';
 
 const most = 500;
@@ -39,8 +39,9 @@ export function Find() {
             { title: 'Path', cell: row => <span className="mono">{row.path}</span> },
             { title: 'Size', cell: row => bytes(row.size), look: 'right' },
             { title: 'Modified', cell: row => moment(row.modified), look: 'tight' },
-            { title: 'Snapshot', cell: row => (can('POST /restores') ? <Link to={path`/restore/${of}/${row.snapshot}`}>{row.snapshot.slice(0, 8)}</Link> : row.snapshot.slice(0, 8)), look: 'tight' },
+            { title: 'Snapshot', cell: row => row.snapshot.slice(0, 8), look: 'tight' },
             { title: 'Consistency', cell: row => <Consistency of={row.consistency} />, look: 'tight' },
+            { title: '', when: can('POST /restores'), cell: row => <Link className="button-link" to={restoreLink({ vault: of, snapshot: row.snapshot, select: row.path })} aria-label={`Restore ${row.path} from ${row.snapshot.slice(0, 8)}`}>Restore</Link> },
             { title: '', when: can(downloads), cell: row => row.kind === 'file' && <Download vault={of} snapshot={row.snapshot} path={row.path} name={row.path.slice(row.path.lastIndexOf('/') + 1)} /> },
           ]} />
         </div>

@@ -45,7 +45,7 @@ export function Recoveries() {
   return (
     <PageFrame
       title="Recoveries"
-      lead="Mounts, instant restores, iSCSI targets and virtual machines. Start one under Snapshots."
+      lead="Mounts, instant restores, iSCSI targets and virtual machines. To create one, choose Start a restore."
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning.message} color="yellow" variant="outline">

@@ -2,6 +2,7 @@ import { Text } from '@mantine/core';
 import { useList } from '../api/hooks';
 import type { Thing } from '../api/management';
 import { State } from '../parts/Badge';
+import { restoreLink } from '../parts/restore/links';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { duration } from '../parts/format';
@@ -36,6 +37,7 @@ export function Things() {
           { title: 'Age if node fails', cell: row => duration(row.predictedSeconds), look: 'right' },
           { title: 'Recovery time', cell: row => duration(row.rtoSeconds), look: 'right' },
           { title: 'Last verified', cell: row => <When at={row.lastProof} />, look: 'tight' },
+          { title: '', cell: row => row.lastSnapshot && <Link className="button-link" to={restoreLink({ item: row.key })} aria-label={`Restore points of ${row.name}`}>Restore</Link> },
         ]} />
       </div>
     </PageFrame>

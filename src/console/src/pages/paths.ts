@@ -3,7 +3,7 @@ export const below = (path: string, folder: string) => path === folder || path.s
 
 export const joinPath = (folder: string, name: string) => (folder === '/' ? `/${name}` : `${folder}/${name}`);
 
-export const folderOf = (path: string) => (path.lastIndexOf('/') <= 0 ? '/' : `in ${path.slice(0, path.lastIndexOf('/'))}`);
+export const folderOf = (path: string) => (path.lastIndexOf('/') <= 0 ? '/' : path.slice(0, path.lastIndexOf('/')));
 
 export const isFolder = (kind: string) => kind === 'dir' || kind === 'directory' || kind === 'folder';
 

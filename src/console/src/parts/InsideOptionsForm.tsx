@@ -1,37 +1,44 @@
-import { Button, Group, NativeSelect, Text, TextInput } from '@mantine/core';
+import { Button, Group, NativeSelect, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import type { InsideQuery } from './insideOptions';
-import { setQuery } from './router';
+import { SnapshotPicker } from './SnapshotPicker';
 
 const formats = [{ value: '', label: 'As recorded' }, 'raw', 'qcow2', 'vmdk', 'vhdx', 'vhd'];
 
 /** Each change starts another helper VM, so nothing is sent before the button is pressed. */
-export function InsideOptionsForm({ value }: { value: InsideQuery }) {
+export function InsideOptionsForm({
+  vault,
+  value,
+  onChange,
+}: {
+  vault: string;
+  value: InsideQuery;
+  onChange: (value: InsideQuery) => void;
+}) {
   const [draft, setDraft] = useState(value);
   const field = (name: keyof InsideQuery) => ({
-    size: 'xs' as const,
     value: draft[name] ?? '',
     onChange: (event: { currentTarget: { value: string } }) =>
       setDraft({ ...draft, [name]: event.currentTarget.value || null }),
   });
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        setQuery({ ...draft });
-      }}
-    >
-      <Group align="flex-end" gap="xs" mb={4}>
-        <TextInput label="Other disks of the guest" placeholder="Snapshot IDs, with commas" {...field('with')} />
+    <details>
+      <summary>Encrypted image, several disks or another format</summary>
+      <Stack gap="xs" mt="xs" maw={560}>
+        <SnapshotPicker
+          label="Other disks of the guest"
+          vault={vault}
+          value={draft.with ?? ''}
+          onChange={(ids) => setDraft({ ...draft, with: ids || null })}
+        />
         <TextInput label="LUKS key file on the node" placeholder="/etc/holdfast/luks.key" {...field('luksKeyFile')} />
         <NativeSelect label="Image format" data={formats} {...field('imageFormat')} />
-        <Button type="submit" size="xs" variant="default">
-          Apply
-        </Button>
-      </Group>
-      <Text size="xs" c="dimmed" mb="sm">
-        The first listing starts a helper VM on the node, which can take half a minute.
-      </Text>
-    </form>
+        <Group>
+          <Button variant="default" onClick={() => onChange(draft)}>
+            Apply
+          </Button>
+        </Group>
+      </Stack>
+    </details>
   );
 }

@@ -53,7 +53,7 @@ function SnapshotDialog({ row, act, onClose }: { row: SnapshotRow; act: Asked; o
   const verbs: Record<Asked, string> = { tags: 'Save', hold: 'Place legal hold', release: 'Release hold', forget: 'Forget', back: 'Undelete' };
   const destroys = act === 'forget' || act === 'release';
   return (
-    <ConfirmDialog title={`${names[act].replace('…', '')}: ${short}`} verb={verbs[act]} typed={destroys ? short : undefined} secondPerson={secondPerson} onConfirm={make} onClose={onClose}>
+    <ConfirmDialog title={`${names[act].replace('…', '')}: ${short}`} verb={verbs[act]} typed={destroys ? act : undefined} secondPerson={secondPerson} onConfirm={make} onClose={onClose}>
       <Text size="sm">Snapshot of {row.host}, taken {moment(row.taken, true)}: {row.paths.join(', ')}</Text>
       {act === 'tags' && <TextInput label="Tags" description="Comma-separated." value={tags} onChange={event => setTags(event.currentTarget.value)} spellCheck={false} data-autofocus />}
       {act === 'hold' && <Text size="sm">Neither retention rules nor users can forget a snapshot on legal hold.</Text>}

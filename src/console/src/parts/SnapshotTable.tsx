@@ -1,5 +1,4 @@
 import { Group, Text } from '@mantine/core';
-import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { usePaged, type Query } from '../api/hooks';
 import { State } from './Badge';
@@ -10,7 +9,7 @@ import { DataTable } from './DataTable';
 import { Details } from './Details';
 import { bytes, moment } from './format';
 import { VaultUnreachable } from './PolicyStatus';
-import { RecoverMenu } from './RecoverMenu';
+import { snapshotLink } from './restore/links';
 import { Link } from './router';
 import { SnapshotActions } from './SnapshotActions';
 import { When } from './When';
@@ -32,8 +31,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
       { title: 'Verification', cell: row => (row.proof ? <span title={moment(row.proof.at)}><State of={row.proof.state} /><Text size="xs" c="dimmed"><When at={row.proof.at} /></Text></span> : '–'), look: 'tight' },
       { title: '', cell: row => (
         <Group gap={6} justify="flex-end" miw={170}>
-          {row.status !== 'forgotten' && can('POST /restores') && can('GET /snapshots/{id}/files') && <Link to={path`/restore/${row.vault}/${row.id}`} className="button-link" aria-label={`Restore from ${row.id.slice(0, 8)}`}>Restore</Link>}
-          {row.status !== 'forgotten' && <RecoverMenu row={row} />}
+          {row.status !== 'forgotten' && can('POST /restores') && can('GET /snapshots/{id}/files') && <Link to={snapshotLink(row)} className="button-link" aria-label={`Restore from ${row.id.slice(0, 8)}`}>Restore</Link>}
           <SnapshotActions row={row} />
           <Details label={`Snapshot ${row.id.slice(0, 8)}`} facts={[
             ['ID', <span key="i" className="mono">{row.id}</span>], ['Vault', row.vault], ['Host', row.host], ['Node', row.node], ['Created', moment(row.taken, true)], ['Paths', row.paths.join(', ')], ['Tags', row.tags?.join(', ')],

@@ -8,6 +8,7 @@ import type { JudgedSnapshot, VaultWorkAnswer } from '../api/management';
 import type { Body, Input } from '../api/routes';
 import { State } from './Badge';
 import { Consistency } from './Consistency';
+import { DamagedSnapshots } from './DamagedSnapshots';
 import { DataTable } from './DataTable';
 import { Facts } from './Facts';
 import { figure, moment, words } from './format';
@@ -214,15 +215,7 @@ function RepairDialog({ vault, onClose }: { vault: string; onClose: () => void }
         </Stack>
       </Radio.Group>
       {part === 'packs' && <Choice label="Damaged packs" placeholder="pack IDs from a vault check" known={[]} value={packs} onChange={setPacks} />}
-      {part === 'snapshots' && (
-        <Choice
-          label="Damaged snapshots to remove permanently (optional)"
-          placeholder="snapshot IDs from a vault check"
-          known={[]}
-          value={snapshots}
-          onChange={setSnapshots}
-        />
-      )}
+      {part === 'snapshots' && <DamagedSnapshots vault={vault} value={snapshots} onChange={setSnapshots} />}
     </WorkDialog>
   );
 }

@@ -1,20 +1,25 @@
 import { Alert, List, Stack } from '@mantine/core';
 import type { RecoveryPlan } from '../../../generated/api';
 import { Facts } from '../Facts';
+import { withLabels, type LabelOf } from '../fieldLabels';
 import { bytes, duration, moment, relative } from '../format';
+import { Message } from '../ServerText';
 import { useNow } from '../When';
 
 function Lines({ of, ordered }: { of: string[]; ordered?: boolean }) {
   return (
     <List size="sm" type={ordered ? 'ordered' : 'unordered'} style={{ overflowWrap: 'anywhere' }}>
       {of.map((line) => (
-        <List.Item key={line}>{line}</List.Item>
+        <List.Item key={line}>
+          <Message text={line} />
+        </List.Item>
       ))}
     </List>
   );
 }
 
-export function PlanView({ plan, node }: { plan: RecoveryPlan; node: string }) {
+export function PlanView({ plan, node, labelOf }: { plan: RecoveryPlan; node: string; labelOf: LabelOf }) {
+  const labeled = (lines: string[]) => lines.map((line) => withLabels(line, labelOf).replace(/” ID(,ID)?/g, '”'));
   const now = useNow();
   const snapshots = plan.snapshots.map(
     (one) =>
@@ -31,7 +36,7 @@ export function PlanView({ plan, node }: { plan: RecoveryPlan; node: string }) {
           title="The recovery cannot start"
           styles={{ title: { color: 'var(--bad)' } }}
         >
-          <Lines of={plan.blockers} />
+          <Lines of={labeled(plan.blockers)} />
         </Alert>
       )}
       <Facts
@@ -47,7 +52,7 @@ export function PlanView({ plan, node }: { plan: RecoveryPlan; node: string }) {
       />
       {plan.warnings.length > 0 && (
         <Alert color="yellow" variant="outline" title="Warnings" styles={{ title: { color: 'var(--warn)' } }}>
-          <Lines of={plan.warnings} />
+          <Lines of={labeled(plan.warnings)} />
         </Alert>
       )}
     </Stack>

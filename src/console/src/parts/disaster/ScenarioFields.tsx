@@ -1,7 +1,8 @@
-import { Autocomplete, Checkbox, Select, Stack, TextInput } from '@mantine/core';
+import { Select, Stack, TextInput } from '@mantine/core';
 import type { ScenarioInfo } from '../../../generated/api';
 import { useCluster } from '../useCluster';
 import type { ScenarioDraft } from './scenarioDraft';
+import { ScenarioOptions } from './ScenarioOptions';
 
 interface Props {
   scenario: ScenarioInfo;
@@ -12,7 +13,6 @@ interface Props {
 
 export function ScenarioFields({ scenario, vaults, draft, onChange }: Props) {
   const nodes = useCluster().data?.nodes.filter(({ kind, state }) => kind === 'member' && state === 'up') ?? [];
-  const set = (name: string, value: string) => onChange({ ...draft, options: { ...draft.options, [name]: value } });
   return (
     <Stack gap="sm" maw={560}>
       <Select
@@ -22,28 +22,12 @@ export function ScenarioFields({ scenario, vaults, draft, onChange }: Props) {
         value={draft.vault || null}
         onChange={(vault) => onChange({ ...draft, vault: vault ?? '' })}
       />
-      {scenario.options.map(({ name, label, description, placeholder, required, suggestions }) =>
-        placeholder ? (
-          <Autocomplete
-            key={name}
-            label={label}
-            description={description}
-            required={required}
-            data={suggestions}
-            spellCheck={false}
-            value={draft.options[name] ?? ''}
-            onChange={(value) => set(name, value)}
-          />
-        ) : (
-          <Checkbox
-            key={name}
-            label={label}
-            description={description}
-            checked={draft.options[name] === 'true'}
-            onChange={(event) => set(name, event.currentTarget.checked ? 'true' : '')}
-          />
-        ),
-      )}
+      <ScenarioOptions
+        vault={draft.vault}
+        options={scenario.options}
+        values={draft.options}
+        onChange={(options) => onChange({ ...draft, options })}
+      />
       <Select
         label="Run on"
         description="The node that keeps the recovery's journal."
