@@ -1,6 +1,6 @@
 import { Button, Group, List, Text } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { useSecondPerson, waits } from '../../api/acts';
 import { path } from '../../api/client';
 import { call } from '../../api/world';
@@ -14,6 +14,7 @@ import { bytes } from '../format';
 import { ProblemNote } from '../ProblemNote';
 import { go, setQuery } from '../router';
 import { Message } from '../ServerText';
+import { tell } from '../toasts';
 import { told } from '../told';
 import type { Backup, Method } from './draft';
 import type { Plan } from './plan';
@@ -60,7 +61,12 @@ export function Preview({
   labelOf: LabelOf;
 }) {
   const [confirming, setConfirming] = useState(false);
-  const start = useMutation({ mutationFn: (reason: string) => startAndFollow(plan, backup, reason) });
+  const button = useRef<HTMLButtonElement>(null);
+  const start = useMutation({
+    // The user may have edited the form or left, which removes the note below.
+    onError: (error) => button.current ?? tell(error.message, 'bad'),
+    mutationFn: (reason: string) => startAndFollow(plan, backup, reason),
+  });
   const secondPerson = useSecondPerson()('POST /restores') && !['mount', 'vm', 'iscsi'].includes(method);
   const { overwrites, recovery, fleet } = plan;
   const verb = verbs[method] ?? 'Restore';
@@ -125,6 +131,7 @@ export function Preview({
       {!confirming && <ProblemNote error={start.error} labelOf={labelOf} />}
       <Group>
         <Button
+          ref={button}
           color={overwrites && 'red.8'}
           disabled={Boolean(recovery?.plan.blockers.length)}
           loading={start.isPending}

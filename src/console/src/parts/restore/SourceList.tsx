@@ -8,6 +8,7 @@ import { State } from '../Badge';
 import { count } from '../format';
 import { ProblemNote } from '../ProblemNote';
 import { Link, setQuery, usePlace } from '../router';
+import { sorted } from '../rows';
 import { When } from '../When';
 import { restoreLink, sourceLink } from './links';
 import { dayOf, nameOf } from './points';
@@ -40,6 +41,8 @@ export function SourceList() {
   const [typed, vault, item] = [query.get('text') ?? '', query.get('vault'), query.get('item')];
   const [text] = useDebouncedValue(typed.trim(), 200);
   const { data, error, isPending } = useGet('/restore-sources', { text, vault, item }, 10_000);
+  // By name, so that a new backup does not move the entry under the pointer.
+  const sources = sorted(data?.sources ?? [], ({ latest }) => `${nameOf(latest)} ${latest.vault}`, false);
   const vaults = useList('/vaults');
   const fleet = useGet(can('GET /fleet') && !vault && !item ? '/fleet' : null);
   const machines = (vault || item ? [] : (fleet.data?.machines ?? [])).filter(
@@ -64,7 +67,7 @@ export function SourceList() {
       <ProblemNote error={error ?? fleet.error} />
       {isPending && <Waiting>Loading backups…</Waiting>}
       <ul className="restore-list" aria-label="Items with backups">
-        {data?.sources.map(({ latest, count: points, oldest }) => {
+        {sources.map(({ latest, count: points, oldest }) => {
           const registered = vaults.items.find(({ location }) => location === latest.vault);
           return (
             <Item

@@ -93,6 +93,9 @@ async function planFiles(backup: Backup, draft: Draft): Promise<Plan> {
     summary: `Restores ${isImage ? 'the image' : count(files, 'file')} (${bytes(size)}) to ${where}.`,
     notes: [
       ...notesOf(preview.reason),
+      ...(changes.some(({ action }) => action === 'keep')
+        ? ['Entries with the same content get the owner, permissions and times of the backup.']
+        : []),
       ...(files > changes.length ? [`Only ${changes.length} entries are listed, overwrites first.`] : []),
     ],
     changes,
