@@ -8,7 +8,7 @@ import { go, usePlace } from '../router';
 import { restoreLink, type RestoreAddress } from './links';
 import { databaseAt, pointOf } from './points';
 import { RestoreForm } from './RestoreForm';
-import { Step, Waiting } from './Step';
+import { Step } from './Step';
 import { pageSize, PointLabel, Timeline, useTimelineEnd } from './Timeline';
 
 /** The catalog's base backups are shown at once. The vault's own list, which takes longer, completes them. */
@@ -37,14 +37,13 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
       <>
         {what}
         <Step title="When" current>
-          {listed.pending && <Waiting>Reading the vault…</Waiting>}
           {databases.length > 1 && (
             <Text size="sm">
               {databases.length} different databases had this name. A point in time selects the one with the last base
               backup before it.
             </Text>
           )}
-          {newest?.anyPoint && <PointInTime database={newest} address={address} />}
+          {(listed.pending || newest?.anyPoint) && <PointInTime database={newest} address={address} />}
           <Timeline
             points={points}
             address={address}
@@ -93,7 +92,7 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
   );
 }
 
-function PointInTime({ database, address }: { database: DatabaseInVault; address: RestoreAddress }) {
+function PointInTime({ database, address }: { database?: DatabaseInVault; address: RestoreAddress }) {
   const [typed, setTyped] = useState('');
   return (
     <>
@@ -111,19 +110,27 @@ function PointInTime({ database, address }: { database: DatabaseInVault; address
             required
             withAsterisk={false}
             label="Point in time"
-            description={`Backups span ${moment(database.bases.at(-1)?.taken)} to ${moment(database.latest)}.`}
+            description={
+              !database
+                ? 'Reading the vault…'
+                : `Backups span ${moment(database.bases.at(-1)?.taken)} to ${moment(database.latest)}.`
+            }
             value={typed}
             onChange={(event) => setTyped(event.currentTarget.value)}
           />
-          <Button type="submit" variant="default">
+          <Button disabled={!database} type="submit" variant="default">
             Use this time
           </Button>
-          <Button variant="default" onClick={() => go(restoreLink({ ...address, time: 'latest' }))}>
+          <Button
+            disabled={!database}
+            variant="default"
+            onClick={() => go(restoreLink({ ...address, time: 'latest' }))}
+          >
             Use the latest state
           </Button>
         </Group>
       </form>
-      {database.walGaps?.map((gap) => (
+      {database?.walGaps?.map((gap) => (
         <Alert key={gap} color="yellow" variant="outline">
           {gap}
         </Alert>
