@@ -27,7 +27,7 @@ export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
       { title: 'Consistency', cell: row => <Consistency of={row.consistency} safetyCopy={row.safetyCopy} />, look: 'tight' },
       { title: 'Delta', cell: row => bytes(row.deltaBytes), look: 'right' },
       { title: 'Used', cell: row => bytes(row.usedBytes), look: 'right' },
-      { title: 'Shared volumes', cell: row => row.sharedVolumes?.join(', ') || '–', look: 'narrow' },
+      { title: 'Shared volumes', when: snapshots.items.some(row => row.sharedVolumes?.length), cell: row => row.sharedVolumes?.join(', ') || '–', look: 'narrow' },
       { title: 'Verification', cell: row => (row.proof ? <span title={moment(row.proof.at)}><State of={row.proof.state} /><Text size="xs" c="dimmed"><When at={row.proof.at} /></Text></span> : '–'), look: 'tight' },
       { title: '', cell: row => (
         <Group gap={6} justify="flex-end" miw={170}>
