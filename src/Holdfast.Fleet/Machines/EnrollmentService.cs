@@ -119,6 +119,29 @@ internal sealed class EnrollmentService(
         runs.Interrupt(machine, "The machine was revoked.");
     }
 
+    public static void RequireDeletable(Machine machine)
+    {
+        if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.not-revoked",
+                $"Machine {machine.Name} is not revoked.",
+                "Revoke it first. Nothing was deleted."
+            );
+        }
+
+        if (machine.Vault.IsInUse || machine.Vault.IsExclusive)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.vault-in-use",
+                $"The vault of {machine.Name} is being read, copied or pruned.",
+                "Try again later. Nothing was deleted."
+            );
+        }
+    }
+
     public async Task DeleteAsync(string name)
     {
         string removed;
@@ -128,26 +151,7 @@ internal sealed class EnrollmentService(
             var machine = machines.Get(name);
             lock (machine.Sync)
             {
-                if (machine.Damage is not null || machine.Record is { IsRevoked: false, Enrolled: not null })
-                {
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "fleet.not-revoked",
-                        $"Machine {name} is not revoked.",
-                        "Revoke it first. Nothing was deleted."
-                    );
-                }
-
-                if (machine.Vault.IsInUse || machine.Vault.IsExclusive)
-                {
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "fleet.vault-in-use",
-                        $"The vault of {name} is being read, copied or pruned.",
-                        "Try again later. Nothing was deleted."
-                    );
-                }
-
+                RequireDeletable(machine);
                 machine.Revoke();
                 removed = machines.Remove(machine);
                 _ = machine.Vault.BeginExclusive();
