@@ -1,9 +1,9 @@
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
-using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Tests.Repository;
 

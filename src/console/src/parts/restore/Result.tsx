@@ -6,6 +6,7 @@ import { State } from '../Badge';
 import { CancelRun } from '../CancelRun';
 import { CommandText } from '../fleet/CommandText';
 import { RunTable } from '../fleet/RunTable';
+import { LastOutput } from '../logs/LastOutput';
 import { ProblemNote } from '../ProblemNote';
 import { ProgressBar } from '../ProgressBar';
 import { Link, setQuery } from '../router';
@@ -39,6 +40,7 @@ export function RunResult({ id }: { id: string }) {
       <Text size="sm" role="status">
         <Message text={run?.reason} />
       </Text>
+      {run?.state === 'failed' && <LastOutput job={run.job} run={run.run} />}
       {run?.state === 'completed' && plan?.command && (
         <>
           <Text size="sm">To start the database, run this on {run.node}:</Text>
