@@ -46,7 +46,7 @@ public sealed class ContractCatalogTests
 
     // ContractJson takes the first match, so a second context with other options would be ignored silently.
     [Fact]
-    public void Every_message_is_in_exactly_one_json_context()
+    public void Every_message_belongs_to_exactly_one_json_context()
     {
         var messages = All.SelectMany(contract =>
                 new[] { contract.RequestType, contract.ResponseType, contract.ReadOnlyFieldsOf }
@@ -58,8 +58,19 @@ public sealed class ContractCatalogTests
 
         Assert.NotEmpty(messages);
         Assert.All(messages, type =>
-            Assert.Single(ContractJson.Contexts, context => context.GetTypeInfo(type) is not null)
-        );
+        {
+            var contexts = ContractJson.Contexts.Where(context => context.GetTypeInfo(type) is not null).ToList();
+            // Other contexts may have it as a part of their messages, but the lookup must find its own first.
+            var owners = contexts.Count == 1 ? contexts : contexts.FindAll(context => Declares(context, type));
+            Assert.Same(Assert.Single(owners), contexts[0]);
+        });
+
+        static bool Declares(JsonSerializerContext context, Type type) =>
+            context
+                .GetType()
+                .CustomAttributes.Any(attribute =>
+                    attribute.ConstructorArguments is [var declared] && type.Equals(declared.Value)
+                );
     }
 
     [Theory]
