@@ -54,7 +54,7 @@ internal static class ArgumentOrder
     // The command is not known yet. Global options and those of every vault command are; for others this is a guess.
     private static bool TakesValue(Command root, Command command, string word, string following)
     {
-        if ((Find(root, word) ?? Find(CommandTree.FindSubcommand(root, "unlock")!, word)) is { } known)
+        if ((Find(root, word) ?? Find(TopLevelCommands.Create("unlock"), word)) is { } known)
             return CommandTree.TakesValue(known);
         return !word.Contains('=')
             && following is not ['-', _, ..]

@@ -1,40 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.Runtime.InteropServices;
-using Holdfast.Cli.Access;
-using Holdfast.Cli.Alerts;
-using Holdfast.Cli.Answers;
-using Holdfast.Cli.Appliances;
-using Holdfast.Cli.Clusters;
-using Holdfast.Cli.Completion;
-using Holdfast.Cli.Consoles;
-using Holdfast.Cli.Coverage;
-using Holdfast.Cli.Daemons;
-using Holdfast.Cli.Databases;
-using Holdfast.Cli.Declarations;
-using Holdfast.Cli.DisasterRecovery;
-using Holdfast.Cli.Disks;
-using Holdfast.Cli.Events;
-using Holdfast.Cli.Fleet;
-using Holdfast.Cli.History;
-using Holdfast.Cli.Iscsi;
-using Holdfast.Cli.Jobs;
-using Holdfast.Cli.Logs;
 using Holdfast.Cli.Machine;
-using Holdfast.Cli.Manual;
-using Holdfast.Cli.Mounts;
-using Holdfast.Cli.Nodes;
 using Holdfast.Cli.Output;
-using Holdfast.Cli.Policies;
-using Holdfast.Cli.Recoveries;
-using Holdfast.Cli.Resources;
-using Holdfast.Cli.Roles;
-using Holdfast.Cli.Secrets;
-using Holdfast.Cli.Syncs;
-using Holdfast.Cli.Vaults;
-using Holdfast.Cli.VirtualMachines;
-using Holdfast.Cli.Volumes;
-using Holdfast.Contracts.Helpers;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -43,78 +11,12 @@ internal static class HoldfastCommandLine
 {
     public const string Name = "holdfast";
 
-    public static RootCommand Build()
+    public static RootCommand Build() => Build(TopLevelCommands.CreateAll());
+
+    public static RootCommand Build(Command[] commands)
     {
-        var root = new RootCommand("Failover clustering and backup for Linux.")
-        {
-            DevCommand.Create(),
-            Hide(AgentCommand.Create()),
-            Hide(ManagementCommand.Create()),
-            ConsoleCommands.Create(),
-            ApiTokenCommands.Create(),
-            SsoCommands.Create(),
-            SettingsCommands.Create(),
-            HistoryCommands.Create(),
-            ApprovalCommands.Create(),
-            AlertCommands.Create(),
-            RehearsalCommand.Create(),
-            ClusterCommands.Create(),
-            NodeCommands.Create(),
-            ApplianceCommands.Create(),
-            RoleCommands.Create(),
-            ResourceCommands.Create(),
-            SecretCommands.Create(),
-            JobCommands.Create(),
-            SchedulerCommands.Create(),
-            CalendarCommands.Create(),
-            PolicyCommands.Create(),
-            CoverageCommands.Create(),
-            Reports.ReportCommands.Create(),
-            FleetCommands.Create(),
-            WorkerCommand.Create(),
-            HelperCommand.Create(),
-            ConfigCommands.Create(),
-            ApplyCommand.Create(),
-            DiffCommand.Create(),
-            DeleteCommand.Create(),
-            WhatIfCommand.Create(),
-            CanRebootCommand.Create(),
-            DoctorCommand.Create(),
-            RehearseCommand.Create(),
-            AccessCommands.Create(),
-            EventsCommand.Create(),
-            LogsCommand.Create(),
-            SupportBundleCommand.Create(),
-            AuditCommand.Create(),
-            TreeBackupCommand.Create(),
-            TreeRestoreCommand.Create(),
-            VaultCommands.Create(),
-            DatabaseCommands.Create(),
-            VaultServerCommand.Create(),
-            SnapshotsCommand.Create(),
-            LsCommand.Create(),
-            FindCommand.Create(),
-            DumpCommand.Create(),
-            StatsCommand.Create(),
-            TagCommand.Create(),
-            VolumesCommand.Create(),
-            VolumeCommands.Create(),
-            Hide(VolumeWorkerCommand.Create()),
-            MountCommand.Create(),
-            ImageHelperCommand.Create(),
-            ExportCommand.Create(),
-            IscsiCommands.Create(),
-            VmCommands.Create(),
-            RecoveryCommands.Create(),
-            RecoverCommands.Create(),
-            WriteBackCommand.Create(),
-            ClusterSyncCommands.AddTo(SyncCommands.Create()),
-            CompletionCommands.CreateScript(),
-            Hide(CompletionCommands.CreateCandidates()),
-            Hide(ManPagesCommand.Create()),
-            HelpCommand.Create(),
-        };
-        ResticCommands.AddTo(root);
+        var root = new RootCommand("Failover clustering and backup for Linux.");
+        foreach (var command in commands) root.Add(command);
         // The library's --version prints a number only; ours also says what this machine lacks.
         root.Options.Remove(root.Options.OfType<VersionOption>().Single());
         root.Add(VersionReport.Option);
@@ -130,7 +32,6 @@ internal static class HoldfastCommandLine
         var help = root.Options.OfType<HelpOption>().Single();
         help.Description = "Show help and examples.";
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
-        StandardAliases.AddTo(root);
         return root;
     }
 
@@ -153,10 +54,7 @@ internal static class HoldfastCommandLine
         ParseResult? parsed = null;
         try
         {
-            // I/O is paused while a volume's server starts, and the whole tree costs time and memory.
-            var isVolumeWorker = arguments is ["volume-worker", _, _, _, _, var last] && last.StartsWith("--run-dir=", StringComparison.Ordinal);
-            var only = isVolumeWorker ? VolumeWorkerCommand.Create() : arguments is [HelperHandler.Command, _, ['/', ..]] ? HelperCommand.Create() : null;
-            parsed = Parse(only is null ? Build() : [only, GlobalOptions.Json, GlobalOptions.RunDirectory], arguments);
+            parsed = Parse(Build(TopLevelCommands.CreateFor(arguments)), arguments);
             using var run = Invocation.Begin(parsed, surroundings);
             if (parsed.Action is HelpWithExamples || parsed.Errors.Count > 0) Syncs.RsyncOptions.RefuseForeignFlags(parsed, arguments);
 
@@ -191,12 +89,6 @@ internal static class HoldfastCommandLine
             signal.Cancel = !(signal.Signal == PosixSignal.SIGINT && interrupted.IsCancellationRequested);
             interrupted.Cancel();
         }
-    }
-
-    private static Command Hide(Command command)
-    {
-        command.Hidden = true;
-        return command;
     }
 
     // A line that does not parse may hide its --json from the parser; whoever wrote it still wants JSON.

@@ -30,7 +30,7 @@ internal static class StandardAliases
     };
 
     /// <summary>Adds the aliases to a command and all its subcommands.</summary>
-    public static void AddTo(Command command, string path = "")
+    public static void AddTo(Command command, string path)
     {
         if (ByCommandPath.TryGetValue(path, out var commandAlias))
             command.Aliases.Add(commandAlias);
@@ -42,6 +42,6 @@ internal static class StandardAliases
         }
 
         foreach (var subcommand in command.Subcommands)
-            AddTo(subcommand, $"{path} {subcommand.Name}".TrimStart());
+            AddTo(subcommand, $"{path} {subcommand.Name}");
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
@@ -30,11 +31,17 @@ internal static class VersionReport
             [.. Prerequisites.Missing(environment).Select(p => new MissingPiece(p.Name, p.Package, p.For, p.Need != Need.ForSome))]);
     }
 
-    public static void Write(Invocation run) => run.Report.Result(Of(run.Surroundings.Environment), CliJson.Printed.VersionInfo, info =>
+    public static void Write(Invocation run)
     {
+        var info = Of(run.Surroundings.Environment);
+        if (run.Json) WriteJson(run, info);
         run.Report.Line($"holdfast {info.Version}{(info.Commit is null ? "" : $" (commit {info.Commit[..Math.Min(12, info.Commit.Length)]})")}");
         run.Report.Line($"{info.Runtime} on {info.System}");
         if (info.Missing.Count == 0) run.Report.Line("All native libraries and tools are installed.");
         foreach (var piece in info.Missing) run.Report.Line($"missing: {piece.Name}, for {piece.For}: apt-get install {piece.Package}");
-    });
+    }
+
+    // Apart, so that the text form does not load the serializer.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void WriteJson(Invocation run, VersionInfo info) => run.Report.JsonLine(info, CliJson.Printed.VersionInfo);
 }

@@ -7,27 +7,13 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>The <c>holdfast vault</c> commands that are also at the top level, where restic has them.</summary>
 internal static class ResticCommands
 {
-    public static void AddTo(RootCommand root)
+    public static Command AtTopLevel(Command command)
     {
-        Command[] listed =
-        [
-            VaultInitCommand.Create(),
-            CheckCommand.Create(),
-            ForgetCommand.Create(),
-            PruneCommand.Create(),
-            UnlockCommand.Create(),
-        ];
-        Command[] hidden = [CopyCommand.Create(), VaultKeyCommands.Create(), VaultCatCommand.Create(), Version()];
-        foreach (var command in hidden)
-            command.Hidden = true;
-        foreach (var command in (Command[])[.. listed, .. hidden])
-        {
-            ShortenExamples(command);
-            root.Add(command);
-        }
+        ShortenExamples(command);
+        return command;
     }
 
-    private static Verb Version() =>
+    public static Verb Version() =>
         new Verb("version", "Show the version. Same as --version.", "holdfast version").Does(
             (run, _) =>
             {
