@@ -14,7 +14,7 @@ internal sealed class ApprovalOperations(ApprovalDesk desk, Func<SecondPersonSet
     public IEnumerable<Operation> All() =>
     [
         ApprovalApi.ListActs.HandledBy((_, _) => Task.FromResult<IReadOnlyList<ActInfo>>(
-            [.. DestructiveActs.All.Select(act => new ActInfo(act.Name, act.Sentence, ApprovalGate.Needs(settings(), act), act.GuardsItself))])),
+            [.. DestructiveActs.All.Select(act => new ActInfo(act.Name, act.Sentence, act.NeedsApproval(settings()), act.GuardsItself))])),
         ApprovalApi.List.HandledBy((http, by) => Task.FromResult<IReadOnlyList<ApprovalInfo>>(
             [.. desk.All.Select(approval => Info(approval, by)).Where(approval => Text(http, "state") is not { } state || approval.State.ToString().Equals(state, StringComparison.OrdinalIgnoreCase))])),
         ApprovalApi.Get.HandledBy((http, by) =>

@@ -21,9 +21,6 @@ internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<S
     /// <summary>The operation with its guard, if it needs one.</summary>
     public Operation Guard(Operation operation) => operation.Acts.Count > 0 ? operation with { Handle = (http, by) => PassAsync(http, by, operation) } : operation;
 
-    /// <summary>Whether an act needs a second person, as things are set.</summary>
-    public static bool Needs(SecondPersonSettings settings, DestructiveAct act) => act.NeedsApproval(settings);
-
     private async Task PassAsync(HttpContext http, Person by, Operation operation)
     {
         var now = settings();
