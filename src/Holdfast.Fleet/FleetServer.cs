@@ -6,8 +6,8 @@ using Holdfast.Fleet.Maintenance;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
+using Holdfast.Vault.Serving;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -129,8 +129,7 @@ public sealed class FleetServer : IAsyncDisposable
         builder.Services.AddRoutingCore();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(2));
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(configure);
-        builder.WebHost.UseSockets(sockets => sockets.MaxReadBufferSize = 4 * LargeSegmentPool.SegmentBytes);
-        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LargeSegmentPool>();
+        LargeSegmentPool.AddTo(builder);
         return builder.Build();
     }
 

@@ -57,6 +57,7 @@ public sealed partial class VaultServer : IAsyncDisposable
                 });
             }
         });
+        LargeSegmentPool.AddTo(builder);
         var server = new VaultServer(builder.Build(), new VaultAdmission(options.UsersFile), new VaultEndpoints(options, VaultQuota.Of(options.DataDirectory, options.QuotaBytes)));
         try
         {
