@@ -56,6 +56,12 @@ internal static class PageTimes
 
     private static readonly string[] DetailPages = ["/roles/role-1", "/jobs/job-1", "/nodes/a", "/vaults/bench"];
 
+    private static readonly (string Name, string Link)[] RestoreSteps =
+    [
+        ("Restore: when", ".restore-list a"),
+        ("Restore: how", ".restore-timeline a"),
+    ];
+
     /// <returns>The exit code: 1 if a median misses the target.</returns>
     public static async Task<int> RunAsync(int roles, int snapshots)
     {
@@ -106,6 +112,13 @@ internal static class PageTimes
         foreach (var path in paths)
             medians.Add(await PrintRowAsync(page, path, () => LoadAsync(page, path)));
         medians.Add(await PrintRowAsync(page, "Search", () => SearchAsync(page)));
+        await LoadAsync(page, "/restore?text=items");
+        foreach (var (name, link) in RestoreSteps)
+        {
+            var path = await page.Locator(link).First.GetAttributeAsync("href");
+            medians.Add(await PrintRowAsync(page, name, () => LoadAsync(page, path!)));
+        }
+
         WriteLine(
             $"\n{medians.Count(median => median < TargetMs)} of {medians.Count} medians are below {TargetMs} ms."
         );
@@ -115,8 +128,17 @@ internal static class PageTimes
     private static async Task<double> PrintRowAsync(IPage page, string name, Func<Task<double>> measure)
     {
         List<(double Ms, string Request)> runs = [];
-        for (var run = 0; run < Runs; run++)
-            runs.Add((await measure(), await page.EvaluateAsync<string>(SlowestRequest)));
+        try
+        {
+            for (var run = 0; run < Runs; run++)
+                runs.Add((await measure(), await page.EvaluateAsync<string>(SlowestRequest)));
+        }
+        catch (PlaywrightException failure)
+        {
+            WriteLine($"| {name} | failed | | {failure.Message.Split('\n')[0]} |");
+            return double.PositiveInfinity;
+        }
+
         runs.Sort();
         var median = runs[Runs / 2];
         WriteLine($"| {name} | {median.Ms:0} | {runs[^1].Ms:0} | {median.Request} |");

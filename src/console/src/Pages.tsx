@@ -1,4 +1,5 @@
-import { lazy, type ComponentType } from 'react';
+import type { ComponentType } from 'react';
+import { onDemand } from './parts/onDemand';
 import { match, usePlace } from './parts/router';
 import { PageFrame } from './parts/PageFrame';
 import { Link } from './parts/router';
@@ -8,7 +9,7 @@ type Names = Record<string, string>;
 type PageOf = ComponentType<Names & { [name: string]: string }>;
 
 const page = <K extends string>(load: () => Promise<Record<K, ComponentType<never>>>, name: K) =>
-  lazy(async () => ({ default: (await load())[name] as unknown as PageOf }));
+  onDemand(async () => (await load())[name] as unknown as PageOf);
 
 const routes: [string, PageOf][] = [
   ['/cluster', page(() => import('./pages/Cluster'), 'Cluster')],

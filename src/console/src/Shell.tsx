@@ -1,6 +1,6 @@
 import { AppShell, Box, Burger, Group, Menu, ActionIcon, Text, UnstyledButton, useComputedColorScheme, useMantineColorScheme } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { Suspense, useEffect, useState } from 'react';
+import { useEffect, useState } from 'react';
 import { useCell } from './api/cell';
 import { queries, useGet } from './api/hooks';
 import type { Session } from './api/management';
@@ -41,7 +41,7 @@ export function Shell({ person }: { person: Session }) {
   useEffect(close, [place.path, close]);
 
   return (
-    <AppShell header={{ height: 48 }} navbar={{ width: 224, breakpoint: 'sm', collapsed: { mobile: !opened } }} padding={{ base: 'sm', sm: 'md' }}>
+    <AppShell transitionDuration={0} header={{ height: 48 }} navbar={{ width: 224, breakpoint: 'sm', collapsed: { mobile: !opened } }} padding={{ base: 'sm', sm: 'md' }}>
       <a className="skip" href="#page">Skip to content</a>
       <AppShell.Header>
         <Group h="100%" px="md" justify="space-between" wrap="nowrap" gap="sm">
@@ -85,9 +85,7 @@ export function Shell({ person }: { person: Session }) {
         <PageTabs overview={overview} />
         <div id="page">
           <Crashed key={place.path}>
-            <Suspense fallback={<div role="status" aria-label="The page is loading" />}>
-              <Pages />
-            </Suspense>
+            <Pages />
           </Crashed>
         </div>
       </AppShell.Main>
