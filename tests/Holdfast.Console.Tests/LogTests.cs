@@ -45,6 +45,8 @@ public sealed class LogTests(Browser browser)
     private static async Task FindServiceFailureAsync(Window window)
     {
         var page = window.Page;
+        await Expect(page.Locator(".needs").GetByLabel("Last output of till")).ToContainTextAsync(Cause);
+        await window.CheckPageAsync("logs-overview");
         await page.Locator("#page a[href='/roles/till']").First.ClickAsync();
         await window.HeadingAsync("till");
         var output = page.GetByLabel("Last output of till");
@@ -59,7 +61,8 @@ public sealed class LogTests(Browser browser)
         await Expect(log).ToBeInViewportAsync();
         await window.CheckLayoutAsync("logs-role");
         await page.GetByLabel("Filter these lines").FillAsync("CANNOT OPEN");
-        await Expect(log.Locator("> span")).ToHaveCountAsync(1);
+        await Expect(log).Not.ToContainTextAsync("connecting with");
+        await Expect(log).ToContainTextAsync(Cause);
     }
 
     private static async Task FindJobFailureAsync(Window window)

@@ -78,7 +78,7 @@ public sealed class OverviewTests(Browser browser) : IAsyncLifetime
         await window.SignInAsync("admin", DevService.AdminPassword);
         var row = window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = $"directory:{ledgers}" });
 
-        await window.Page.Locator(".answer").GetByText("Coverage").ClickAsync();
+        await window.Page.Locator(".answer").GetByText("Coverage", new() { Exact = true }).ClickAsync();
         await Expect(row).ToContainTextAsync("It has no backup");
         await row.GetByText("Protect…").ClickAsync();
         await window.PressAsync("Create policy");

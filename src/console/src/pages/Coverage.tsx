@@ -133,7 +133,7 @@ function Item({ of }: { of: CoverageItem }) {
       {of.gaps.map((gap) => (
         <div key={gap.kind}>
           <Text size="xs" c="dimmed">
-            {gap.reason}
+            <Message text={gap.reason} />
           </Text>
           {gap.accepted ? (
             <Text size="xs">

@@ -10,6 +10,7 @@ import { formatParameters } from '../parts/database/settingsDraft';
 import { DataTable, type Column } from '../parts/DataTable';
 import { Facts } from '../parts/Facts';
 import { bytes, words } from '../parts/format';
+import { LastOutput } from '../parts/logs/LastOutput';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -52,6 +53,7 @@ function Details({ database }: { database: ReplicatedDatabase }) {
   return (
     <>
       <Notes title="Problems" lines={database.problems} />
+      {database.problems.length > 0 && <LastOutput role={database.name} />}
       <Notes title="Warnings" lines={database.warnings ?? []} />
       <Panel title="Members" flush>
         <MemberTable database={database} />

@@ -19,7 +19,8 @@ export function Find() {
   const { query } = usePlace();
   const [asked, of] = [query.get('pattern') ?? '', query.get('vault') ?? ''];
   const vaults = useList('/vaults').items.map(vault => vault.name);
-  const [vault, setVault] = useState(of);
+  const [chosen, setVault] = useState(of);
+  const vault = chosen || (vaults.length === 1 ? vaults[0]! : '');
   const [pattern, setPattern] = useState(asked);
   const ready = vault !== '' && pattern.trim() !== '';
   const found = useList(asked && of ? '/vaults/{name}/files' : null, { name: of, pattern: asked });

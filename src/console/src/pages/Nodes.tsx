@@ -5,6 +5,7 @@ import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { AddMachine } from '../parts/deploy/AddMachine';
 import { milliseconds } from '../parts/format';
+import { SupportBundleButton } from '../parts/logs/SupportBundleButton';
 import { NodeActions } from '../parts/NodeActions';
 import { jobNames, workloadOf } from '../parts/nodeText';
 import { PageFrame } from '../parts/PageFrame';
@@ -15,7 +16,7 @@ export function Nodes() {
   const { data, error, isPending } = useCluster();
   const jobs = jobNames(data?.roles ?? []);
   return (
-    <PageFrame title="Nodes" actions={<AddMachine />}>
+    <PageFrame title="Nodes" actions={<><SupportBundleButton /><AddMachine /></>}>
       <div className="panel">
         <DataTable<NodeStatus> label="Nodes" rows={data?.nodes ?? []} find={node => `${node.name} ${node.description ?? ''} ${node.address} ${node.state} ${node.kind}`} error={error} pending={isPending} rowKey={node => node.name}
           choices={[{ name: 'state', label: 'State', of: node => node.state }, { name: 'kind', label: 'Kind', of: node => node.kind }]} columns={[

@@ -18,6 +18,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
+import { Message } from '../parts/ServerText';
 import { termFor } from '../parts/terms';
 import { When } from '../parts/When';
 
@@ -73,7 +74,8 @@ export function Overview() {
                   'History database',
                   <span key="d">
                     <State of={historyState(data.database)} /> {data.database.kind}
-                    {data.database.reason ? `: ${data.database.reason}` : ''}
+                    {data.database.reason && ': '}
+                    <Message text={data.database.reason} />
                   </span>,
                 ],
               ]}

@@ -10,6 +10,7 @@ import { kindNames } from '../parts/recoveries';
 import { RecoveryActions } from '../parts/RecoveryActions';
 import { changesOf, RecoveryActivity, RecoveryLocation, RecoveryState } from '../parts/RecoveryStatus';
 import { Link } from '../parts/router';
+import { Message } from '../parts/ServerText';
 
 const columns: Column<Recovery>[] = [
   { title: 'State', cell: (row) => <RecoveryState of={row} />, look: 'tight' },
@@ -49,7 +50,7 @@ export function Recoveries() {
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning.message} color="yellow" variant="outline">
-          {warning.message}
+          <Message text={warning.message} />
         </Alert>
       ))}
       <Panel title="Active recoveries" flush>

@@ -2,6 +2,7 @@ import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { NodeLink, RoleLink } from '../parts/ConsoleLink';
 import { Facts } from '../parts/Facts';
+import { LastOutput } from '../parts/logs/LastOutput';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -58,6 +59,7 @@ export function Recovery({ recovery }: { recovery: string }) {
             ],
           ]}
         />
+        {data.role && <LastOutput role={data.role} />}
       </Panel>
       {database && (
         <Panel title="Database">

@@ -1,4 +1,4 @@
-import { Button, Text } from '@mantine/core';
+import { Button } from '@mantine/core';
 import { useState } from 'react';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
@@ -25,7 +25,7 @@ export function SharedVolumes() {
       }
     >
       <ProblemNote error={error} />
-      {data?.volumes.length === 0 && <Text size="sm">No cluster shared volumes yet.</Text>}
+      {data?.volumes.length === 0 && <div className="panel empty">No cluster shared volumes yet.</div>}
       {data?.volumes.map((volume) => (
         <VolumePanel key={volume.name} volume={volume} />
       ))}

@@ -10,10 +10,12 @@ import { NodeLink, RoleLink } from '../parts/ConsoleLink';
 import { DataTable, type Column } from '../parts/DataTable';
 import { Facts } from '../parts/Facts';
 import { bytes } from '../parts/format';
+import { LastOutput } from '../parts/logs/LastOutput';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { go } from '../parts/router';
+import { Message } from '../parts/ServerText';
 import { FailureList, FileName } from '../parts/sync/FileList';
 import { SyncActions, touches } from '../parts/sync/SyncActions';
 import { SyncBrake } from '../parts/sync/SyncBrake';
@@ -56,7 +58,7 @@ const endpointColumns: Column<SyncEndpointInfo>[] = [
     cell: (row) => (
       <>
         <State {...endpointState(row)} />
-        {note(row.reason)}
+        {note(row.reason && <Message text={row.reason} />)}
       </>
     ),
   },
@@ -156,7 +158,7 @@ function Summary({ sync }: { sync: SyncInfo }) {
       <Panel title="Status">
         <Facts
           of={[
-            ['Details', printable(sync.reason)],
+            ['Details', sync.reason && <Message text={printable(sync.reason)} />],
             ['Since', <When key="since" at={sync.since} />],
             ['Rule', `${ruleName(sync.rule)}: ${direction(sync)}`],
             [
@@ -177,6 +179,7 @@ function Summary({ sync }: { sync: SyncInfo }) {
             ['Runs on', <NodeLink key="node" name={sync.node} />],
           ]}
         />
+        <LastOutput job={sync.name} />
       </Panel>
       <Panel title="Totals">
         <Facts

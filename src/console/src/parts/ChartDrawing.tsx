@@ -31,10 +31,10 @@ export default function ChartDrawing({ series, worst }: { series: ChartSeries[];
     const still = window.matchMedia('(prefers-reduced-motion: reduce)').matches;
     chart.current?.setOption({
       animation: !still, animationDuration: 250, color: colours[scheme], textStyle: { fontFamily: 'inherit' },
-      grid: { left: 8, right: 12, top: series.length > 1 ? 34 : 12, bottom: 4, containLabel: true },
-      legend: series.length > 1 ? { top: 0, type: 'scroll', textStyle: { color: ink }, icon: 'roundRect', itemHeight: 8 } : undefined,
+      grid: { left: 8, right: 12, top: 34, bottom: 4, containLabel: true },
+      legend: { top: 0, type: 'scroll', textStyle: { color: ink }, icon: 'roundRect', itemHeight: 8 },
       tooltip: { trigger: 'axis', renderMode: 'richText', valueFormatter: (value: unknown) => (typeof value === 'number' ? inUnit(value, unit) : '–') },
-      xAxis: { type: 'time', axisLine: { lineStyle: { color: line } }, axisLabel: { color: ink, hideOverlap: true } },
+      xAxis: { type: 'time', axisLine: { lineStyle: { color: line } }, axisLabel: { color: ink, hideOverlap: true, formatter: { day: '{MMM} {d}' } } },
       yAxis: { type: 'value', interval: lineEvery(Math.max(0, ...series.flatMap(one => one.points.map(point => (worst ? point[2] : point[1])))), unit), axisLabel: { color: ink, formatter: (value: number) => inUnit(value, unit) }, splitLine: { lineStyle: { color: line } } },
       series: series.map(one => ({ type: 'line', name: one.name, data: one.points.map(point => [point[0], worst ? point[2] : point[1]]), showSymbol: one.points.length < 40, symbolSize: 5, lineStyle: { width: 1.8 }, areaStyle: series.length === 1 ? { opacity: 0.08 } : undefined, connectNulls: false })),
     }, { notMerge: true });

@@ -15,6 +15,7 @@ it('does not report all as well while a job has a problem', () => {
   for (const problem of ['failed24h', 'retrying', 'blocked', 'incomplete']) {
     expect(summarizeJobs({ running: 0, [problem]: 1 }).tone).toBe('warn');
   }
+  expect(summarizeJobs({ running: 2, blocked: 1 }).value).toBe('1 blocked');
   expect(summarizeJobs({ running: 2, paused: 1 })).toEqual({ tone: 'ok', value: '2 running', text: '1 paused' });
 });
 

@@ -16,8 +16,11 @@ export function summarizeJobs(counts: Overview['jobs']): { tone: Tone; value: st
     [paused, 'paused'],
   ];
   const text = parts.filter(([many]) => many > 0).map(([many, what]) => `${many} ${what}`);
+  const [first, ...others] = text;
+  if (first && failed24h + retrying + blocked + incomplete > 0)
+    return { tone: 'warn', value: first, text: [...others, `${running} running`].join(', ') };
   return {
-    tone: failed24h + retrying + blocked + incomplete > 0 ? 'warn' : 'ok',
+    tone: 'ok',
     value: `${running} running`,
     text: text.join(', ') || 'None failed in the last 24 h.',
   };

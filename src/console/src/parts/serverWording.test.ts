@@ -31,6 +31,13 @@ test('advice for a shell is kept whole, apart from the prose', () => {
   });
 });
 
+test('a choice that needs no shell stays visible', () => {
+  expect(separate('Choose another file, or add --overwrite.', 'hint')).toEqual({
+    prose: 'Choose another file.',
+    shell: 'Or add --overwrite.',
+  });
+});
+
 test('the cause of a failure is never hidden', () => {
   const cause = "tar exited with 2: unrecognized option '--fast'.";
 

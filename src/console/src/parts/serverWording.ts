@@ -7,6 +7,9 @@ export const views: [command: string, page: string][] = [
   ['events --role NAME', 'the events of role NAME'],
   ['job show NAME', 'the page of job NAME'],
   ['database status NAME', 'the page of database NAME'],
+  ['fleet show NAME', 'the page of machine NAME'],
+  ['node show NAME', 'the page of node NAME'],
+  ['job list', 'Schedule jobs > Jobs'],
   ['vault list', 'Protect data > Vaults'],
   ['coverage', 'Protect data > Coverage'],
   ['history status', 'Administer > Settings'],
@@ -20,6 +23,8 @@ export const actions: [command: string, instruction: string][] = [
   ['node resume NAME', 'resume node NAME'],
   ['role failback NAME', 'choose Fail back on the page of role NAME'],
   ['role failback NAME --no', 'choose Decline failback'],
+  ['role maintenance NAME', 'choose Maintenance on the page of role NAME'],
+  ['node evict NAME', 'evict node NAME'],
   ['role maintenance NAME --end', 'use the page of role NAME'],
   ['volume maintenance NAME --end', 'use Run services > Shared volumes'],
   ['cluster maintenance --end', 'use Manage cluster > Topology'],
@@ -44,6 +49,9 @@ const rules = [
   ...actions.map(([command, instruction]) => [`(?:\\b[Rr]un:? |(?<=: |\\())${whole(command)}`, instruction]),
 ].map(([pattern, wording]) => ({ pattern: new RegExp(pattern!, 'g'), wording: wording! }));
 
+// In "Choose another file, or add --overwrite", the first choice needs no shell.
+const shellAlternative = /, or (?=(?:run|use|add|replace|restore) [^.]*(?<= )--[a-z])/g;
+
 /** Replaces each command that the console can stand in for. */
 export function reword(text: string): string {
   if (!text.includes('holdfast ')) return text;
@@ -64,7 +72,7 @@ export function reword(text: string): string {
  */
 export function separate(text: string, kind: 'message' | 'hint'): { prose: string; shell: string } {
   const parts = { prose: '', shell: '' };
-  for (const [i, sentence] of reword(text)
+  for (const [i, sentence] of (kind === 'hint' ? reword(text).replace(shellAlternative, '. Or ') : reword(text))
     .split(/(?<=\.)(?=\s+[A-Z'])/)
     .entries()) {
     const isCause = kind === 'message' && i === 0;

@@ -11,6 +11,7 @@ import { DataTable, type Column } from '../DataTable';
 import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
 import { go } from '../router';
+import { Message } from '../ServerText';
 import { When } from '../When';
 import { recoveryState } from './recoveryState';
 
@@ -42,7 +43,7 @@ export function UnfinishedRecoveries({ onResume }: { onResume?: (recovery: Unfin
       cell: (row) => (
         <>
           <div>{progressOf(row)}</div>
-          {row.error}
+          <Message text={row.error} />
         </>
       ),
     },

@@ -3,6 +3,7 @@ import { path, withQuery } from '../../api/client';
 import { useGet } from '../../api/hooks';
 import { ProblemNote } from '../ProblemNote';
 import { Link } from '../router';
+import { Message } from '../ServerText';
 import { LogLines } from './LogLines';
 
 interface Props {
@@ -11,10 +12,12 @@ interface Props {
   /** Default: the job's current or last run, if that failed. */
   run?: string;
   lines?: number;
+  /** For places that do not state the reason themselves. */
+  withReason?: boolean;
 }
 
 /** The last lines that a failed role or a job run printed, and a link to the rest. */
-export function LastOutput({ role = '', job = '', run, lines = 30 }: Props) {
+export function LastOutput({ role = '', job = '', run, lines = 30, withReason }: Props) {
   const ofRole = useGet(role ? '/roles/{role}' : null, { role }, 5_000);
   const ofJob = useGet(job && !run ? '/jobs/{job}' : null, { job }, 5_000);
   const ofRun = useGet(job && run ? '/roles/{role}/logs' : null, { role: job, run, limit: lines }, 15_000);
@@ -24,6 +27,11 @@ export function LastOutput({ role = '', job = '', run, lines = 30 }: Props) {
   const fullLog = role ? path`/roles/${role}?tab=logs` : withQuery(path`/jobs/${job}`, { run: run ?? failed?.id });
   return (
     <Stack gap={4} mt="xs">
+      {withReason && (
+        <Text size="sm">
+          Reason: <Message text={role ? ofRole.data?.summary.reason : failed?.reason} />
+        </Text>
+      )}
       <Group justify="space-between">
         <Text size="sm" fw={600}>
           Last output
@@ -39,4 +47,10 @@ export function LastOutput({ role = '', job = '', run, lines = 30 }: Props) {
       />
     </Stack>
   );
+}
+
+/** For an alert's subject, such as `role:web`, or the path of its page. Other subjects have no output. */
+export function LastOutputOf({ subject, ...options }: { subject: string } & Pick<Props, 'lines' | 'withReason'>) {
+  const [, kind, name] = /^\/?(role|job)(?::|s\/)([^/?:]+)$/.exec(subject) ?? [];
+  return kind ? <LastOutput key={subject} {...{ [kind]: name }} {...options} /> : null;
 }

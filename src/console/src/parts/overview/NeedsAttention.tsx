@@ -3,18 +3,23 @@ import { useState } from 'react';
 import type { Need } from '../../api/management';
 import { State } from '../Badge';
 import { ConsoleLink } from '../ConsoleLink';
+import { LastOutputOf } from '../logs/LastOutput';
 import { Panel } from '../Panel';
 import { Hint, Message } from '../ServerText';
 
 const mostShown = 10;
+const outputLines = 3;
 
 export function NeedsAttention({ needs }: { needs: Need[] }) {
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? needs : needs.slice(0, mostShown);
+  // Each output is polled from the nodes, so it is shown once, and not for all of a long list.
+  const showsOutput = (index: number) =>
+    index < mostShown && needs.findIndex(({ link }) => link === needs[index]?.link) === index;
   return (
     <Panel title="Needs attention" flush>
       <ul className="needs">
-        {shown.map((need) => (
+        {shown.map((need, index) => (
           <li key={need.sentence}>
             <State of={need.severity} />
             <div>
@@ -24,6 +29,9 @@ export function NeedsAttention({ needs }: { needs: Need[] }) {
               <Text size="sm" c="dimmed">
                 <Hint text={need.hint} />
               </Text>
+              {need.link && showsOutput(index) && (
+                <LastOutputOf subject={need.link} lines={outputLines} withReason={!need.sentence.includes(': ')} />
+              )}
             </div>
             <ConsoleLink to={need.link}>Show</ConsoleLink>
           </li>

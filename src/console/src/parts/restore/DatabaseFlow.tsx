@@ -113,7 +113,7 @@ function PointInTime({ database, address }: { database?: DatabaseInVault; addres
             description={
               !database
                 ? 'Reading the vault…'
-                : `Backups span ${moment(database.bases.at(-1)?.taken)} to ${moment(database.latest)}.`
+                : `Backups span ${moment(database.bases.at(-1)?.taken, 'seconds')} to ${moment(database.latest, true)}.`
             }
             value={typed}
             onChange={(event) => setTyped(event.currentTarget.value)}

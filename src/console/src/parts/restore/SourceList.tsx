@@ -74,11 +74,11 @@ export function SourceList() {
               key={`${latest.vault} ${latest.host} ${latest.paths.join('\n')}`}
               to={sourceLink(latest)}
               name={nameOf(latest)}
-              detail={`${count(points, 'restore point')} since ${dayOf(oldest)}, in vault ${registered?.name ?? latest.vault}`}
+              detail={`${count(points, 'restore point')} since ${dayOf(oldest)}, in vault ${registered?.name ?? latest.vault}${latest.thing && !latest.databaseBackup ? ` as ${latest.host}` : ''}`}
             >
               {latest.vaultUnreachable && <State of="unreachable" text="Vault unreachable" />}{' '}
               {!registered && !vaults.pending && !vaults.error && <State of="warning" text="Vault not registered" />}{' '}
-              Latest <When at={latest.taken} />
+              Latest: <When at={latest.taken} />
             </Item>
           );
         })}
@@ -129,7 +129,7 @@ export function DatabaseList({ vault }: { vault: string }) {
             name={`Database ${name}`}
             detail={`${engine}, ${count(bases.length, 'base backup')}`}
           >
-            Latest <When at={latest} />
+            Latest: <When at={latest} />
           </Item>
         ))}
       </ul>

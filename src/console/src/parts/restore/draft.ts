@@ -21,7 +21,7 @@ export interface Backup {
 
 export const methods = {
   files: { label: 'Files', description: 'Restore or download selected files, or all of them.' },
-  database: { label: 'Database', description: 'Restore a data directory that a server can start on.' },
+  database: { label: 'Database', description: 'Restore a data directory. You then start a server on it.' },
   instantRestore: {
     label: 'Instant restore',
     description: 'Use the data at once, while it is copied in the background.',

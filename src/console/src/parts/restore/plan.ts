@@ -3,7 +3,7 @@ import { executed } from '../../api/acts';
 import type { DatabaseWanted } from '../../api/management';
 import { Problem, sentenceOf } from '../../api/problem';
 import { call } from '../../api/world';
-import { bytes, count, some } from '../format';
+import { bytes, count, moment, some } from '../format';
 import { insideFields } from '../insideOptions';
 import { startRequest, type RecoveryKind } from '../recoveries';
 import { databaseOf, insideOf, isInPlace, writesFile, type Backup, type Draft } from './draft';
@@ -120,11 +120,12 @@ async function planDatabase(vault: string, wanted: DatabaseWanted, draft: Draft)
   }
   const preview = await dryRun(database);
   const [text = '', command] = preview.reason.split(' After the restore, start the server with: ');
+  const source = database.time ? `${database.name} as of ${moment(database.time, true)}` : database.name;
   const role = database.replaceSource ? 'a replacement for the source' : 'an isolated copy';
   return {
     summary: database.only
-      ? `Writes a dump of ${database.only} to ${target} on ${node}.`
-      : `Restores ${database.name} to ${target} on ${node}, as ${role}. No server is started.`,
+      ? `Writes a dump of ${database.only} from ${source} to ${target} on ${node}.`
+      : `Restores ${source} to ${target} on ${node}, as ${role}. No server is started.`,
     notes: notesOf(text),
     changes: preview.changes ?? [],
     command,

@@ -24,8 +24,19 @@ export const pointOf = (row: SnapshotRow): RestorePoint => ({
   ].filter((text) => text !== false),
 });
 
-export const nameOf = ({ databaseBackup, machine, host, paths }: SnapshotRow) =>
-  databaseBackup ? `Database ${host}` : machine ? `Machine ${host}` : `${some(paths, 2)} on ${host}`;
+type Named = Pick<SnapshotRow, 'databaseBackup' | 'machine' | 'host' | 'paths' | 'node' | 'thing'>;
+
+/** The host of a policy's snapshot is a generated job name, so its item says where the data was. */
+function placeOf({ host, node, thing }: Named): string {
+  if (!thing) return host;
+  const role = /(?:@role\/|^shared-volume:)([^/]+)/.exec(thing)?.[1];
+  return role ? `role ${role}` : (node ?? /@([^/@]+)$/.exec(thing)?.[1] ?? host);
+}
+
+export function nameOf(row: Named): string {
+  if (row.databaseBackup) return `Database ${row.host}`;
+  return row.machine ? `Machine ${placeOf(row)}` : `${some(row.paths, 2)} on ${placeOf(row)}`;
+}
 
 /** The day in the reader's time zone, as a date field has it. */
 export const dayOf = (at: string | number | Date) => moment(at).slice(0, 10);

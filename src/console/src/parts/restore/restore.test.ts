@@ -3,7 +3,7 @@ import { Problem } from '../../api/problem';
 import { commonPath, databaseOf, defaultDraft, methodsFor, problemOf, type Backup, type Draft } from './draft';
 import { listFirst } from './listing';
 import { planRestore } from './plan';
-import { databaseAt, endOf } from './points';
+import { databaseAt, endOf, nameOf } from './points';
 
 const call = vi.hoisted(() => vi.fn());
 vi.mock('../../api/world', () => ({ call }));
@@ -103,4 +103,14 @@ test('browsing starts in the directory that holds the backup', async () => {
 
 test('a day ends at local midnight', () => {
   expect(['2026-12-31', '', 'x'].map(endOf)).toEqual([new Date(2027, 0, 1).toISOString(), undefined, undefined]);
+});
+
+test.each([
+  [null, 'a', '/etc on gold-1'],
+  ['tree:/etc', 'a', '/etc on a'],
+  ['tree:/etc@b', null, '/etc on b'],
+  ['tree:/etc@role/web', 'a', '/etc on role web'],
+  ['shared-volume:web/data', 'a', '/etc on role web'],
+])('a backup of item %s on node %s is named %s', (thing, node, name) => {
+  expect(nameOf({ databaseBackup: null, machine: false, host: 'gold-1', paths: ['/etc'], node, thing })).toBe(name);
 });

@@ -49,7 +49,7 @@ export function VolumePanel({ volume }: { volume: ClusterVolume }) {
             look: 'tight',
           },
           { title: 'Dependent roles', cell: (row) => rolesOn(row.node).join(', ') || '–' },
-          { title: 'Reason', cell: (row) => row.reason || '–', look: 'wide' },
+          { title: 'Reason', cell: (row) => <Message text={row.reason || '–'} />, look: 'wide' },
         ]}
       />
     </Panel>
