@@ -1,11 +1,14 @@
 using System.Diagnostics;
 using Holdfast.Linux.Files;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Vault.Backends;
 
 /// <summary>A file on its way into a directory: under a name that no reader looks at, until it is committed. Disposed before that, it never was.</summary>
 internal sealed class DirectoryUpload : IAsyncDisposable
 {
+    private const int WriteBackBytes = 2 << 20;
+
     private readonly DirectoryBackend _backend;
     private readonly VaultFile _file;
     private readonly string _target;
@@ -25,6 +28,8 @@ internal sealed class DirectoryUpload : IAsyncDisposable
     {
         _content.Write(piece.Span);
         _length += piece.Length;
+        // Lets the disk work while the rest arrives. It waits for nothing, so the commit still reports every error.
+        if (_length % WriteBackBytes < piece.Length) _ = LibC.sync_file_range(_content.SafeFileHandle, 0, _length, LibC.StartWriteBack);
     }, cancellationToken);
 
     /// <summary>Makes the file visible, whole and for good.</summary>
