@@ -76,18 +76,24 @@ def measure_backups(directory: Path, machines: list[Machine], megabytes: int, ro
         command = [RESTIC, "-q", "--no-cache", "--cacert", f"{server}.pem", "-r", url, "backup", "source"]
         subprocess.run(command, cwd=directory, check=True, env=os.environ | {"RESTIC_PASSWORD": machine.password})
 
+    def flush() -> None:
+        subprocess.run(["sync", "-f", directory], check=True)
+
     times: dict[str, list[float]] = {"fleet": [], "rclone": []}
+    flushed: dict[str, list[float]] = {"fleet": [], "rclone": []}
     before = usage()
     with ThreadPoolExecutor(CLIENTS) as pool:
         for number in range(rounds):
             (directory / "source").write_bytes(os.urandom(megabytes << 20))
             for server in sorted(times, reverse=number % 2 == 1):
-                subprocess.run(["sync", "-f", directory], check=True)
+                flush()
                 times[server].append(1000 * timed(lambda: list(pool.map(back_up, [server] * CLIENTS, machines))))
+                flushed[server].append(times[server][-1] + 1000 * timed(flush))
     for server, milliseconds in times.items():
         cpu = (usage()[server].cpu_seconds - before[server].cpu_seconds) / rounds
         show(f"{CLIENTS} restic clients to {server}, which used {cpu:.2f} CPU s a round", milliseconds)
     print(f"fleet / rclone: {median(times['fleet']) / median(times['rclone']):.2f}")
+    print(f"the same until the data is on disk: {median(flushed['fleet']) / median(flushed['rclone']):.2f}")
 
 
 def main() -> None:
@@ -110,6 +116,7 @@ def main() -> None:
     authority = json.loads((node.data / "server.json").read_text())["value"]["authority"]["certificate"]
     (directory / "fleet.pem").write_text(authority)
     tls, started = ssl.create_default_context(cadata=authority), time.monotonic()
+    tls.set_ecdh_curve("prime256v1")  # Otherwise the result depends on this machine's OpenSSL configuration.
     with ThreadPoolExecutor(4) as pool:
         names = (f"m{number:04}" for number in range(options.machines))
         machines = list(pool.map(lambda name: Machine(node, tls, name).complete_first_run(), names))
