@@ -13,6 +13,7 @@ namespace Holdfast.Contracts;
 
 /// <summary>The messages of the management service that use the default JSON options.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [
         typeof(CamelCaseEnum<AccessLevel>),

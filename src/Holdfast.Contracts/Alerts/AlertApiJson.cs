@@ -5,6 +5,7 @@ namespace Holdfast.Contracts.Alerts;
 
 /// <summary>Alert rules, channels and mutes in the API. Unknown fields are refused.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

@@ -121,8 +121,9 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
     private Task<T> AskAsync<T>(HttpRequestMessage request, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
         AskAsync(request, async (content, stop) =>
         {
-            await using var body = await content.ReadAsStreamAsync(stop);
-            return await JsonSerializer.DeserializeAsync(body, answer, stop) ?? throw new JsonException("it was empty");
+            // Not from the stream, whose reader would first have to be JIT-compiled.
+            var body = await content.ReadAsByteArrayAsync(stop);
+            return JsonSerializer.Deserialize(body, answer) ?? throw new JsonException("it was empty");
         }, cancellationToken);
 
     private async Task<T> AskAsync<T>(HttpRequestMessage request, Func<HttpContent, CancellationToken, Task<T>> read, CancellationToken cancellationToken)

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Replication;
 namespace Holdfast.Contracts.Databases;
 
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [
         typeof(CamelCaseEnum<DatabaseHealth>),

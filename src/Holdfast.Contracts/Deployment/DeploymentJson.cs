@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 namespace Holdfast.Contracts.Deployment;
 
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [typeof(CamelCaseEnum<HostCheckResult>)]
 )]

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Json;
 namespace Holdfast.Contracts.Fleet;
 
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [typeof(PropertyValueConverter)]
 )]

@@ -10,6 +10,7 @@ namespace Holdfast.Contracts.Nodes;
 
 /// <summary>The node API's messages as JSON, for both of its ends.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters =
     [

@@ -5,6 +5,7 @@ namespace Holdfast.Contracts.Policies;
 
 /// <summary>Policies as JSON: in the cluster's store and in the API.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, RespectNullableAnnotations = true,
     Converters = [typeof(CamelCaseEnum<ThingKind>)])]
 [JsonSerializable(typeof(Policy))]

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Contracts.Syncs;
 
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     Converters = [typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<RunStatus>)]
 )]

@@ -5,6 +5,7 @@ namespace Holdfast.Contracts.Users;
 
 /// <summary>The messages of the second factor and of single sign-on.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,

@@ -7,6 +7,7 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>What agent and worker say to each other, as JSON lines.</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, UseStringEnumConverter = true,
     Converters = [typeof(PropertyValueConverter), typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(EpochConverter)])]
 [JsonSerializable(typeof(WorkerAssignment))]

@@ -25,6 +25,7 @@ public static class RehearsalHelpers
 public sealed record RehearsalOutcome(double StartMs, IReadOnlyList<RehearsedResource> Resources);
 
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     Converters = [typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter)])]
 [JsonSerializable(typeof(RehearsalScript))]
