@@ -10,7 +10,7 @@ namespace Holdfast.Console.Tests;
 
 /// <summary>The fleet pages, with the real fleet server and a real machine.</summary>
 [Collection(BrowserCollection.Name)]
-[Tier(Tier.Integration), Area(Area.Management)]
+[Tier(Tier.Integration), Area(Area.Fleet)]
 public sealed class FleetTests(Browser browser) : IAsyncLifetime
 {
     private const string Markup = "<img src=x onerror=alert(1)>.txt";

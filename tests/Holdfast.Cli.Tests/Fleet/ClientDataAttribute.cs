@@ -3,7 +3,7 @@ using Xunit.Sdk;
 
 namespace Holdfast.Cli.Tests.Fleet;
 
-/// <summary>Runs a test with a fleet client. The scripts need programs that <c>./test --area management</c> installs.</summary>
+/// <summary>Runs a test with a fleet client. The scripts need programs that <c>./test --area fleet</c> installs.</summary>
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 public sealed class ClientDataAttribute : DataAttribute
 {

@@ -7,7 +7,7 @@ using Holdfast.Contracts.Fleet;
 namespace Holdfast.Cli.Tests.Fleet;
 
 /// <summary>Holdfast and both scripts, as processes against a real fleet server.</summary>
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
 {
     private const string OddName = "it's \"é\" [1]* $HOME";

@@ -3,7 +3,7 @@ using Holdfast.Contracts.Fleet;
 namespace Holdfast.Cli.Tests.Fleet;
 
 /// <summary>A hook never blocks a machine's backups, and what a pre-command stopped is started again.</summary>
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class FleetHookTests(FleetSite site) : IClassFixture<FleetSite>
 {
     // The lock is free only when every process of the command has ended.

@@ -4,7 +4,7 @@ using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Cli.Tests.Fleet;
 
-[Tier(Tier.Quick), Area(Area.Management)]
+[Tier(Tier.Quick), Area(Area.Fleet)]
 public sealed class FleetScriptsTests
 {
     private const string Hash = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";

@@ -6,7 +6,7 @@ using Holdfast.Protection.Tests.Databases;
 namespace Holdfast.Cli.Tests.Fleet;
 
 /// <summary>What only Holdfast does on a fleet machine, and the commands that manage one.</summary>
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>, IDisposable
 {
     private readonly TestMachine _machine = new(site, "holdfast");

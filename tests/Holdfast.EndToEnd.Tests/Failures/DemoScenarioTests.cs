@@ -33,7 +33,7 @@ public sealed class DemoScenarioTests
 
     [ClusterFact]
     [Slow]
-    [Area(Area.Management)]
+    [Area(Area.Fleet)]
     public Task Fleet_machines_back_up_through_a_power_cut_and_cannot_delete_or_read_each_other() =>
         AssertLosesNothingAsync("fleet");
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.Fleet;
 
-[Tier(Tier.Lab), Area(Area.Management), Slow]
+[Tier(Tier.Lab), Area(Area.Fleet), Slow]
 public sealed class FleetLabTests(FleetLab lab) : IClassFixture<FleetLab>
 {
     private LabHost Admin => lab["a"];

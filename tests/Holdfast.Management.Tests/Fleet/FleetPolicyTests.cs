@@ -8,7 +8,7 @@ using static Holdfast.Management.Tests.Fleet.FleetSamples;
 
 namespace Holdfast.Management.Tests.Fleet;
 
-[Tier(Tier.Quick), Area(Area.Management)]
+[Tier(Tier.Quick), Area(Area.Fleet)]
 public sealed class FleetPolicyTests
 {
     private const string Home = "fleet: [{ machines: '*', paths: [/home] }]\n";

@@ -6,7 +6,7 @@ using Holdfast.Management.Tests.Service;
 namespace Holdfast.Management.Tests.Fleet;
 
 /// <summary>The management service with the real fleet server and a real machine.</summary>
-[Tier(Tier.Integration), Area(Area.Management)]
+[Tier(Tier.Integration), Area(Area.Fleet)]
 public sealed class FleetServiceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]

@@ -12,7 +12,7 @@ using static Holdfast.Management.Tests.Fleet.FleetSamples;
 namespace Holdfast.Management.Tests.Fleet;
 
 /// <summary>What alerts, coverage, metrics and the overview make of the fleet server's status.</summary>
-[Tier(Tier.Quick), Area(Area.Management)]
+[Tier(Tier.Quick), Area(Area.Fleet)]
 public sealed class FleetWatchTests
 {
     private static readonly FleetMachine Failed = Machine(

@@ -5,7 +5,7 @@ using Holdfast.Fleet.Maintenance;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Quick), Area(Area.Management)]
+[Tier(Tier.Quick), Area(Area.Fleet)]
 public sealed class ArrivalRetentionTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -6,7 +6,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class BrowsingTests : FleetServerTest
 {
     [Fact]

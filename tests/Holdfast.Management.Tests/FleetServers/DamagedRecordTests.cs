@@ -4,7 +4,7 @@ using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class DamagedRecordTests : FleetServerTest
 {
     [Theory]

@@ -7,7 +7,7 @@ using Holdfast.Fleet;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class EnrollmentTests : FleetServerTest
 {
     [Fact]

@@ -8,7 +8,7 @@ using Holdfast.Management.Tests.Service;
 namespace Holdfast.Management.Tests.FleetServers;
 
 /// <summary>The <c>fleet-server</c> resource and the agent's forwarding, under <c>holdfast dev</c>.</summary>
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]

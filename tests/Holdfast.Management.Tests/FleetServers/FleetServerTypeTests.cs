@@ -3,7 +3,7 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Quick), Area(Area.Management), Slow]
+[Tier(Tier.Quick), Area(Area.Fleet), Slow]
 public sealed class FleetServerTypeTests
 {
     private const string Local = "path: /srv/fleet, address: 127.0.0.1";

@@ -8,7 +8,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class ForgedSnapshotTests : FleetServerTest
 {
     [Fact]

@@ -14,7 +14,7 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class MaintenanceTests : FleetServerTest
 {
     private const string WindowsMetadata = """

@@ -10,7 +10,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class OffsiteTests : FleetServerTest
 {
     private const string Copies = "offsite/site/fleet/pc";

@@ -7,7 +7,7 @@ using Holdfast.Vault.Locks;
 
 namespace Holdfast.Management.Tests.FleetServers;
 
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class VaultAccessTests : FleetServerTest
 {
     [Fact]

@@ -83,6 +83,9 @@ public static class Area
     /// <summary>The management service, REST API, console, and the command line as a whole.</summary>
     public const string Management = "management";
 
+    /// <summary>The fleet server, its clients and scripts.</summary>
+    public const string Fleet = "fleet";
+
     /// <summary>Compatibility with releases, rolling upgrades and packages.</summary>
     public const string Upgrade = "upgrade";
 
