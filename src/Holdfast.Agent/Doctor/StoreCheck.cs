@@ -43,7 +43,7 @@ internal sealed class StoreCheck : ICheck
     {
         { Holds: false } => context.Problem(Name, quorum.ToString(), "Bring a node or the witness back online."),
         { Voters: 1 } => context.Warning(Name, "The cluster has one voter and stops if it fails.", "Join two more nodes, or a node and a witness."),
-        { IsBarely: true } => context.Warning(Name, quorum.ToString(), "Bring back the nodes that are down, or join another node or a witness."),
+        { IsBarely: true } => context.Warning(Name, quorum.ToString(), "Start the nodes that are down, or join another node or a witness."),
         _ => context.Ok(Name, quorum.ToString()),
     };
 }

@@ -49,7 +49,7 @@ public static class UpgradeRules
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.under-way", $"Node {restarting.Name} is restarting; {node} must wait for it.", $"When {restarting.Name} is back, run the command again; if it will not come back, evict it.");
         var outlook = WhatIf.Reboot(view, seen, node);
         if (!outlook.Quorum.Holds)
-            throw new HoldfastException(ErrorKind.Conflict, "upgrade.quorum", $"Node {node} cannot be restarted now: without it {outlook.Quorum}", $"Bring back the voters that are down, then run the command again. With fewer than three voters, run 'systemctl restart holdfast' on {node} instead, which restarts all roles.");
+            throw new HoldfastException(ErrorKind.Conflict, "upgrade.quorum", $"Node {node} cannot be restarted now: without it {outlook.Quorum}", $"Start the voters that are down, then run the command again. With fewer than three voters, run 'systemctl restart holdfast' on {node} instead, which restarts all roles.");
         if (view.Nodes[node].Value.Intent == NodeIntent.Paused && RolesOf(view, node).Any())
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.paused", $"Node {node} is paused, so its roles would not move.", $"Resume or drain it first: holdfast node resume {node}");
         if (outlook.Stay.Where(stay => !MayStay(view, seen, node, stay.Key)).ToList() is { Count: > 0 } stuck)

@@ -61,7 +61,7 @@ internal sealed class JournalCoverage(
 
     private static EventRow Filled(MissingEntries gap, long count, DateTimeOffset now)
     {
-        var message = $"An import brought back {count} of {gap.Count} lost entries of node {gap.Node}.";
+        var message = $"An import recovered {count} of {gap.Count} lost entries of node {gap.Node}.";
         return new(0, now, gap.Node, GapFilled, null, null, null, message, null);
     }
 

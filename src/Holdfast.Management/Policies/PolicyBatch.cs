@@ -21,14 +21,14 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     /// <summary>Gets the warnings about what the items cover. The rest is advice, which only a preview shows.</summary>
     public IEnumerable<string> ItemWarnings => Policies.Zip(Previews).SelectMany(policy => policy.Second.Warnings
         .Where(warning => warning.Field.Split('[', '.')[0] is "things" or "fleet")
-        .Select(warning => $"policies.{policy.First.Name}: {warning with { Field = warning.Field.Replace("things", "items", StringComparison.Ordinal) }}"));
+        .Select(warning => $"policies.{policy.First.Name}: {PolicyText.AsWritten(warning)}"));
 
     /// <summary>Refuses the batch when a policy of it has a mistake.</summary>
     /// <param name="named">Whether it is told which policy, too.</param>
     /// <exception cref="HoldfastException">Code <c>policy.invalid</c>, naming every mistake.</exception>
     public void ThrowIfInvalid(bool named)
     {
-        var mistakes = Policies.Zip(Previews).SelectMany(policy => policy.Second.Problems.Select(problem => named ? $"policies.{policy.First.Name}: {problem}" : problem.ToString())).ToList();
+        var mistakes = Policies.Zip(Previews).SelectMany(policy => policy.Second.Problems.Select(problem => named ? $"policies.{policy.First.Name}: {PolicyText.AsWritten(problem)}" : problem.ToString())).ToList();
         if (mistakes.Count > 0) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", string.Join('\n', mistakes), "Nothing was changed.");
     }
 

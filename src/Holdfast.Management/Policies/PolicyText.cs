@@ -15,7 +15,7 @@ public static class PolicyText
     public static bool IsPolicy(YamlNode root) => root is YamlMappingNode map && map.Children.TryGetValue(new YamlScalarNode("kind"), out var kind) && kind is YamlScalarNode { Value: "Policy" };
 
     /// <summary>A mistake or note in the words of a file, where the API's policy has others.</summary>
-    public static string AsWritten(PolicyProblem problem) => $"{problem with { Field = KeyOf(problem.Field) }}";
+    public static string AsWritten(PolicyProblem problem) => $"{problem with { Field = KeyOf(problem.Field).Replace("things", "items", StringComparison.Ordinal) }}";
 
     private static string AsTyped(string key, YamlNode root)
     {

@@ -27,7 +27,7 @@ public static class SettingsRules
         Within("secondPerson.expiresHours", second.ExpiresHours, 1, 168);
         Within("requestsPerSecond", settings.RequestsPerSecond, 10, 10_000);
         foreach (var (index, act) in second.Acts.Index().Where(item => DestructiveActs.All.All(known => known.Name != item.Item)))
-            problems.Add(new($"secondPerson.acts[{index}]", NearestName.Sentence("act", act ?? "", [.. DestructiveActs.All.Select(known => known.Name)])));
+            problems.Add(new($"secondPerson.acts[{index}]", NearestName.Sentence("action", act ?? "", [.. DestructiveActs.All.Select(known => known.Name)])));
         if (settings.ConsoleAddress is { } address && !IsAddress(address)) problems.Add(new("consoleAddress", $"is '{address}'; it must be an address such as https://holdfast.example.org:7400, without a path."));
         Within("heartbeatSeconds", settings.HeartbeatSeconds, 10, 86_400);
         if (settings.HeartbeatUrl is { } heartbeat && !IsUrl(heartbeat)) problems.Add(new("heartbeatUrl", $"must be an HTTP or HTTPS URL of at most {LongestUrl} characters, without a user name or password."));

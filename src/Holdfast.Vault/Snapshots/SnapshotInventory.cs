@@ -63,7 +63,7 @@ public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOn
                 throw new HoldfastException(
                     ErrorKind.Invalid,
                     "snapshot.path-not-allowed",
-                    $"'{name}' names a path, but this command acts on whole snapshots. Nothing was changed.",
+                    $"'{name}' names a path, but this command applies to whole snapshots. Nothing was changed.",
                     "Give only the snapshot ID."
                 );
             }
