@@ -51,6 +51,7 @@ public sealed class KnownVaultTests
     public async Task The_console_is_at_the_virtual_address_first_and_at_every_member_that_is_up()
     {
         await using var agent = await FakeAgent.StartAsync();
+        agent.On("GET /v1/agent", """{"version":"1","node":"a","cluster":"office","state":"member","reason":""}""");
         agent.On("GET /v1/cluster", Samples.StatusOf(Samples.Role())).On("GET /v1/roles/management", """{"summary":{"name":"management","owner":"a","epoch":"1.1","phase":"assigned","state":"online","reason":"","desired":"online","because":"","resources":[]},"declaration":"roles:\n  management:\n    resources:\n      address: { type: ip-address, address: 10.0.0.10/24 }\n      service: { type: management, depends-on: [address] }\n","history":[],"deleting":false}""");
 
         var ran = await agent.RunAsync("console", "address");

@@ -87,6 +87,7 @@ internal sealed class StatusFeature(
             {
                 Time = node.Time.GetUtcNow(),
                 ClockDoubt = node.Time.Doubt,
+                Listen = node.Options.Listen,
             };
     }
 

@@ -22,15 +22,18 @@ internal sealed class ExportFile : IDisposable
 
     public string PartialPath => Path.Join(_directory.Path, Path.GetFileName(_target));
 
-    public static ExportFile Create(string target, bool overwrite)
+    public static void Validate(string target, bool overwrite)
     {
         LockTarget(target, overwrite)?.Dispose();
-        var parent = Path.GetDirectoryName(target)!;
-        if (!Directory.Exists(parent))
+        if (!Directory.Exists(Path.GetDirectoryName(target)))
             throw Invalid(target, "its directory does not exist");
+    }
 
+    public static ExportFile Create(string target, bool overwrite)
+    {
+        Validate(target, overwrite);
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFileName(target))));
-        var path = Path.Join(parent, $".holdfast-export-{hash[..16]}");
+        var path = Path.Join(Path.GetDirectoryName(target), $".holdfast-export-{hash[..16]}");
         var directory = ScratchDirectory.TryCreate(path)
             ?? throw new HoldfastException(
                 ErrorKind.Conflict,

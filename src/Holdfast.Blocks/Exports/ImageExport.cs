@@ -97,6 +97,9 @@ public static class ImageExport
         });
     }
 
+    /// <summary>Refuses a target that an export would refuse, and writes nothing.</summary>
+    public static void ValidateTarget(string target, bool overwrite) => ExportFile.Validate(target, overwrite);
+
     private static async Task<ExportResult> WriteAsync(
         ExportRequest request,
         long length,

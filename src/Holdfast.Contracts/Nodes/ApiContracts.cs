@@ -32,6 +32,9 @@ public sealed record AgentInfo(string Version, string? Node, string? Cluster, st
 
     /// <summary>Gets why this machine's clock may be wrong; null when nothing suggests that.</summary>
     public string? ClockDoubt { get; init; }
+
+    /// <summary>Gets the console's listen address on this node, or <c>none</c>. Null for the default.</summary>
+    public string? Listen { get; init; }
 }
 
 /// <summary>POST /v1/cluster: makes this node the first of a new cluster. Answered by a stream of <see cref="ProgressLine"/>.</summary>

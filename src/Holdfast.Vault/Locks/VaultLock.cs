@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
 
@@ -65,26 +66,35 @@ public sealed class VaultLock : IAsyncDisposable
     public static async Task<int> UnlockAsync(VaultRepository vault, bool all, TimeProvider time, CancellationToken cancellationToken)
     {
         var removed = 0;
-        if (all)
+        await foreach (var (name, _) in FindRemovableAsync(vault, all, time, cancellationToken))
         {
-            await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Lock, cancellationToken))
-            {
-                if (entry.Length > 0 && await LockFiles.TryLoadAsync(vault, entry.File, cancellationToken) is { Pin: not null }) continue;
-                await LockFiles.RemoveAsync(vault, entry.File.Name, cancellationToken);
-                removed++;
-            }
-
-            return removed;
-        }
-
-        foreach (var (name, record) in await LockFiles.ListAsync(vault, cancellationToken))
-        {
-            if (!IsStale(record, time)) continue;
             await LockFiles.RemoveAsync(vault, name, cancellationToken);
             removed++;
         }
 
         return removed;
+    }
+
+    /// <summary>Lists the locks that <see cref="UnlockAsync"/> would remove. An unreadable one has no holder.</summary>
+    public static async IAsyncEnumerable<(string Name, string? Holder)> FindRemovableAsync(VaultRepository vault, bool all, TimeProvider time, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (all)
+        {
+            await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Lock, cancellationToken))
+            {
+                var record = entry.Length > 0 ? await LockFiles.TryLoadAsync(vault, entry.File, cancellationToken) : null;
+                if (record?.Pin is null) yield return (entry.File.Name, HolderOf(record));
+            }
+
+            yield break;
+        }
+
+        foreach (var (name, record) in await LockFiles.ListAsync(vault, cancellationToken))
+        {
+            if (IsStale(record, time)) yield return (name, HolderOf(record));
+        }
+
+        static string? HolderOf(LockRecord? record) => record is null ? null : $"process {record.Pid} on {record.Hostname}";
     }
 
     /// <summary>Finds the lock files that cannot be read. They block exclusive locks until all locks are removed.</summary>

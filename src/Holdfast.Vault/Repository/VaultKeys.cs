@@ -48,6 +48,14 @@ public sealed class VaultKeys
     /// <exception cref="HoldfastException"><c>vault.key-missing</c>, <c>vault.key-ambiguous</c>, <c>vault.key-in-use</c>: never the last way in.</exception>
     public async Task<string> RemoveAsync(string name, CancellationToken cancellationToken)
     {
+        var id = await FindRemovableAsync(name, cancellationToken);
+        await RemoveFileAsync(id, cancellationToken);
+        return id;
+    }
+
+    /// <summary>Returns the ID of the key that <see cref="RemoveAsync"/> would remove, or throws its error.</summary>
+    public async Task<string> FindRemovableAsync(string name, CancellationToken cancellationToken)
+    {
         var found = new List<string>();
         await foreach (var entry in _backend.ListAsync(VaultFileKind.Key, cancellationToken))
         {
@@ -57,7 +65,6 @@ public sealed class VaultKeys
         if (found.Count == 0 || name.Length == 0) throw VaultErrors.KeyMissing(_backend, name);
         if (found.Count > 1) throw VaultErrors.KeyAmbiguous(_backend, name);
         if (found[0] == Current) throw VaultErrors.KeyInUse(found[0]);
-        await RemoveFileAsync(found[0], cancellationToken);
         return found[0];
     }
 

@@ -14,10 +14,9 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>The export of a snapshot, for the command and the job. The vault is locked and its index loaded.</summary>
 internal sealed class SnapshotExport(VaultRepository vault, IOperationReport report, TimeProvider time)
 {
-    public async Task<(ExportSummary Summary, Snapshot Snapshot)> RunAsync(
+    public async Task<Snapshot> FindAsync(
         SnapshotChoice choice,
         SnapshotFilter filter,
-        ExportRequest request,
         CancellationToken cancellationToken
     )
     {
@@ -26,7 +25,17 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         RestoreChecks.CheckCompleteness(report.Warn, choice, snapshot);
         if (choice.Path.Length > 0 && snapshot.Facts.VmDisks.Count == 0)
             throw new UsageException("image-option", "An export is of a whole image.", $"Remove ':{choice.Path}'.");
-        snapshot = VmSnapshot.SelectDisk(snapshot, choice.Path);
+        return VmSnapshot.SelectDisk(snapshot, choice.Path);
+    }
+
+    public async Task<(ExportSummary Summary, Snapshot Snapshot)> RunAsync(
+        SnapshotChoice choice,
+        SnapshotFilter filter,
+        ExportRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var snapshot = await FindAsync(choice, filter, cancellationToken);
 
         var meter = new ImageMeter(request.Target, time);
         request = request with { Progress = meter, Warn = report.Warn };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
@@ -39,14 +40,21 @@ internal static class AccessCommands
         var (subject, level) = (Subject(), Level());
         return new Verb("grant", "Grant an access level: viewer (read-only), operator (also start, stop, move and run what is declared) or admin (equivalent to root).",
             "holdfast access grant user:alice viewer", "holdfast access grant group:operators operator") { subject, level }
+            .Destructive((run, stop) => CredentialPreviews.GrantAsync(run.Agent, run.Get(subject), Phrases.Word(LevelOf(run.Get(level))), stop))
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(AccessApi.Grant, new GrantRequest(run.Get(subject), LevelOf(run.Get(level))), cancellationToken)));
     }
 
     private static Verb Revoke()
     {
         var subject = Subject();
-        return new Verb("revoke", "Revoke an access grant.", "holdfast access revoke user:alice") { subject }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(AccessApi.Revoke.At(run.Get(subject)), cancellationToken)));
+        var yes = Confirmation.Option();
+        return new Verb("revoke", "Revoke an access grant.", "holdfast access revoke user:alice") { subject, yes }
+            .Destructive((run, stop) => CredentialPreviews.RevokeGrantAsync(run.Agent, run.Get(subject), stop))
+            .Does(async (run, cancellationToken) =>
+            {
+                Confirmation.Ask(run, yes, $"Revoke the access of {run.Get(subject)}?");
+                run.Report.Done(await run.Agent.CallAsync(AccessApi.Revoke.At(run.Get(subject)), cancellationToken));
+            });
     }
 
     private static Verb Certificate()

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
@@ -36,7 +37,7 @@ internal static class ChannelCommands
                     "Change a channel. Settings that you omit are kept.",
                     "holdfast alert channel set mail --to ops@example.org,dba@example.org",
                     "holdfast alert channel set ops --ask-secret < secret.txt"
-                ),
+                ).Destructive(),
                 isNew: false
             ),
             Test(),
@@ -63,6 +64,12 @@ internal static class ChannelCommands
                     ? new AlertChannel { Name = run.Get(name), Revision = Revisions.None }
                     : await FindAsync(run, run.Get(name), cancellationToken);
                 var channel = await options.ApplyAsync(run, present, cancellationToken);
+                if (run.IsDryRun)
+                {
+                    DryRun.Show(run, SettingChanges.Between($"channel {channel.Name}", present, channel));
+                    return;
+                }
+
                 run.Report.Done(
                     await run.Agent.CallAsync(AlertApi.PutChannel.At(channel.Name), channel, cancellationToken)
                 );
@@ -97,13 +104,17 @@ internal static class ChannelCommands
         {
             name,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Delete channel {run.Get(name)} and discard its queued notifications?");
-                run.Report.Done(await run.Agent.CallAsync(AlertApi.DeleteChannel.At(run.Get(name)), cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => AlertPreviews.RemoveChannelAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete channel {run.Get(name)} and discard its queued notifications?");
+                    run.Report.Done(
+                        await run.Agent.CallAsync(AlertApi.DeleteChannel.At(run.Get(name)), cancellationToken)
+                    );
+                }
+            );
     }
 
     private static async Task<AlertChannel> FindAsync(

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Alerts;
@@ -45,19 +46,23 @@ internal static class RuleCommands
             name,
         };
         var options = new RuleOptions(verb);
-        return verb.Does(
-            async (run, cancellationToken) =>
-            {
-                var rules = await run.Agent.CallAsync(AlertApi.ListRules, cancellationToken);
-                var rule = options.Apply(
-                    run,
-                    run.Get(name),
-                    rules.FirstOrDefault(known => known.Name == run.Get(name))
-                );
-                await options.RequireChannelsAsync(run, rule, cancellationToken);
-                run.Report.Done(await run.Agent.CallAsync(AlertApi.PutRule.At(rule.Name), rule, cancellationToken));
-            }
-        );
+        return verb.Destructive()
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var rules = await run.Agent.CallAsync(AlertApi.ListRules, cancellationToken);
+                    var present = rules.FirstOrDefault(known => known.Name == run.Get(name));
+                    var rule = options.Apply(run, run.Get(name), present);
+                    await options.RequireChannelsAsync(run, rule, cancellationToken);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(run, SettingChanges.Between($"rule {rule.Name}", present, rule));
+                        return;
+                    }
+
+                    run.Report.Done(await run.Agent.CallAsync(AlertApi.PutRule.At(rule.Name), rule, cancellationToken));
+                }
+            );
     }
 
     private static Verb Remove()
@@ -71,13 +76,17 @@ internal static class RuleCommands
         {
             name,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Delete the settings of rule {run.Get(name)}?");
-                run.Report.Done(await run.Agent.CallAsync(AlertApi.DeleteRule.At(run.Get(name)), cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => AlertPreviews.RemoveRuleAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete the settings of rule {run.Get(name)}?");
+                    run.Report.Done(
+                        await run.Agent.CallAsync(AlertApi.DeleteRule.At(run.Get(name)), cancellationToken)
+                    );
+                }
+            );
     }
 
     private static void Write(ImmutableArray<AlertRule> rules, Report report)

@@ -9,6 +9,7 @@ namespace Holdfast.Cli.Client;
 /// <summary>The JSON types of the command line itself.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(CheckResult))]
+[JsonSerializable(typeof(DryRunResult))]
 [JsonSerializable(typeof(VersionInfo))]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(JsonObject))]

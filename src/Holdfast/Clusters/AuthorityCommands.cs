@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -14,6 +15,7 @@ internal static class AuthorityCommands
             .Does((run, cancellationToken) => run.ShowAsync(UpgradeApi.GetAuthority, status => Write(status, run.Report), cancellationToken)),
         new Verb("replace", "Replace the certificate authority without downtime, before it expires or if its key may be compromised (run 'holdfast node revoke' for the compromised node first). etcd members restart one at a time and no role moves. If interrupted, run it again to resume.",
             "holdfast cluster authority replace")
+            .Destructive((run, stop) => ClusterPreviews.ReplaceAuthorityAsync(run.Agent, stop))
             .Does((run, cancellationToken) => ProgressView.FollowAsync(run.Report, "Replacing the certificate authority…", run.Agent.FollowAsync(UpgradeApi.ReplaceAuthority, cancellationToken), cancellationToken)),
     };
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Files;
@@ -17,11 +18,19 @@ internal static class BackupCommand
         var force = new Option<bool>("--force") { Description = "Overwrite the file if it exists." };
         return new Verb("backup", "Back up the cluster configuration to a file. Cluster nodes also write a daily backup to STATE/backups.",
             "holdfast cluster backup office.backup", "holdfast cluster backup /mnt/safe/office.backup --force") { file, force }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var path = run.Get(file);
                 if (Directory.Exists(path)) throw new HoldfastException(ErrorKind.Invalid, "file.is-folder", $"'{path}' is a directory.", "Give the path of a file.");
                 if (File.Exists(path) && !run.Get(force)) throw new HoldfastException(ErrorKind.Conflict, "file.exists", $"The file '{path}' already exists.", "Choose another name, or overwrite it with --force.");
+                if (run.IsDryRun)
+                {
+                    var cluster = await run.Agent.CallAsync(ClusterApi.Get, cancellationToken);
+                    DryRun.Show(run, FilePreviews.Write(path, $"the configuration of cluster {cluster.Name}"));
+                    return;
+                }
+
                 var backup = await run.Agent.DownloadAsync(ClusterApi.Backup, cancellationToken);
                 Write(path, backup);
                 run.Report.Done(new($"Saved the cluster configuration to {path}. Its secrets are encrypted: keep a copy of a node's trust/cluster.key in a separate place."));

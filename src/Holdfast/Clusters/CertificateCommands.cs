@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -51,18 +52,20 @@ internal static class CertificateCommands
             key,
             name,
             dryRun,
-        }.Does(
-            async (run, stop) =>
-            {
-                var request = new SetConsoleCertificateRequest(
-                    PemFile.Read(run.Get(file)),
-                    run.Get(key) is { } path ? PemFile.Read(path) : null,
-                    run.Get(name)
-                );
-                var call = ConsoleCertificateApi.Set.With("dryRun", run.Get(dryRun) ? "true" : null);
-                run.Report.Done(await run.Agent.CallAsync(call, request, stop));
-            }
-        );
+        }
+            .Destructive()
+            .Does(
+                async (run, stop) =>
+                {
+                    var request = new SetConsoleCertificateRequest(
+                        PemFile.Read(run.Get(file)),
+                        run.Get(key) is { } path ? PemFile.Read(path) : null,
+                        run.Get(name)
+                    );
+                    var call = ConsoleCertificateApi.Set.With("dryRun", run.Get(dryRun) ? "true" : null);
+                    run.Report.Done(await run.Agent.CallAsync(call, request, stop));
+                }
+            );
     }
 
     private static Verb Remove()
@@ -75,13 +78,15 @@ internal static class CertificateCommands
         )
         {
             yes,
-        }.Does(
-            async (run, stop) =>
-            {
-                Confirmation.Ask(run, yes, "Remove the console certificate from all nodes?");
-                run.Report.Done(await run.Agent.CallAsync(ConsoleCertificateApi.Remove, stop));
-            }
-        );
+        }
+            .Destructive((run, stop) => ClusterPreviews.RemoveCertificateAsync(run.Agent, stop))
+            .Does(
+                async (run, stop) =>
+                {
+                    Confirmation.Ask(run, yes, "Remove the console certificate from all nodes?");
+                    run.Report.Done(await run.Agent.CallAsync(ConsoleCertificateApi.Remove, stop));
+                }
+            );
     }
 
     private static void Write(ConsoleCertificateStatus status, Report report)

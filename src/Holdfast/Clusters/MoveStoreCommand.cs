@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
 
@@ -14,10 +15,17 @@ internal static class MoveStoreCommand
         var yes = Confirmation.Option();
         return new Verb("move-store", "Migrate a single-node cluster from its embedded store to etcd or PostgreSQL so that other nodes can join. Restarts all roles.",
             "holdfast cluster move-store --address 10.0.0.11", "holdfast cluster move-store --address 10.0.0.11 --store - --yes < database-address") { address, store, yes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var database = run.Get(store) == "-" ? (await run.Surroundings.In.ReadLineAsync(cancellationToken))?.Trim() ?? "" : run.Get(store);
                 var request = new MoveStoreRequest(run.Get(address) ?? throw Arguments.AddressMissing(), database);
+                if (run.IsDryRun)
+                {
+                    DryRun.Show(run, await ClusterPreviews.MoveStoreAsync(run.Agent, request, cancellationToken));
+                    return;
+                }
+
                 Confirmation.Ask(run, yes, "All roles will restart. Move the cluster store now?");
                 await ProgressView.FollowAsync(run.Report, "Moving the store…", run.Agent.FollowAsync(AgentApi.MoveStore, request, cancellationToken), cancellationToken);
                 await AgentRestart.WaitAsync(run.Agent, run.Surroundings.Time, cancellationToken);

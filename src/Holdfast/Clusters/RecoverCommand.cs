@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
@@ -17,13 +18,20 @@ internal static class RecoverCommand
         var key = Arguments.Text("--cluster-key", "With --from: the backup's cluster.key, if it is not this node's.", "FILE");
         var replacements = Arguments.Text("--replacements", "With --from: lines of NODE TOKEN, which 'holdfast recover site' writes.", "FILE");
         replacements.Hidden = true;
-        return new Verb("recover", "Recover from permanent quorum loss using this voter's copy of the cluster store. Changes that only the lost voters had are lost.",
+        return new Verb("recover", "Regain lost quorum only; for lost disks or nodes, see 'holdfast recover'. Uses this voter's copy of the cluster store. Changes that only the lost voters had are lost.",
             "holdfast cluster recover", "holdfast cluster recover --yes", "holdfast cluster recover --from office.backup") { from, key, replacements, yes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 if (new[] { key, replacements }.FirstOrDefault(run.Has) is { } dependent && !run.Has(from))
                     throw new UsageException("key-without-from", $"{dependent.Name} applies only to --from.", "Add --from FILE.");
                 var request = run.Get(from) is { } file ? new RestoreQuorumRequest(RestoreCommand.Read(file), RestoreCommand.KeyOf(run.Get(key)), ReadReplacements(run.Get(replacements))) : null;
+                if (run.IsDryRun)
+                {
+                    DryRun.Show(run, await ClusterPreviews.RecoverAsync(run.Agent, run.Get(from), cancellationToken));
+                    return;
+                }
+
                 Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are cleared, or they could form a second cluster (split brain). Are they powered off?");
                 if (request is not null)
                 {

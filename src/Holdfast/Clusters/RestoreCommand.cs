@@ -23,7 +23,7 @@ internal static class RestoreCommand
             "holdfast cluster restore office.backup --dry-run", "holdfast cluster restore office.backup --yes", "holdfast cluster restore office.backup --cluster-key old/cluster.key --yes")
         {
             file, dryRun, key, without, yes,
-        }.Does(async (run, cancellationToken) =>
+        }.Destructive().Does(async (run, cancellationToken) =>
         {
             if (run.Get(key) is not null && run.Get(without)) throw new UsageException("key-and-without", "--cluster-key and --without-secrets cannot be used together.", "Give one of them.");
             var request = new RestoreRequest(Read(run.Get(file)), DryRun: true, KeyOf(run.Get(key)), run.Get(without));

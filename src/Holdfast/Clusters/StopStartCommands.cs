@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -27,17 +28,19 @@ internal static class StopStartCommands
             yes,
             wait,
             timeout,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, "Stop all roles and jobs until 'holdfast cluster start'?");
-                var done = await run.Agent.CallAsync(ClusterApi.Stop, cancellationToken);
-                var begun = run.Surroundings.Time.GetTimestamp();
-                await WaitAsync(run, done, run.Get(timeout), IsStopped, cancellationToken);
-                await WaitForSyncsAsync(run, begun, run.Get(timeout), cancellationToken);
-                run.Report.Done(new Done("The cluster is stopped. To start it again: holdfast cluster start"));
-            }
-        );
+        }
+            .Destructive((run, stop) => ClusterPreviews.StopAsync(run.Agent, stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, "Stop all roles and jobs until 'holdfast cluster start'?");
+                    var done = await run.Agent.CallAsync(ClusterApi.Stop, cancellationToken);
+                    var begun = run.Surroundings.Time.GetTimestamp();
+                    await WaitAsync(run, done, run.Get(timeout), IsStopped, cancellationToken);
+                    await WaitForSyncsAsync(run, begun, run.Get(timeout), cancellationToken);
+                    run.Report.Done(new Done("The cluster is stopped. To start it again: holdfast cluster start"));
+                }
+            );
     }
 
     public static Verb Start()

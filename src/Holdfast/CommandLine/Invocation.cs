@@ -23,6 +23,8 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
 
     public bool Json => Parsed.GetValue(GlobalOptions.Json);
 
+    public bool IsDryRun => Typed(DryRun.OptionName)?.GetValueOrDefault<bool>() == true;
+
     public AgentSocket Socket => AgentSocket.Find(Parsed.GetValue(GlobalOptions.RunDirectory), Surroundings.Environment);
 
     public NodeApiClient Agent => _agent ??= AskAgent();

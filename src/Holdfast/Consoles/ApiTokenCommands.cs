@@ -125,14 +125,25 @@ internal static class ApiTokenCommands
         {
             token,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var found = Find(await run.Agent.CallAsync(UserApi.ListTokens, cancellationToken), run.Get(token));
-                Confirmation.Ask(run, yes, $"Revoke token {found.Name} ({found.Id})?");
-                run.Report.Done(await run.Agent.CallAsync(UserApi.RevokeToken.At(found.Id), cancellationToken));
-            }
-        );
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var found = Find(await run.Agent.CallAsync(UserApi.ListTokens, cancellationToken), run.Get(token));
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            $"Would revoke {Phrases.Word(found.Level)} token {found.Name} ({found.Id}), created by {found.By}."
+                        );
+                        return;
+                    }
+
+                    Confirmation.Ask(run, yes, $"Revoke token {found.Name} ({found.Id})?");
+                    run.Report.Done(await run.Agent.CallAsync(UserApi.RevokeToken.At(found.Id), cancellationToken));
+                }
+            );
     }
 
     private static TokenInfo Find(IReadOnlyList<TokenInfo> tokens, string text) =>

@@ -43,10 +43,18 @@ internal static class ApprovalCommands
     {
         var (id, yes) = (Id(), Confirmation.Option());
         return new Verb("approve", "Approve a request and run it immediately. You cannot approve your own requests.", "holdfast approval approve 3f2a91c05d7e") { id, yes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var detail = await run.Agent.CallAsync(ApprovalApi.Get.At(run.Get(id)), cancellationToken);
                 if (!run.Json) Write(detail, run.Report);
+                if (run.IsDryRun)
+                {
+                    var isPending = detail.Approval.State == ApprovalState.Waiting;
+                    DryRun.Show(run, isPending ? $"Would approve and run the request of {detail.Approval.AskedBy}: {detail.Approval.What}." : $"Request {run.Get(id)} is {Phrases.Word(detail.Approval.State)}, so it cannot be approved.");
+                    return (int)(isPending ? ExitCode.Ok : ExitCode.Conflict);
+                }
+
                 Confirmation.Ask(run, yes, "Approve this request?");
                 // What was seen is what is approved.
                 var done = await run.Agent.CallAsync(ApprovalApi.Approve.At(run.Get(id)), new ApprovalAnswer(detail.Approval.Digest), cancellationToken);

@@ -3,6 +3,7 @@ using System.Net;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
@@ -32,19 +33,25 @@ internal static class ConsoleCommands
         });
 
     private static async Task<string[]> PlacesAsync(NodeApiClient agent, CancellationToken cancellationToken) => PlacesOf(
-        await agent.CallAsync(ClusterApi.Get, cancellationToken), await agent.CallAsync(RoleApi.Get.At(ManagementRole.Name.Value), cancellationToken));
+        await agent.CallAsync(ClusterApi.Get, cancellationToken), await agent.CallAsync(RoleApi.Get.At(ManagementRole.Name.Value), cancellationToken),
+        IPEndPoint.TryParse((await agent.CallAsync(AgentApi.Get, cancellationToken)).Listen ?? "", out var listen) ? listen : null);
 
-    private static string[] PlacesOf(ClusterStatus status, RoleDetail management)
+    private static string[] PlacesOf(ClusterStatus status, RoleDetail management, IPEndPoint? listen)
     {
         // A cluster of one machine shows its console to that machine only.
-        if (status.Nodes is [{ Address: var only }] && IPAddress.TryParse(only, out var address) && IPAddress.IsLoopback(address)) return [$"http://{DoorAddress.Local}"];
+        if (status.Nodes is [{ Address: var only }] && IPAddress.TryParse(only, out var address) && IPAddress.IsLoopback(address)) return [listen is null ? $"http://{DoorAddress.Local}" : UrlOf(listen, only)];
         var resources = DeclarationReader.Read(management.Declaration, management.Summary.Name, null).Roles.SelectMany(role => role.Resources);
         return
         [
             .. resources.Where(resource => resource.Type == "ip-address").Select(resource => resource.Properties.GetValueOrDefault("address")?.Text).OfType<string>().Select(text => DoorAddress.Of(text.Split('/')[0])),
-            .. status.Nodes.Where(node => node.Kind == NodeKind.Member && node.State == "up").Select(node => DoorAddress.Of(node.Address)),
+            .. status.Nodes.Where(node => node.Kind == NodeKind.Member && node.State == "up").Select(node => listen is not null && node.Name == status.AnsweredBy ? UrlOf(listen, node.Address) : DoorAddress.Of(node.Address)),
         ];
     }
+
+    private static string UrlOf(IPEndPoint listen, string nodeAddress) =>
+        IPAddress.IsLoopback(listen.Address) ? $"http://{listen}"
+        : listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any) ? $"https://{DoorAddress.At(nodeAddress, listen.Port)}"
+        : $"https://{listen}";
 
     private static Verb Password()
     {
@@ -52,6 +59,7 @@ internal static class ConsoleCommands
         var level = new Option<string?>("--level") { Description = "Access level: viewer, operator or admin. The default is admin for the first user and viewer for later ones.", HelpName = "LEVEL" };
         level.AcceptOnlyFromAmong("viewer", "operator", "admin");
         return new Verb("password", "Create a one-time password, which the user replaces at sign-in. Creates the user if needed. A second factor stays in place.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
+            .Destructive((run, stop) => CredentialPreviews.ResetPasswordAsync(run.Agent, run.Get(name), run.Get(level), stop))
             .Does(async (run, cancellationToken) =>
             {
                 AccessLevel? wanted = run.Get(level) is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
@@ -33,11 +34,14 @@ internal static class KnownVaultCommands
         var changes = Settings();
         return new Verb("set", "Register a vault under a name, or update its registration atomically. Does not modify the vault; create one with 'holdfast vault create'.",
             "holdfast vault set office location=/srv/vault passwordFile=/etc/vault.password", "holdfast vault set offsite location=rest:https://vault.example.org:8000/office passwordFile=/etc/vault.password user=office password=-", "holdfast vault set office node=b") { name, changes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var (password, vaultPassword) = await PasswordsAsync(run, run.Get(name), run.Get(changes), cancellationToken);
                 var present = (await run.Agent.CallAsync(VaultApi.List, cancellationToken)).FirstOrDefault(vault => vault.Name == run.Get(name));
-                run.Report.Done(await run.Agent.CallAsync(VaultApi.Put.At(run.Get(name)), KnownVaultEdit.Changed(present, run.Get(changes), password, vaultPassword), cancellationToken));
+                var wanted = KnownVaultEdit.Changed(present, run.Get(changes), password, vaultPassword);
+                if (run.IsDryRun) DryRun.Show(run, SettingChanges.Between($"vault {run.Get(name)}", present is null ? null : KnownVaultEdit.Changed(present, [], null), wanted));
+                else run.Report.Done(await run.Agent.CallAsync(VaultApi.Put.At(run.Get(name)), wanted, cancellationToken));
             });
     }
 
@@ -45,6 +49,7 @@ internal static class KnownVaultCommands
     {
         var (name, yes) = (Name(), Confirmation.Option());
         return new Verb("remove", "Unregister a vault and delete its stored server credentials and sealed password. The vault's data is kept.", "holdfast vault remove office") { name, yes }
+            .Destructive((run, stop) => VaultPreviews.RemoveAsync(run.Agent, run.Get(name), stop))
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Unregister vault {run.Get(name)}? Its data is kept.");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -84,12 +85,16 @@ internal static class SecondFactorCommands
         {
             name,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Remove the second factor of {run.Get(name)}?");
-                run.Report.Done(await run.Agent.CallAsync(SecondFactorApi.Reset.At(run.Get(name)), cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => CredentialPreviews.ResetSecondFactorAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Remove the second factor of {run.Get(name)}?");
+                    run.Report.Done(
+                        await run.Agent.CallAsync(SecondFactorApi.Reset.At(run.Get(name)), cancellationToken)
+                    );
+                }
+            );
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Settings;
 using Holdfast.Management.Settings;
@@ -37,11 +38,13 @@ internal static class SettingsCommands
     {
         var changes = new Argument<string[]>("NAME=VALUE") { Description = $"The settings to change. Separate list values with commas; '{SettingsEdit.Nothing}' clears a value.", Arity = ArgumentArity.OneOrMore };
         return new Verb("set", "Change one or more settings atomically.", "holdfast settings set history.eventsDays=30", "holdfast settings set secondPerson.all=true", "holdfast settings set consoleAddress=https://holdfast.example.org:7400") { changes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var settings = await run.Agent.GetObjectAsync(SettingsApi.Get, cancellationToken);
                 var changed = run.Get(changes).Aggregate(settings, SettingsEdit.Set);
-                run.Report.Done(await run.Agent.SendObjectAsync(SettingsApi.Put, changed, cancellationToken));
+                if (run.IsDryRun) DryRun.Show(run, SettingChanges.BetweenJson("the management service", settings, changed));
+                else run.Report.Done(await run.Agent.SendObjectAsync(SettingsApi.Put, changed, cancellationToken));
             });
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -42,13 +43,15 @@ internal static class SsoCommands
         )
         {
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, "Turn single sign-on off, and revoke its users' API tokens?");
-                run.Report.Done(await run.Agent.CallAsync(SsoApi.Delete, cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => CredentialPreviews.RemoveSsoAsync(run.Agent, stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, "Turn single sign-on off, and revoke its users' API tokens?");
+                    run.Report.Done(await run.Agent.CallAsync(SsoApi.Delete, cancellationToken));
+                }
+            );
     }
 
     private static Verb Revoke()
@@ -63,13 +66,15 @@ internal static class SsoCommands
         {
             id,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Revoke the sessions and API tokens of {run.Get(id)}?");
-                run.Report.Done(await run.Agent.CallAsync(SsoApi.RevokeUser.At(run.Get(id)), cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => CredentialPreviews.RevokeSsoUserAsync(run.Agent, run.Get(id), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Revoke the sessions and API tokens of {run.Get(id)}?");
+                    run.Report.Done(await run.Agent.CallAsync(SsoApi.RevokeUser.At(run.Get(id)), cancellationToken));
+                }
+            );
     }
 
     private static Verb Link()
@@ -96,10 +101,12 @@ internal static class SsoCommands
     private static Verb Unlink()
     {
         var name = LocalUser();
-        return new Verb("unlink", "Remove a local user's link.", "holdfast sso unlink anna") { name }.Does(
-            async (run, cancellationToken) =>
-                run.Report.Done(await run.Agent.CallAsync(SsoApi.Unlink.At(run.Get(name)), cancellationToken))
-        );
+        return new Verb("unlink", "Remove a local user's link.", "holdfast sso unlink anna") { name }
+            .Destructive((run, stop) => CredentialPreviews.UnlinkSsoUserAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                    run.Report.Done(await run.Agent.CallAsync(SsoApi.Unlink.At(run.Get(name)), cancellationToken))
+            );
     }
 
     private static Argument<string> LocalUser() => new("NAME") { Description = "The local user." };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Users;
@@ -53,7 +54,9 @@ internal sealed class SsoSetCommand
             _groups,
             _claim,
             _scopes,
-        }.Does(RunAsync);
+        }
+            .Destructive()
+            .Does(RunAsync);
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
@@ -71,6 +74,14 @@ internal sealed class SsoSetCommand
             run.Get(_claim) ?? present?.GroupsClaim ?? "groups",
             run.Has(_scopes) ? run.Get(_scopes) : present?.Scopes
         );
+        if (run.IsDryRun)
+        {
+            SsoValidator.Validate(settings);
+            var changes = SettingChanges.Between("single sign-on", present, settings);
+            DryRun.Show(run, run.Get(_secret) ? [.. changes, "Would save a new client secret."] : changes);
+            return;
+        }
+
         if (run.Get(_secret))
         {
             // First, so that invalid settings do not replace a working secret.

@@ -38,6 +38,7 @@ internal static class DatabaseRestoreCommand
             "holdfast database restore orders --target /srv/restored --tablespace /fast/orders=/srv/fast --immediate --vault /srv/vault",
             "holdfast database restore orders --target /srv/restored --instant --vault /srv/vault",
             "holdfast database restore orders --target /srv/orders/postgres --instant --role orders --disk /dev/sdb --address 10.0.0.50/24") { name, target, replace, pause, onDemand, tablespaces, dryRun })))))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var wanted = point.Target(run);

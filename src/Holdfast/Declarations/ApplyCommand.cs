@@ -21,10 +21,17 @@ internal static class ApplyCommand
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         return new Verb("apply", "Apply a configuration file atomically. The file can define roles, jobs, syncs, calendars and policies.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var applied = await ApplyAsync(run.Agent, declaration.Text, dryRun: false, cancellationToken);
+                var applied = await ApplyAsync(run.Agent, declaration.Text, run.IsDryRun, cancellationToken);
+                if (run.IsDryRun)
+                {
+                    run.Report.Result(applied, plan => ChangesText.WritePlanned(plan, run.Report));
+                    return;
+                }
+
                 var roles = applied.Changes.Where(change => change.Action != "delete" && !change.IsSync).Select(change => change.Role).ToArray();
                 if (run.Get(wait) && roles.Length > 0)
                 {

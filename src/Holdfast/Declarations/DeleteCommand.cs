@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -17,6 +18,7 @@ internal static class DeleteCommand
         var file = new Option<string?>("--file", "-f") { Description = "Delete every role, job, sync and policy defined in this configuration file.", HelpName = "FILE" };
         var yes = Confirmation.Option();
         return new Verb("delete", "Stop and delete roles, jobs and policies.", "holdfast delete web", "holdfast delete -f roles.yaml --yes") { role, file, yes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var (roles, syncs, policies) = (run.Get(role), run.Get(file)) switch
@@ -34,11 +36,22 @@ internal static class DeleteCommand
         var role = Arguments.Role();
         var yes = Confirmation.Option();
         return new Verb("delete", "Stop a role and delete it.", "holdfast role delete web") { role, yes }
+            .Destructive()
             .Does((run, cancellationToken) => DeleteAsync(run, [run.Get(role)], [], [], yes, cancellationToken));
     }
 
     private static async Task DeleteAsync(Invocation run, IReadOnlyList<string> roles, IReadOnlyList<string> syncs, IReadOnlyList<string> policies, Option<bool> yes, CancellationToken cancellationToken)
     {
+        if (run.IsDryRun)
+        {
+            List<string> effects = [];
+            foreach (var policy in policies) effects.AddRange(await JobPreviews.DeletePolicyAsync(run.Agent, policy, cancellationToken));
+            foreach (var sync in syncs) effects.AddRange(await SyncPreviews.DeleteAsync(run.Agent, sync, cancellationToken));
+            foreach (var role in roles) effects.AddRange(await RolePreviews.DeleteAsync(run.Agent, role, [.. roles, .. syncs], cancellationToken));
+            DryRun.Show(run, effects);
+            return;
+        }
+
         string?[] what = [Phrases.Named(policies, "policy", "policies"), Phrases.Named(syncs, "sync", "syncs"), Phrases.Named(roles, "role", "roles")];
         Confirmation.Ask(run, yes, $"{(roles.Count + syncs.Count > 0 ? "Stop and delete" : "Delete")} {string.Join(" and ", what.OfType<string>())}?");
         foreach (var policy in policies) run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(policy), cancellationToken)); // First: where the management service is away, nothing is deleted.

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -33,38 +34,48 @@ internal static class MediaCommands
         {
             output,
             overwrite,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var path = Utf8Values.RequireUtf8(run.Get(output), "--output");
-                if (
-                    path.Length == 0
-                    || Directory.Exists(path)
-                    || !Directory.Exists(Path.GetDirectoryName(path = Path.GetFullPath(path)))
-                )
-                    throw new UsageException(
-                        "media-output",
-                        $"--output cannot be '{path}'.",
-                        "Name a file in an existing directory."
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var path = Utf8Values.RequireUtf8(run.Get(output), "--output");
+                    if (
+                        path.Length == 0
+                        || Directory.Exists(path)
+                        || !Directory.Exists(Path.GetDirectoryName(path = Path.GetFullPath(path)))
+                    )
+                        throw new UsageException(
+                            "media-output",
+                            $"--output cannot be '{path}'.",
+                            "Name a file in an existing directory."
+                        );
+                    if (
+                        Path.Exists(path) && (!run.Get(overwrite) || path.StartsWith("/dev/", StringComparison.Ordinal))
+                    )
+                        throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "media.exists",
+                            $"{path} exists.",
+                            "Choose another file. --overwrite replaces an earlier image."
+                        );
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(run, FilePreviews.Write(path, "the recovery media"));
+                        return;
+                    }
+
+                    await RecoveryMedia.BuildAsync(
+                        AppContext.BaseDirectory,
+                        path,
+                        line => run.Report.Info(line),
+                        cancellationToken
                     );
-                if (Path.Exists(path) && (!run.Get(overwrite) || path.StartsWith("/dev/", StringComparison.Ordinal)))
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "media.exists",
-                        $"{path} exists.",
-                        "Choose another file. --overwrite replaces an earlier image."
+                    run.Report.Done(
+                        new Done($"Built the recovery media {path} ({SizeText.Format(new FileInfo(path).Length)}).")
                     );
-                await RecoveryMedia.BuildAsync(
-                    AppContext.BaseDirectory,
-                    path,
-                    line => run.Report.Info(line),
-                    cancellationToken
-                );
-                run.Report.Done(
-                    new Done($"Built the recovery media {path} ({SizeText.Format(new FileInfo(path).Length)}).")
-                );
-            }
-        );
+                }
+            );
     }
 
     public static Verb CopyDisk()
@@ -89,43 +100,62 @@ internal static class MediaCommands
             target,
             overwrite,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var from = await DiskInspector.InspectAsync(run.Get(source), cancellationToken);
-                if (from.UsedBy is { } user)
-                    throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "volume.in-use",
-                        $"{from.Path} is {user}, so a copy could be inconsistent.",
-                        "Release it first."
-                    );
-                var check = new TargetDiskCheck(from.Bytes) { Overwrite = run.Get(overwrite) };
-                var to = await check.RequireAsync(run.Get(target), cancellationToken);
-                if (DiskCopy.IsSameDisk(from.Path, to.Path) || (from.Wwid is not null && from.Wwid == to.Wwid))
-                    throw new UsageException("same-disk", $"{from.Path} and {to.Path} are the same disk.");
-                if (DiskCopy.IsPartitionOf(from.Path, to.Path))
-                    throw new UsageException(
-                        "same-disk",
-                        $"{from.Path} is a partition of {to.Path}, so the copy would overwrite its source."
-                    );
-                Confirmation.Ask(run, yes, $"Overwrite {to.Path} ({TargetDiskCheck.Describe(to)}) with {from.Path}?");
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var from = await DiskInspector.InspectAsync(run.Get(source), cancellationToken);
+                    if (from.UsedBy is { } user)
+                        throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "volume.in-use",
+                            $"{from.Path} is {user}, so a copy could be inconsistent.",
+                            "Release it first."
+                        );
+                    var check = new TargetDiskCheck(from.Bytes) { Overwrite = run.Get(overwrite) };
+                    var to = await check.RequireAsync(run.Get(target), cancellationToken);
+                    if (DiskCopy.IsSameDisk(from.Path, to.Path) || (from.Wwid is not null && from.Wwid == to.Wwid))
+                        throw new UsageException("same-disk", $"{from.Path} and {to.Path} are the same disk.");
+                    if (DiskCopy.IsPartitionOf(from.Path, to.Path))
+                        throw new UsageException(
+                            "same-disk",
+                            $"{from.Path} is a partition of {to.Path}, so the copy would overwrite its source."
+                        );
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            $"Would overwrite {to.Path} ({TargetDiskCheck.Describe(to)}) with {from.Path} ({SizeText.Format(from.Bytes)})."
+                        );
+                        return;
+                    }
 
-                var meter = new ImageMeter(to.Path, run.Surroundings.Time);
-                var sha256 = await new RunDisplay(run).WhileAsync(
-                    () => Task.Run(() => DiskCopy.Run(from.Path, to.Path, meter, cancellationToken), cancellationToken),
-                    meter.Read
-                );
-                run.Report.Result(
-                    new DiskCopySummary(from.Path, to.Path, from.Bytes, sha256),
-                    DiskCopyJson.Default.DiskCopySummary,
-                    _ =>
-                        run.Report.Line(
-                            $"Copied {SizeText.Format(from.Bytes)} to {to.Path} and verified them. SHA-256: {sha256}"
-                        )
-                );
-            }
-        );
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        $"Overwrite {to.Path} ({TargetDiskCheck.Describe(to)}) with {from.Path}?"
+                    );
+
+                    var meter = new ImageMeter(to.Path, run.Surroundings.Time);
+                    var sha256 = await new RunDisplay(run).WhileAsync(
+                        () =>
+                            Task.Run(
+                                () => DiskCopy.Run(from.Path, to.Path, meter, cancellationToken),
+                                cancellationToken
+                            ),
+                        meter.Read
+                    );
+                    run.Report.Result(
+                        new DiskCopySummary(from.Path, to.Path, from.Bytes, sha256),
+                        DiskCopyJson.Default.DiskCopySummary,
+                        _ =>
+                            run.Report.Line(
+                                $"Copied {SizeText.Format(from.Bytes)} to {to.Path} and verified them. SHA-256: {sha256}"
+                            )
+                    );
+                }
+            );
     }
 }
 

@@ -12,7 +12,7 @@ internal static class RecoverCommands
     {
         var group = new VerbGroup(
             "recover",
-            "Recover a cluster's nodes and storage from a vault. Each scenario shows its plan first.",
+            "Rebuild lost nodes or storage from a vault; for files, see 'restore'. Each scenario shows its plan first.",
             "holdfast recover volume db --vault /srv/vault --dry-run",
             "holdfast recover runbook --vault /srv/vault"
         );
@@ -83,10 +83,24 @@ internal static class RecoverCommands
         };
         return shared
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, stop) =>
                 {
                     var journals = RecoverOptions.Journals(run, directory);
+                    if (run.IsDryRun)
+                    {
+                        // Locking creates the directory, so it comes second here.
+                        var plan = journals.RequireCurrent().Plan;
+                        journals.Lock().Dispose();
+                        DryRun.Show(
+                            run,
+                            $"Would give up this recovery and unpin its snapshots: {plan.Title}.",
+                            $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
+                        );
+                        return;
+                    }
+
                     using var exclusive = journals.Lock();
                     var journal = journals.RequireCurrent();
                     Confirmation.Ask(run, yes, $"{journal.Plan.Title}: give up this recovery?");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Serialization;
 using Holdfast.Agent.Trust;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -83,38 +84,58 @@ internal static class RecoveryKeyCommands
             file,
             saved,
             replace,
-        }.Does(
-            async (run, stop) =>
+            new Option<bool>(Confirmation.OptionName, "-y")
             {
-                var path = run.Get(file);
-                var key = Read(path) is [var only]
-                    ? only
-                    : throw new UsageException(
-                        "recovery-key-ambiguous",
-                        $"'{path}' has several keys.",
-                        "Name a file with one."
-                    );
-                if (!run.Get(saved) && (run.Json || !run.Surroundings.CanAsk))
-                    throw new UsageException(
-                        "confirmation-required",
-                        "Without the private key, lost nodes cannot be recovered from new backups. Nothing was changed.",
-                        "Store it outside the cluster, then add --saved."
-                    );
-                Confirmation.Ask(
-                    run,
-                    saved,
-                    $"Without the key {key.Fingerprint}, lost nodes cannot be recovered from new backups. Is it stored outside the cluster?"
-                );
+                Description = "No effect: only --saved confirms that the key is stored.",
+            },
+        }
+            .Destructive()
+            .Does(
+                async (run, stop) =>
+                {
+                    var path = run.Get(file);
+                    var key = Read(path) is [var only]
+                        ? only
+                        : throw new UsageException(
+                            "recovery-key-ambiguous",
+                            $"'{path}' has several keys.",
+                            "Name a file with one."
+                        );
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            await CredentialPreviews.SetRecoveryKeyAsync(
+                                run.Agent,
+                                key.Fingerprint,
+                                run.Get(replace),
+                                stop
+                            )
+                        );
+                        return;
+                    }
 
-                var current = run.Get(replace) ? await run.Agent.CallAsync(RecoveryKeyApi.Get, stop) : null;
-                var request = new SetRecoveryKeyRequest(key.PublicKeyPem, Saved: true, current?.Fingerprint);
-                run.Report.Done(await run.Agent.CallAsync(RecoveryKeyApi.Set.At(key.Fingerprint), request, stop));
-                if (MountTable.Containing(path) is { FileSystem: not ("tmpfs" or "ramfs" or "devtmpfs" or "proc") })
-                    run.Report.Warn(
-                        "The key file is on a disk. Remove it from this machine, or a backup may put it into the vault."
+                    if (!run.Get(saved) && (run.Json || !run.Surroundings.CanAsk))
+                        throw new UsageException(
+                            "confirmation-required",
+                            "Without the private key, lost nodes cannot be recovered from new backups. Nothing was changed.",
+                            "Store it outside the cluster, then add --saved."
+                        );
+                    Confirmation.Ask(
+                        run,
+                        saved,
+                        $"Without the key {key.Fingerprint}, lost nodes cannot be recovered from new backups. Is it stored outside the cluster?"
                     );
-            }
-        );
+
+                    var current = run.Get(replace) ? await run.Agent.CallAsync(RecoveryKeyApi.Get, stop) : null;
+                    var request = new SetRecoveryKeyRequest(key.PublicKeyPem, Saved: true, current?.Fingerprint);
+                    run.Report.Done(await run.Agent.CallAsync(RecoveryKeyApi.Set.At(key.Fingerprint), request, stop));
+                    if (MountTable.Containing(path) is { FileSystem: not ("tmpfs" or "ramfs" or "devtmpfs" or "proc") })
+                        run.Report.Warn(
+                            "The key file is on a disk. Remove it from this machine, or a backup may put it into the vault."
+                        );
+                }
+            );
     }
 
     private static Verb Show() =>
@@ -164,18 +185,29 @@ internal static class RecoveryKeyCommands
         )
         {
             yes,
-        }.Does(
-            async (run, stop) =>
-            {
-                var current = await RequireCurrentAsync(run, stop);
-                Confirmation.Ask(
-                    run,
-                    yes,
-                    "The vault's password will give root access to the cluster. Remove the key?"
-                );
-                run.Report.Done(await run.Agent.CallAsync(RecoveryKeyApi.Remove.At(current), stop));
-            }
-        );
+        }
+            .Destructive()
+            .Does(
+                async (run, stop) =>
+                {
+                    var current = await RequireCurrentAsync(run, stop);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            $"Would stop sealing new manifests and machine backups to recovery key {current}."
+                        );
+                        return;
+                    }
+
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        "The vault's password will give root access to the cluster. Remove the key?"
+                    );
+                    run.Report.Done(await run.Agent.CallAsync(RecoveryKeyApi.Remove.At(current), stop));
+                }
+            );
     }
 
     private static IReadOnlyList<RecoveryKey> Read(string path) =>

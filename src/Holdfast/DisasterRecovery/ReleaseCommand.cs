@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 
@@ -24,25 +25,27 @@ internal static class ReleaseCommand
             role,
             force,
             yes,
-        }.Does(
-            async (run, stop) =>
-            {
-                if (run.Get(force))
-                    Confirmation.Ask(
-                        run,
-                        yes,
-                        $"Role {run.Get(role)} could then be started on a half-written disk. Release it?"
+        }
+            .Destructive((run, stop) => RolePreviews.ReleaseAsync(run.Agent, run.Get(role), run.Get(force), stop))
+            .Does(
+                async (run, stop) =>
+                {
+                    if (run.Get(force))
+                        Confirmation.Ask(
+                            run,
+                            yes,
+                            $"Role {run.Get(role)} could then be started on a half-written disk. Release it?"
+                        );
+                    run.Report.Done(
+                        await run.Agent.CallAsync(
+                            DisasterRecoveryApi.ReleaseRole.At(run.Get(role)).With("force", run.Get(force)),
+                            stop
+                        )
                     );
-                run.Report.Done(
-                    await run.Agent.CallAsync(
-                        DisasterRecoveryApi.ReleaseRole.At(run.Get(role)).With("force", run.Get(force)),
-                        stop
-                    )
-                );
-                run.Report.Warn(
-                    "An unfinished recovery keeps its snapshots pinned until 'holdfast recover cancel' runs on its machine. See 'holdfast vault pins'."
-                );
-            }
-        );
+                    run.Report.Warn(
+                        "An unfinished recovery keeps its snapshots pinned until 'holdfast recover cancel' runs on its machine. See 'holdfast vault pins'."
+                    );
+                }
+            );
     }
 }

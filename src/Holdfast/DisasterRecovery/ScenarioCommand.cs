@@ -25,6 +25,7 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
         verb.Add(_journal);
         return _shared
             .AddTo(verb)
+            .Destructive()
             .Does((run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, stop), stop));
     }
 
@@ -91,7 +92,7 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
         Show(run, plan);
         plan.RequireUnblocked();
         run.Report.Line();
-        if (!run.Get(_yes) && (run.Json || !run.Surroundings.CanAsk))
+        if (!Confirmation.IsPossible(run, _yes))
             throw new UsageException(
                 "confirmation-required",
                 "A recovery needs confirmation, and there is no terminal to ask on. Nothing was changed.",

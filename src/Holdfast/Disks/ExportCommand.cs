@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Holdfast.Blocks.Exports;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Vaults;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -45,6 +47,7 @@ internal static class ExportCommand
         };
         return filter
             .AddTo(access.AddTo(image.AddTo(verb)))
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
@@ -55,12 +58,18 @@ internal static class ExportCommand
 
                     await using var opened = await access.OpenAsync(run, cancellationToken);
                     var vault = await opened.LockedAsync(cancellationToken);
-                    var (summary, _) = await new SnapshotExport(
-                        vault,
-                        new RunDisplay(run),
-                        run.Surroundings.Time
-                    ).RunAsync(
-                        SnapshotChoice.Parse(run.Get(name)),
+                    var export = new SnapshotExport(vault, new RunDisplay(run), run.Surroundings.Time);
+                    var choice = SnapshotChoice.Parse(run.Get(name));
+                    if (run.IsDryRun)
+                    {
+                        var snapshot = await export.FindAsync(choice, filter.Read(run), cancellationToken);
+                        ImageExport.ValidateTarget(Path.GetFullPath(path), run.Get(overwrite));
+                        DryRun.Show(run, FilePreviews.Write(path, $"snapshot {snapshot.ShortId} as {run.Get(format)}"));
+                        return;
+                    }
+
+                    var (summary, _) = await export.RunAsync(
+                        choice,
                         filter.Read(run),
                         new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)) { Image = image.Read(run) },
                         cancellationToken

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
 
@@ -105,34 +106,48 @@ internal static class FleetBackupCommands
             paths,
             print,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var request = new FleetRestoreRequest(run.Get(snapshot), run.Get(target), run.Get(paths));
-                if (!run.Get(print))
+        }
+            .Destructive(
+                (run, stop) =>
+                    FleetPreviews.RestoreAsync(
+                        run.Agent,
+                        run.Get(name),
+                        new(run.Get(snapshot), run.Get(target), run.Get(paths)),
+                        stop
+                    )
+            )
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    Confirmation.Ask(
-                        run,
-                        yes,
-                        $"Restore into {request.Target} on {run.Get(name)}, over existing files?"
-                    );
-                    run.Report.Done(
-                        await run.Agent.CallAsync(FleetApi.Restore.At(run.Get(name)), request, cancellationToken)
-                    );
-                    return;
-                }
-
-                run.Report.Result(
-                    await run.Agent.CallAsync(FleetApi.DescribeRestore.At(run.Get(name)), request, cancellationToken),
-                    commands =>
+                    var request = new FleetRestoreRequest(run.Get(snapshot), run.Get(target), run.Get(paths));
+                    if (!run.Get(print))
                     {
-                        run.Report.Line($"On {run.Get(name)}:\n  {commands.OnMachine}\nFor a replacement:");
-                        foreach (var (index, step) in commands.OnReplacement.Index())
-                            run.Report.Line($"  {index + 1}. {step}");
+                        Confirmation.Ask(
+                            run,
+                            yes,
+                            $"Restore into {request.Target} on {run.Get(name)}, over existing files?"
+                        );
+                        run.Report.Done(
+                            await run.Agent.CallAsync(FleetApi.Restore.At(run.Get(name)), request, cancellationToken)
+                        );
+                        return;
                     }
-                );
-            }
-        );
+
+                    run.Report.Result(
+                        await run.Agent.CallAsync(
+                            FleetApi.DescribeRestore.At(run.Get(name)),
+                            request,
+                            cancellationToken
+                        ),
+                        commands =>
+                        {
+                            run.Report.Line($"On {run.Get(name)}:\n  {commands.OnMachine}\nFor a replacement:");
+                            foreach (var (index, step) in commands.OnReplacement.Index())
+                                run.Report.Line($"  {index + 1}. {step}");
+                        }
+                    );
+                }
+            );
     }
 
     public static Verb Log()

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Fleet.Machines;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -28,13 +30,15 @@ internal static class FleetCommands
                 "revoke",
                 () => FleetApi.Revoke,
                 "Revoke a machine's credential at once. Its backups are kept.",
-                "Revoke {0}? It must enroll again to be backed up."
+                "Revoke {0}? It must enroll again to be backed up.",
+                FleetPreviews.RevokeAsync
             ),
             Act(
                 "delete",
                 () => FleetApi.Delete,
                 "Delete a revoked machine and all its backups.",
-                "Delete {0} and all its backups? This cannot be undone."
+                "Delete {0} and all its backups? This cannot be undone.",
+                FleetPreviews.DeleteAsync
             ),
             FleetBackupCommands.Snapshots(),
             FleetBackupCommands.Ls(),
@@ -90,6 +94,7 @@ internal static class FleetCommands
         };
         return options
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
@@ -101,6 +106,15 @@ internal static class FleetCommands
                         );
                     var detail = await run.Agent.CallAsync(FleetApi.GetMachine.At(run.Get(name)), cancellationToken);
                     var settings = options.Apply(run, detail.Machine.Settings);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            SettingChanges.Between($"machine {run.Get(name)}", detail.Machine.Settings, settings)
+                        );
+                        return;
+                    }
+
                     run.Report.Done(
                         await run.Agent.CallAsync(FleetApi.PutMachine.At(run.Get(name)), settings, cancellationToken)
                     );
@@ -108,12 +122,20 @@ internal static class FleetCommands
             );
     }
 
-    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? question = null)
+    private static Verb Act(
+        string act,
+        Func<Contract<Done>> contract,
+        string description,
+        string? question = null,
+        Func<NodeApiClient, string, CancellationToken, Task<string[]>>? preview = null
+    )
     {
         var (name, yes) = (Name(), Confirmation.Option());
         var verb = new Verb(act, description, $"holdfast fleet {act} web1") { name };
         if (question is not null)
             verb.Add(yes);
+        if (preview is not null)
+            verb.Destructive((run, stop) => preview(run.Agent, run.Get(name), stop));
         return verb.Does(
             async (run, cancellationToken) =>
             {
@@ -136,10 +158,12 @@ internal static class FleetCommands
                 "replace",
                 "Start replacing the CA. Machines fetch the new one when they poll.",
                 "holdfast fleet authority replace"
-            ).Does(
-                async (run, cancellationToken) =>
-                    run.Report.Done(await run.Agent.CallAsync(FleetApi.ReplaceAuthority, cancellationToken))
-            ),
+            )
+                .Destructive((run, stop) => FleetPreviews.ReplaceAsync(run.Agent, "CA", stop))
+                .Does(
+                    async (run, cancellationToken) =>
+                        run.Report.Done(await run.Agent.CallAsync(FleetApi.ReplaceAuthority, cancellationToken))
+                ),
         };
 
     private static async Task ShowAuthorityAsync(Invocation run, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
 
@@ -21,14 +22,16 @@ internal static class FleetMaintenanceCommands
             name,
             snapshot,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var (machine, id) = (run.Get(name), run.Get(snapshot));
-                Confirmation.Ask(run, yes, $"Delete snapshot {id} of {machine}? This cannot be undone.");
-                run.Report.Done(await run.Agent.CallAsync(FleetApi.Forget.At(machine, id), cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => FleetPreviews.ForgetAsync(run.Agent, run.Get(name), run.Get(snapshot), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var (machine, id) = (run.Get(name), run.Get(snapshot));
+                    Confirmation.Ask(run, yes, $"Delete snapshot {id} of {machine}? This cannot be undone.");
+                    run.Report.Done(await run.Agent.CallAsync(FleetApi.Forget.At(machine, id), cancellationToken));
+                }
+            );
     }
 
     public static Verb RotateSecret()
@@ -41,16 +44,18 @@ internal static class FleetMaintenanceCommands
         )
         {
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(
-                    run,
-                    yes,
-                    "Rotate the fleet's secret? Earlier configuration backups will not open the fleet's vaults."
-                );
-                run.Report.Done(await run.Agent.CallAsync(FleetApi.RotateSecret, cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => FleetPreviews.ReplaceAsync(run.Agent, "sealed secret", stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        "Rotate the fleet's secret? Earlier configuration backups will not open the fleet's vaults."
+                    );
+                    run.Report.Done(await run.Agent.CallAsync(FleetApi.RotateSecret, cancellationToken));
+                }
+            );
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
@@ -20,7 +21,13 @@ internal static class CalendarCommands
     private static Verb Delete()
     {
         var calendar = new Argument<string>("CALENDAR") { Description = "The calendar." };
-        return new Verb("delete", "Delete a calendar that no job uses.", "holdfast calendar delete holidays-2026") { calendar }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.DeleteCalendar.At(run.Get(calendar)), cancellationToken)));
+        var yes = Confirmation.Option();
+        return new Verb("delete", "Delete a calendar that no job uses.", "holdfast calendar delete holidays-2026") { calendar, yes }
+            .Destructive((run, stop) => JobPreviews.DeleteCalendarAsync(run.Agent, run.Get(calendar), stop))
+            .Does(async (run, cancellationToken) =>
+            {
+                Confirmation.Ask(run, yes, $"Delete calendar {run.Get(calendar)}?");
+                run.Report.Done(await run.Agent.CallAsync(JobApi.DeleteCalendar.At(run.Get(calendar)), cancellationToken));
+            });
     }
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Jobs;
@@ -16,7 +18,7 @@ internal static class JobCommands
         RunJobCommand.Create(),
         Pause(),
         Act("resume", () => JobApi.Resume, "Resume a paused job.", "holdfast job resume nightly"),
-        Act("cancel", () => JobApi.Cancel, "Cancel a job's current run and any queued manual runs.", "holdfast job cancel nightly"),
+        Act("cancel", () => JobApi.Cancel, "Cancel a job's current run and any queued manual runs.", "holdfast job cancel nightly", JobPreviews.CancelAsync),
         History(),
         Calendar(),
     };
@@ -61,10 +63,11 @@ internal static class JobCommands
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.Pause.At(run.Get(job)), new JobPauseRequest(run.Get(reason)), cancellationToken)));
     }
 
-    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string example)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string example, Func<NodeApiClient, string, CancellationToken, Task<string[]>>? preview = null)
     {
         var job = Job();
-        return new Verb(act, description, example) { job }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(job)), cancellationToken)));
+        var verb = new Verb(act, description, example) { job };
+        if (preview is not null) verb.Destructive((run, stop) => preview(run.Agent, run.Get(job), stop));
+        return verb.Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(job)), cancellationToken)));
     }
 }

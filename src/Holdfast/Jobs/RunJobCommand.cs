@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
@@ -22,6 +23,7 @@ internal static class RunJobCommand
         var timeout = Arguments.Timeout();
         var yes = Confirmation.Option();
         return new Verb("run", "Run a job now, regardless of its schedule.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout, yes }
+            .Destructive((run, stop) => JobPreviews.RunAsync(run.Agent, run.Get(job), stop))
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(job);

@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
@@ -22,6 +23,7 @@ internal static class SchedulerCommands
         var node = Arguments.Node();
         var reason = Arguments.Text("--reason", "A reason to show in status output.", "TEXT");
         return new Verb("stop", "Stop scheduling jobs on a node. Its jobs move to other eligible nodes and resume there. The setting survives restarts.", "holdfast scheduler stop b --reason \"new disks\"") { node, reason }
+            .Destructive((run, stop) => JobPreviews.StopSchedulerAsync(run.Agent, run.Get(node), stop))
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(JobApi.StopScheduler.At(run.Get(node)), new SchedulerStopRequest(run.Get(reason)), cancellationToken)));
     }
 

@@ -1,7 +1,9 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Upgrades;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Nodes;
@@ -19,25 +21,26 @@ internal static class NodeCommands
         TestNodeCommand.Create(),
         Act("pause", () => NodesApi.Pause, "Stop placing roles on a node. Its current roles keep running."),
         Act("resume", () => NodesApi.Resume, "Allow roles on a paused, drained or quarantined node again."),
-        Act("drain", () => NodesApi.Drain, "Move all roles off a node and place no new ones there, for example before maintenance."),
+        Act("drain", () => NodesApi.Drain, "Move all roles off a node and place no new ones there, for example before maintenance.", preview: NodePreviews.DrainAsync),
         UpgradeCommands.ForNode(),
-        Act("evict", () => NodesApi.Evict, "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return."),
-        Act("revoke", () => NodesApi.Revoke, "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return."),
+        Act("evict", () => NodesApi.Evict, "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return.", NodePreviews.EvictAsync),
+        Act("revoke", () => NodesApi.Revoke, "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return.", NodePreviews.RevokeAsync),
         Act("renew-certificate", () => NodesApi.RenewCertificate, "Renew a node's certificate now, without downtime. Certificates also renew automatically."),
         Act("confirm-down", () => NodesApi.ConfirmDown, "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
-            "Is {0} powered off? If it is still running, taking over its disks can corrupt them."),
+            "Is {0} powered off? If it is still running, taking over its disks can corrupt them.", NodePreviews.ConfirmDownAsync),
     };
 
     private static Verb List() => new Verb("list", "List the nodes.", "holdfast node list")
         .Does((run, cancellationToken) => run.ShowAsync(NodesApi.List,
             all => StatusText.NodeTable(all).Write(run.Report.Out, run.Report.Palette, run.Report.Width), cancellationToken));
 
-    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? question = null)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? question = null, Func<NodeApiClient, string, CancellationToken, Task<string[]>>? preview = null)
     {
         var node = Arguments.Node();
         var yes = Confirmation.Option();
         var verb = new Verb(act, description, $"holdfast node {act} b") { node };
         if (question is not null) verb.Add(yes);
+        if (preview is not null) verb.Destructive((run, stop) => preview(run.Agent, run.Get(node), stop));
         return verb.Does(async (run, cancellationToken) =>
         {
             if (question is not null) Confirmation.Ask(run, yes, string.Format(null, question, run.Get(node)));

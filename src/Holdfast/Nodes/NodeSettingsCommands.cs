@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Consoles;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Fencing;
@@ -34,12 +35,14 @@ internal static class NodeSettingsCommands
         };
         return new Verb("set", "Change a node's settings atomically. Changes apply immediately, except to job runs in progress.",
             "holdfast node set b jobs=2 bandwidth=10M", "holdfast node set b \"description=rack 4, backups\"", "holdfast node set b \"power=fence_ipmilan ip=10.0.0.7 username=admin lanplus=1\" powerPassword=-", "holdfast node set b secondAddress=10.1.0.2", "holdfast node set b jobs=none") { node, changes }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var asked = run.Get(changes).Contains($"powerPassword={NodeSettingsEdit.Asked}") ? await PasswordAsync(run, run.Get(node), cancellationToken) : null;
                 var present = await run.Agent.CallAsync(NodesApi.GetSettings.At(run.Get(node)), cancellationToken);
                 var wanted = run.Get(changes).Aggregate(present.Settings, (settings, change) => NodeSettingsEdit.Set(settings, change, asked));
-                run.Report.Done(await run.Agent.CallAsync(NodesApi.PutSettings.At(run.Get(node)), wanted with { Power = await AskSecretOptionsAsync(run, wanted.Power, cancellationToken) }, cancellationToken));
+                if (run.IsDryRun) DryRun.Show(run, SettingChanges.Between($"node {present.Node}", present.Settings, wanted));
+                else run.Report.Done(await run.Agent.CallAsync(NodesApi.PutSettings.At(run.Get(node)), wanted with { Power = await AskSecretOptionsAsync(run, wanted.Power, cancellationToken) }, cancellationToken));
             });
     }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Policies;
@@ -85,6 +86,7 @@ internal static class PolicyCommands
         var name = Name();
         var yes = Confirmation.Option();
         return new Verb("delete", "Delete a policy and its jobs. Its snapshots are kept, and its retention rules no longer apply to them.", "holdfast policy delete gold") { name, yes }
+            .Destructive((run, stop) => JobPreviews.DeletePolicyAsync(run.Agent, run.Get(name), stop))
             .Does(async (run, cancellationToken) =>
             {
                 Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? Its snapshots are kept.");

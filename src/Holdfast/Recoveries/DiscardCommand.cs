@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -52,7 +53,7 @@ internal sealed class DiscardCommand
             command._keepPin,
             command._owner,
         };
-        return command._access.AddTo(command._client.AddTo(verb)).Does(command.RunAsync);
+        return command._access.AddTo(command._client.AddTo(verb)).Destructive().Does(command.RunAsync);
     }
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
@@ -72,6 +73,12 @@ internal sealed class DiscardCommand
         var recovery = isPath ? _client.FindRunningAt(list, name) : list.Find(name);
         if (recovery is not null)
             RequireOwner(run, recovery.StateDirectory, recovery.Name);
+        if (run.IsDryRun)
+        {
+            DryRun.Show(run, recovery is null ? PreviewStopped(run, name) : PreviewRunning(run, recovery));
+            return;
+        }
+
         run.Report.Done(
             recovery is null ? await DiscardStoppedAsync(run, name, cancellationToken)
             : _client.IsDirect(recovery) ? await DiscardRunningAsync(run, recovery, cancellationToken)
@@ -122,15 +129,51 @@ internal sealed class DiscardCommand
         }
     }
 
+    private string[] PreviewRunning(Invocation run, RecoveryInfo recovery)
+    {
+        WarnOfMirror(run, recovery.Name, recovery.HasMirror());
+        var changedBytes = recovery.MayHaveChanges ? recovery.Status?.ChangedBytes : 0;
+        return
+        [
+            $"Would stop {RecoveryPreviews.Describe(recovery)}.{KeptDisks(recovery)}",
+            RecoveryPreviews.Discard(
+                recovery.StateDirectory,
+                changedBytes,
+                recovery.Kind == RecoveryKind.InstantRestore,
+                recovery.Vault is not null && !run.Get(_keepPin)
+            ),
+        ];
+    }
+
+    private string[] PreviewStopped(Invocation run, string path)
+    {
+        using var stopped = OpenStopped(path);
+        RequireOwner(run, stopped.Path, stopped.Record.Name);
+        WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
+        var removesPin = stopped is { Record.Vault: not null, IsUnpinned: false } && !run.Get(_keepPin);
+        return
+        [
+            RecoveryPreviews.Discard(
+                stopped.Path,
+                stopped.MeasureChanges(),
+                stopped.Record.Kind == "instant-restore",
+                removesPin
+            ),
+        ];
+    }
+
+    private static StoppedRecovery OpenStopped(string path) =>
+        StoppedRecovery.Open(path)
+        ?? throw new HoldfastException(
+            ErrorKind.NotFound,
+            "recovery.not-found",
+            $"{path} is neither the state directory of a recovery nor the target of an unfinished restore.",
+            "'holdfast vault pins' lists the state directories."
+        );
+
     private async Task<Done> DiscardStoppedAsync(Invocation run, string path, CancellationToken cancellationToken)
     {
-        using var stopped = StoppedRecovery.Open(path)
-            ?? throw new HoldfastException(
-                ErrorKind.NotFound,
-                "recovery.not-found",
-                $"{path} is neither the state directory of a recovery nor the target of an unfinished restore.",
-                "'holdfast vault pins' lists the state directories."
-            );
+        using var stopped = OpenStopped(path);
         RequireOwner(run, stopped.Path, stopped.Record.Name);
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
         WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
@@ -212,5 +255,5 @@ internal sealed class DiscardCommand
         Confirmation.Ask(run, _yes, $"Discard {name} and permanently delete {changes}?");
     }
 
-    private bool CanConfirm(Invocation run) => run.Get(_yes) || (!run.Json && run.Surroundings.CanAsk);
+    private bool CanConfirm(Invocation run) => Confirmation.IsPossible(run, _yes);
 }

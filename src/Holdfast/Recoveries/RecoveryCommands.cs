@@ -7,7 +7,7 @@ internal static class RecoveryCommands
     public static VerbGroup Create() =>
         new(
             "recovery",
-            "List and manage mounts, instant restores, iSCSI targets and virtual machines.",
+            "Manage snapshots that are in use; after a disaster, see 'recover'. Covers mounts, instant restores, iSCSI targets and virtual machines.",
             "holdfast recovery list",
             "holdfast recovery stop vm-3fa85f"
         )

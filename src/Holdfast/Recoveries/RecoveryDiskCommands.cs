@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Recoveries;
 
@@ -71,7 +72,7 @@ internal static class RecoveryDiskCommands
             finish,
             cancel,
         };
-        return client.AddTo(verb).Does(RunAsync);
+        return client.AddTo(verb).Destructive().Does(RunAsync);
 
         async Task RunAsync(Invocation run, CancellationToken cancellationToken)
         {
@@ -86,6 +87,15 @@ internal static class RecoveryDiskCommands
             }
 
             var recovery = await client.FindAsync(run, cancellationToken);
+            if (run.IsDryRun)
+            {
+                DryRun.Show(
+                    run,
+                    RecoveryPreviews.Mirror(recovery, run.Get(disk), path, run.Get(overwrite), run.Get(cancel))
+                );
+                return;
+            }
+
             run.Agent.AnswerLimit = TimeSpan.FromMinutes(3);
             if (!actions[0])
             {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
@@ -30,10 +31,24 @@ internal static class RecoveryScreenCommands
         };
         return client
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
                     var recovery = await client.FindAsync(run, cancellationToken);
+                    if (run.IsDryRun)
+                    {
+                        if (Path.Exists(run.Get(output)) && !run.Get(overwrite))
+                            throw new HoldfastException(
+                                ErrorKind.Invalid,
+                                "recovery.screenshot-not-saved",
+                                $"'{run.Get(output)}' already exists.",
+                                "Choose a new file, or use --overwrite."
+                            );
+                        DryRun.Show(run, FilePreviews.Write(run.Get(output), $"the screen of {recovery.Name}"));
+                        return;
+                    }
+
                     var png = client.IsDirect(recovery)
                         ? await CaptureAsync(run, recovery, cancellationToken)
                         : await run.Agent.DownloadAsync(RecoveryApi.Screen.At(recovery.Id), cancellationToken);

@@ -1,6 +1,7 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Blocks.State;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
@@ -18,12 +19,19 @@ internal static class RecoveryStopCommands
         var verb = new Verb("stop", "Stop a recovery and keep its changes.", "holdfast recovery stop vm-3fa85f");
         return client
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
                     var recovery = await client.FindAsync(run, cancellationToken);
                     if (recovery.StopWarning() is { } warning)
                         run.Report.Warn(warning);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(run, $"Would stop {RecoveryPreviews.Describe(recovery)} and keep its changes.");
+                        return;
+                    }
+
                     if (client.IsDirect(recovery))
                         await ShutDownAsync(run, recovery, cancellationToken);
                     else

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -100,25 +101,40 @@ internal static class ReportCommands
             day,
             at,
             zone,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var present = await FindAsync(run, run.Get(name), cancellationToken)
-                    ?? new(run.Get(channel) ?? throw NotFound(run.Get(name)), Revision: Revisions.None);
-                var becomesDaily = ReportSchedule.Daily.Equals(run.Get(period), StringComparison.OrdinalIgnoreCase);
-                var schedule = present with
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    Channel = run.Get(channel) ?? present.Channel,
-                    Period = run.Get(period) ?? present.Period,
-                    Day = run.Get(day) ?? (becomesDaily ? null : present.Day),
-                    At = run.Get(at) ?? present.At,
-                    Zone = run.Get(zone) ?? present.Zone,
-                };
-                run.Report.Done(
-                    await run.Agent.CallAsync(ReportApi.PutSchedule.At(run.Get(name)), schedule, cancellationToken)
-                );
-            }
-        );
+                    var present = await FindAsync(run, run.Get(name), cancellationToken)
+                        ?? new(run.Get(channel) ?? throw NotFound(run.Get(name)), Revision: Revisions.None);
+                    var becomesDaily = ReportSchedule.Daily.Equals(run.Get(period), StringComparison.OrdinalIgnoreCase);
+                    var schedule = present with
+                    {
+                        Channel = run.Get(channel) ?? present.Channel,
+                        Period = run.Get(period) ?? present.Period,
+                        Day = run.Get(day) ?? (becomesDaily ? null : present.Day),
+                        At = run.Get(at) ?? present.At,
+                        Zone = run.Get(zone) ?? present.Zone,
+                    };
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            SettingChanges.Between(
+                                $"report {run.Get(name)}",
+                                present.Revision == Revisions.None ? null : present,
+                                schedule
+                            )
+                        );
+                        return;
+                    }
+
+                    run.Report.Done(
+                        await run.Agent.CallAsync(ReportApi.PutSchedule.At(run.Get(name)), schedule, cancellationToken)
+                    );
+                }
+            );
     }
 
     private static Verb Send()
@@ -140,15 +156,17 @@ internal static class ReportCommands
     private static Verb Remove()
     {
         var (name, yes) = (Name(), Confirmation.Option());
-        return new Verb("remove", "Delete a report schedule.", "holdfast report remove morning") { name, yes }.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Delete report schedule {run.Get(name)}?");
-                run.Report.Done(
-                    await run.Agent.CallAsync(ReportApi.DeleteSchedule.At(run.Get(name)), cancellationToken)
-                );
-            }
-        );
+        return new Verb("remove", "Delete a report schedule.", "holdfast report remove morning") { name, yes }
+            .Destructive((run, stop) => AlertPreviews.RemoveReportAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete report schedule {run.Get(name)}?");
+                    run.Report.Done(
+                        await run.Agent.CallAsync(ReportApi.DeleteSchedule.At(run.Get(name)), cancellationToken)
+                    );
+                }
+            );
     }
 
     private static Argument<string> Name() => new("NAME") { Description = "The schedule's name." };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
@@ -14,15 +15,16 @@ internal static class ResourceCommands
         AddResourceCommand.Create(),
         TypesCommand.Create(),
         Act("online", () => RoleApi.OnlineResource, "Bring a resource online. It runs only while its role is online."),
-        Act("offline", () => RoleApi.OfflineResource, "Take a resource offline and keep it offline."),
-        Act("restart", () => RoleApi.RestartResource, "Restart a resource and the resources that depend on it."),
+        Act("offline", () => RoleApi.OfflineResource, "Take a resource offline and keep it offline.", interruption: "stop"),
+        Act("restart", () => RoleApi.RestartResource, "Restart a resource and the resources that depend on it.", interruption: "restart"),
     };
 
-    private static Verb Act(string act, Func<Contract<Done>> contract, string description)
+    private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? interruption = null)
     {
         var role = Arguments.Role();
         var resource = new Argument<string>("RESOURCE") { Description = "The resource." };
-        return new Verb(act, description, $"holdfast resource {act} web nginx") { role, resource }
-            .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(role), run.Get(resource)), cancellationToken)));
+        var verb = new Verb(act, description, $"holdfast resource {act} web nginx") { role, resource };
+        if (interruption is not null) verb.Destructive((run, stop) => RolePreviews.ChangeResourceAsync(run.Agent, interruption, run.Get(role), run.Get(resource), stop));
+        return verb.Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(role), run.Get(resource)), cancellationToken)));
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
@@ -13,6 +14,7 @@ internal static class FailbackCommand
         var role = Arguments.Role();
         var no = new Option<bool>("--no") { Description = "Decline the failback. The role stays on its node, and you are not asked again until its owner changes." };
         return new Verb("failback", "Move a role back to a preferred node now, regardless of its failback policy.", "holdfast role failback web", "holdfast role failback web --no") { role, no }
+            .Destructive((run, stop) => RolePreviews.FailbackAsync(run.Agent, run.Get(role), run.Get(no), stop))
             .Does(async (run, cancellationToken) => run.Report.Done(await run.Agent.CallAsync((run.Get(no) ? RoleApi.Stay : RoleApi.Failback).At(run.Get(role)), cancellationToken)));
     }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
@@ -20,6 +21,7 @@ internal static class MoveCommand
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover. A virtual machine migrates live.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
+            .Destructive((run, stop) => RolePreviews.MoveAsync(run.Agent, run.Get(role), NodeName.Normalize(run.Get(to)), stop))
             .Does((run, cancellationToken) => RunAsync(run, run.Get(role), NodeName.Normalize(run.Get(to)), run.Get(wait) ? run.Get(timeout) : null, cancellationToken));
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
@@ -38,7 +39,9 @@ internal static class RoleCommands
         var role = Arguments.Role();
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb(act, description, $"holdfast role {act} web", $"holdfast role {act} web --wait --timeout 30s") { role, wait, timeout }
+        var verb = new Verb(act, description, $"holdfast role {act} web", $"holdfast role {act} web --wait --timeout 30s") { role, wait, timeout };
+        if (wanted == DesiredState.Offline) verb.Destructive((run, stop) => RolePreviews.StopAsync(run.Agent, run.Get(role), stop));
+        return verb
             .Does(async (run, cancellationToken) =>
             {
                 var name = run.Get(role);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
@@ -41,25 +42,36 @@ internal static class SecretCommands
         )
         {
             name,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var value = new SecretValue(await ReadValueAsync(run, run.Get(name), cancellationToken));
-                run.Report.Done(await run.Agent.CallAsync(SecretApi.Put.At(run.Get(name)), value, cancellationToken));
-            }
-        );
+        }
+            .Destructive((run, stop) => CredentialPreviews.SetSecretAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var value = new SecretValue(await ReadValueAsync(run, run.Get(name), cancellationToken));
+                    run.Report.Done(
+                        await run.Agent.CallAsync(SecretApi.Put.At(run.Get(name)), value, cancellationToken)
+                    );
+                }
+            );
     }
 
     private static Verb Delete()
     {
         var name = Name();
+        var yes = Confirmation.Option();
         return new Verb("delete", "Delete a secret that no role or job uses.", "holdfast secret delete shop-db")
         {
             name,
-        }.Does(
-            async (run, cancellationToken) =>
-                run.Report.Done(await run.Agent.CallAsync(SecretApi.Delete.At(run.Get(name)), cancellationToken))
-        );
+            yes,
+        }
+            .Destructive((run, stop) => CredentialPreviews.DeleteSecretAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete secret {run.Get(name)}?");
+                    run.Report.Done(await run.Agent.CallAsync(SecretApi.Delete.At(run.Get(name)), cancellationToken));
+                }
+            );
     }
 
     private static async Task<string> ReadValueAsync(Invocation run, string name, CancellationToken cancellationToken)

@@ -22,7 +22,8 @@ internal static class SyncRunCommand
             "holdfast sync run /srv/files admin@branch:/srv/files --two-way --watch --remote-program 'sudo holdfast'"
         );
         options.AddTo(verb);
-        return verb.Does((run, cancellationToken) => RunAsync(run, options, cancellationToken));
+        verb.Add(Confirmation.UnusedOption()); // Without -y, which is rsync's --fuzzy.
+        return verb.Destructive().Does((run, cancellationToken) => RunAsync(run, options, cancellationToken));
     }
 
     private static async Task RunAsync(Invocation run, SyncRunOptions options, CancellationToken cancellationToken)

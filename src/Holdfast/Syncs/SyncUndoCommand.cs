@@ -67,7 +67,7 @@ internal sealed class SyncUndoCommand
             command._sync,
         };
         command._shell.AddTo(verb);
-        return verb.Does(command.RunAsync);
+        return verb.Destructive().Does(command.RunAsync);
     }
 
     private static SyncPath ParsePath(string text) =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
@@ -11,14 +12,15 @@ internal static class UpgradeCommands
 {
     public static Verb ForCluster()
     {
-        var check = new Option<bool>("--check") { Description = "Only show each node's running and installed versions." };
+        var check = new Option<bool>("--check") { Description = "Only show each node's running and installed versions, as --dry-run does." };
         var finish = new Option<bool>("--finish") { Description = "After upgrading, switch to the newest record format. This cannot be undone and prevents a downgrade." };
         return new Verb("upgrade", "Run a rolling upgrade to the installed version. Drains, restarts and checks one node at a time, starting with nodes that own no roles. If interrupted, run it again to resume.",
             "holdfast cluster upgrade --check", "holdfast cluster upgrade", "holdfast cluster upgrade --finish") { check, finish }
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 if (run.Get(check) && run.Get(finish)) throw new UsageException("check-and-finish", "--check and --finish cannot be used together.", "Give one of them.");
-                if (run.Get(check)) await run.ShowAsync(UpgradeApi.Get, status => Write(status, run.Report), cancellationToken);
+                if (run.Get(check) || run.IsDryRun) await run.ShowAsync(UpgradeApi.Get, status => Write(status, run.Get(finish), run.Report), cancellationToken);
                 else await WalkAsync(run, null, run.Get(finish), cancellationToken);
             });
     }
@@ -27,18 +29,20 @@ internal static class UpgradeCommands
     {
         var node = Arguments.Node();
         return new Verb("upgrade", "Upgrade one node to the installed version: drain it, restart it and run health checks.", "holdfast node upgrade b") { node }
+            .Destructive((run, stop) => NodePreviews.UpgradeAsync(run.Agent, run.Get(node), stop))
             .Does((run, cancellationToken) => WalkAsync(run, run.Get(node), finish: false, cancellationToken));
     }
 
     private static Task WalkAsync(Invocation run, string? node, bool finish, CancellationToken cancellationToken) =>
         ProgressView.FollowAsync(run.Report, "Upgrading…", RestartPatience.FollowAsync(run.Agent, () => run.Agent.FollowAsync(UpgradeApi.Run.With("finish", finish).With("node", node), cancellationToken), run.Surroundings.Time, cancellationToken), cancellationToken);
 
-    private static void Write(UpgradeStatus status, Report report)
+    private static void Write(UpgradeStatus status, bool finish, Report report)
     {
         var table = new TextTable("NODE", "AGENT", "LEASH", "INSTALLED", "READS FORMAT");
         foreach (var node in status.Nodes) table.Row(node.Node, node.Agent ?? "not responding", node.Leash ?? "-", node.Installed ?? "-", node.Format is { } format ? $"up to {format}" : "-");
         table.Write(report.Out, report.Palette, report.Width);
         report.Line();
         report.Line(status.Newest > status.Format ? $"The cluster uses record format {status.Format}; this build reads up to {status.Newest}." : $"The cluster uses record format {status.Format}.");
+        if (finish && status.Newest > status.Format) report.Line($"Would switch to record format {status.Newest}, which prevents a downgrade.");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Mounts;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
@@ -24,6 +25,7 @@ internal static class DumpCommand
         target.Aliases.Add("-t");
         var inside = new InsideImageOptions();
         return filter.AddTo(access.AddTo(inside.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target })))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var insideImage = inside.Read(run);
@@ -47,6 +49,13 @@ internal static class DumpCommand
                 if (run.Surroundings.OutIsTerminal && run.Get(target) is null && node is not { Type: NodeType.File })
                 {
                     throw new UsageException("archive-to-terminal", "Refusing to write a tar archive to a terminal.", "Redirect the output, or name a file with --target.");
+                }
+
+                if (run.IsDryRun)
+                {
+                    var content = $"{run.Get(file)} of snapshot {snapshot.ShortId}";
+                    DryRun.Show(run, run.Get(target) is { } destination ? FilePreviews.Write(destination, content) : $"Would print {content}.");
+                    return;
                 }
 
                 await using var sink = run.Get(target) is { } path ? Create(path) : run.Surroundings.OpenOutput();

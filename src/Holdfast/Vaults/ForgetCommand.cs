@@ -22,6 +22,7 @@ internal static class ForgetCommand
         var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash (see --delay)." };
         return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold or in use by a recovery are kept.",
             "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun, SnapshotTable.CompactOption() }))))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var (rules, options, chosen) = (keep.Read(run), settings.Read(run), run.Get(names));

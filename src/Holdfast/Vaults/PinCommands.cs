@@ -45,12 +45,25 @@ internal static class PinCommands
         };
         return access
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
                     await using var vault = await access.OpenAsync(run, cancellationToken);
                     var pins = await SnapshotPins.ListAsync(vault.Repository, cancellationToken);
                     var pin = pins.FirstOrDefault(one => one.Id == run.Get(id)) ?? throw NotFound(run.Get(id));
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            [
+                                $"Would remove the pin of {pin.Holder}.",
+                                .. DryRun.List("It protects the snapshots", pin.Snapshots.Select(one => one[..8])),
+                            ]
+                        );
+                        return;
+                    }
+
                     Confirmation.Ask(run, yes, $"If {pin.Holder} still exists, a prune can destroy its data. Unpin?");
                     await SnapshotPins.RemoveAsync(vault.Repository, pin.Id, cancellationToken);
                     run.Report.Done(new Done($"Removed the pin of {pin.Holder}."));

@@ -15,6 +15,7 @@ internal static class PruneCommand
         var (access, settings, dryRun) = (new VaultAccess { LogsToOutput = true }, new PruneSettings(), DryRun());
         return settings.AddTo(access.AddWritingTo(new Verb("prune", "Remove data that no snapshot uses. Safe to interrupt.",
             "holdfast vault prune --vault /srv/vault", "holdfast vault prune --dry-run --max-unused 0 --vault /srv/vault") { dryRun }))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var options = settings.Read(run);

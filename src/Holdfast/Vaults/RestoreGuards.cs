@@ -33,7 +33,8 @@ internal sealed class RestoreGuards
         if (dryRun)
             return;
 
-        if ((snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired)) && !run.Get(Yes))
+        var lacksFiles = snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
+        if (lacksFiles && !Confirmation.IsPossible(run, Yes))
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -43,7 +44,8 @@ internal sealed class RestoreGuards
             );
         }
 
-        Confirmation.Ask(run, Yes, "Delete files that are not in the snapshot?");
+        var risk = lacksFiles ? "The snapshot lacks files, so this can remove their only copies. " : "";
+        Confirmation.Ask(run, Yes, $"{risk}Delete files that are not in the snapshot?");
     }
 
     /// <summary>Refuses with <c>--no-overwrite</c>, or asks at a terminal, if a file would be overwritten.</summary>

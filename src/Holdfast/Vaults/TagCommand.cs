@@ -17,14 +17,25 @@ internal static class TagCommand
         var remove = Arguments.Repeated("--remove", "Remove these tags.", "TAG,TAG");
         return choice.AddTo(access.AddTo(new Verb("tag", "Change the tags of snapshots. Each changed snapshot gets a new ID.",
             "holdfast tag --add audit 5c657874 --vault /srv/vault", $"holdfast tag --add {ReservedTags.Hold} latest --vault /srv/vault") { names, set, add, remove }))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 var change = new TagChange { Set = run.Has(set) ? Tags(run.Get(set)) : null, Add = Tags(run.Get(add)), Remove = Tags(run.Get(remove)) };
                 if (change is { Set: null, Add: [], Remove: [] }) throw new UsageException("tag-nothing", "There is nothing to change.", "Give --set, --add or --remove.");
                 if (change is { Set: not null, Add.Count: > 0 } or { Set: not null, Remove.Count: > 0 }) throw new UsageException("tag-both", "--set cannot be combined with --add or --remove.");
 
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken);
+                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.IsDryRun);
                 var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
+                if (run.IsDryRun)
+                {
+                    var effects = from before in choice.Choose(run, all, run.Get(names))
+                                  let after = change.Apply(before)
+                                  where after is not null
+                                  select $"Would change the tags of {before.ShortId} from [{string.Join(',', before.Tags)}] to [{string.Join(',', after.Tags)}].";
+                    DryRun.Show(run, effects.DefaultIfEmpty("No snapshot would change."));
+                    return;
+                }
+
                 var done = await SnapshotChanges.TagAsync(vault.Repository, choice.Choose(run, all, run.Get(names)), change, cancellationToken);
                 run.Report.Result(done, KeepingJson.Default.SnapshotChangeArray, changes =>
                 {

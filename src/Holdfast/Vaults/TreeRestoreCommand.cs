@@ -32,12 +32,13 @@ internal static class TreeRestoreCommand
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
         var role = new RoleOptions();
-        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(inside.AddTo(new Verb("restore", "Restore all or part of a snapshot. Existing files are compared, and only differences are written.",
+        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(inside.AddTo(new Verb("restore", "Restore files or an image from a snapshot; for lost nodes, see 'recover'. Existing files are compared, and only differences are written.",
             "holdfast restore --vault /srv/vault --password-file /etc/vault.password --target /tmp/restored latest",
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
             { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, sparse, noSparse, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 // An unset shell variable must not turn the restore of one file into that of everything.

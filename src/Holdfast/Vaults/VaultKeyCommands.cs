@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
@@ -53,6 +54,7 @@ internal static class VaultKeyCommands
         var access = new VaultAccess();
         var key = new Argument<string>("KEY") { Description = "Key ID or a unique prefix." };
         return access.AddTo(new Verb("remove", "Remove a key and revoke its password. The key in use cannot be removed.", "holdfast vault key remove 5c657874 --vault /srv/vault") { key })
+            .Destructive((run, stop) => PreviewRemovalAsync(run, access, run.Get(key), stop))
             .Does(async (run, cancellationToken) =>
             {
                 if ((await access.SelectAsync(run, cancellationToken)).SealedAs is { } name)
@@ -67,14 +69,29 @@ internal static class VaultKeyCommands
             });
     }
 
+    private static async Task<string[]> PreviewRemovalAsync(Invocation run, VaultAccess access, string key, CancellationToken cancellationToken)
+    {
+        if ((await access.SelectAsync(run, cancellationToken)).SealedAs is { } name) await VaultPreviews.RequireSavedSheetAsync(run.Agent, name, cancellationToken);
+        await using var vault = await access.OpenAsync(run, cancellationToken);
+        var id = await vault.Repository.Keys.FindRemovableAsync(key, cancellationToken);
+        return [$"Would remove key {id[..10]}. Its password would no longer open the vault."];
+    }
+
     private static Verb Passwd()
     {
         var (access, file) = (new VaultAccess(), NewPasswordFile());
         return access.AddTo(new Verb("passwd", "Change the current password.", "holdfast vault key passwd --vault /srv/vault --new-password-file /etc/new.password") { file })
+            .Destructive()
             .Does(async (run, cancellationToken) =>
             {
                 RefuseSealed(await access.SelectAsync(run, cancellationToken));
                 await using var vault = await access.OpenAsync(run, cancellationToken);
+                if (run.IsDryRun)
+                {
+                    DryRun.Show(run, $"Would replace key {vault.Repository.Keys.Current[..10]}. Its password would no longer open the vault.");
+                    return;
+                }
+
                 using var password = await access.NewPasswordAsync(run, run.Get(file), cancellationToken);
                 Show(run, "replaced", await vault.Repository.Keys.ChangePasswordAsync(password, parameters: null, cancellationToken), id => $"Changed the password. The new key is {id}.");
             });

@@ -14,7 +14,7 @@ internal static class VolumeCommands
     public static VerbGroup Create() =>
         new(
             "volume",
-            "Share a disk with all members of the cluster.",
+            "Manage cluster shared volumes; to list disks to back up, see 'volumes'. A shared volume is mounted on all members.",
             "holdfast volume create data --device /dev/mapper/data --path /srv/data",
             "holdfast volume list"
         )

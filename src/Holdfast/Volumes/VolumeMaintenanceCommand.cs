@@ -26,34 +26,43 @@ internal static class VolumeMaintenanceCommand
             dryRun,
             yes,
             timeout,
-        }.Does(
-            async (run, stop) =>
-            {
-                var volume = run.Get(name);
-                if (run.Get(end) && run.Get(dryRun))
-                    throw new UsageException("invalid", "--end and --dry-run cannot be used together.");
-                if (run.Get(end))
+        }
+            .Destructive()
+            .Does(
+                async (run, stop) =>
                 {
-                    run.Report.Done(await run.Agent.CallAsync(ClusterVolumeApi.EndMaintenance.At(volume), stop));
-                    return;
+                    var volume = run.Get(name);
+                    if (run.Get(end) && run.Get(dryRun))
+                        throw new UsageException("invalid", "--end and --dry-run cannot be used together.");
+                    if (run.Get(end))
+                    {
+                        run.Report.Done(await run.Agent.CallAsync(ClusterVolumeApi.EndMaintenance.At(volume), stop));
+                        return;
+                    }
+
+                    var preview = await run.Agent.CallAsync(ClusterVolumeApi.PreviewMaintenance.At(volume), stop);
+                    if (run.Get(dryRun) || !run.Json)
+                        run.Report.Result(preview, _ => Describe(preview).ToList().ForEach(run.Report.Line));
+                    if (run.Get(dryRun))
+                        return;
+
+                    Confirmation.Ask(run, yes, $"Unmount {volume} on every node except {preview.AttachedNode}?");
+                    var begun = await run.Agent.CallAsync(ClusterVolumeApi.StartMaintenance.At(volume), stop);
+                    await VolumeWait.UntilAsync(
+                        run,
+                        volume,
+                        $"Unmounting {volume}…",
+                        run.Get(timeout),
+                        IsRestricted,
+                        stop
+                    );
+                    run.Report.Result(begun, _ =>
+                        run.Report.Line(
+                            $"Shared volume {volume} is in maintenance mode: only {begun.AttachedNode} can use it."
+                        )
+                    );
                 }
-
-                var preview = await run.Agent.CallAsync(ClusterVolumeApi.PreviewMaintenance.At(volume), stop);
-                if (run.Get(dryRun) || !run.Json)
-                    run.Report.Result(preview, _ => Describe(preview).ToList().ForEach(run.Report.Line));
-                if (run.Get(dryRun))
-                    return;
-
-                Confirmation.Ask(run, yes, $"Unmount {volume} on every node except {preview.AttachedNode}?");
-                var begun = await run.Agent.CallAsync(ClusterVolumeApi.StartMaintenance.At(volume), stop);
-                await VolumeWait.UntilAsync(run, volume, $"Unmounting {volume}…", run.Get(timeout), IsRestricted, stop);
-                run.Report.Result(begun, _ =>
-                    run.Report.Line(
-                        $"Shared volume {volume} is in maintenance mode: only {begun.AttachedNode} can use it."
-                    )
-                );
-            }
-        );
+            );
     }
 
     private static bool IsRestricted(ClusterVolume volume) =>

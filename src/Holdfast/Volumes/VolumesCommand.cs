@@ -10,7 +10,7 @@ namespace Holdfast.Cli.Volumes;
 /// <summary><c>holdfast volumes</c></summary>
 internal static class VolumesCommand
 {
-    public static Verb Create() => new Verb("volumes", "List this machine's volumes and the cluster's shared volumes.", "holdfast volumes", "holdfast volumes --json")
+    public static Verb Create() => new Verb("volumes", "List the disks that you can back up; to share a disk, see 'volume'. Covers this machine's volumes and the cluster's shared volumes.", "holdfast volumes", "holdfast volumes --json")
         .Does(async (run, cancellationToken) =>
         {
             var volumes = await VolumeListing.ReadAsync(run.Agent, run.Surroundings.Time, cancellationToken);

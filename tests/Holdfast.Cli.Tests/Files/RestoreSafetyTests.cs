@@ -115,7 +115,9 @@ public sealed class RestoreSafetyTests : FileCommandTest
         Scratch.Write("out/extra", "");
 
         await FailsAsync("restore.delete-unsafe", [.. ToOut, "--delete"]);
+        var declined = await CommandLineRun.OfAsync(WithVault([.. ToOut, "--delete"]), "n", canAsk: true);
 
+        Assert.Contains("only copies", declined.Out, StringComparison.Ordinal);
         Assert.Equal(["extra"], FilesIn("out"));
     }
 

@@ -27,7 +27,11 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
                 Paths = [_machine.Temp["disk.img"]],
             }
         );
-        (await _machine.RunAsync("restore", await _machine.CompletedAsync(run), _machine.Temp["back.img"])).Succeeded();
+        var snapshot = await _machine.CompletedAsync(run);
+        (await _machine.RunAsync("leave", "--dry-run")).Succeeded();
+        (await _machine.RunAsync("restore", snapshot, _machine.Temp["back.img"], "--dry-run")).Succeeded();
+        Assert.False(File.Exists(_machine.Temp["back.img"]));
+        (await _machine.RunAsync("restore", snapshot, _machine.Temp["back.img"])).Succeeded();
 
         Assert.Equal(content, File.ReadAllBytes(_machine.Temp["back.img"]));
         Assert.Equal(

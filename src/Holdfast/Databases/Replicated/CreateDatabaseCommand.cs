@@ -82,7 +82,7 @@ internal sealed class CreateDatabaseCommand
             _noWait,
             _timeout,
         };
-        return _backup.AddTo(_settings.AddTo(verb)).Does(RunAsync);
+        return _backup.AddTo(_settings.AddTo(verb)).Destructive().Does(RunAsync);
     }
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)

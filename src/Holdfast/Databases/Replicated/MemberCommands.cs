@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
@@ -20,12 +21,14 @@ internal static class MemberCommands
         )
         {
             name,
-        }.Does(
-            async (run, cancellationToken) =>
-                run.Report.Done(
-                    await run.Agent.CallAsync(ReplicatedDatabaseApi.Restart.At(run.Get(name)), cancellationToken)
-                )
-        );
+        }
+            .Destructive((run, stop) => DatabasePreviews.RestartAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                    run.Report.Done(
+                        await run.Agent.CallAsync(ReplicatedDatabaseApi.Restart.At(run.Get(name)), cancellationToken)
+                    )
+            );
     }
 
     public static Verb Reinit()
@@ -40,16 +43,25 @@ internal static class MemberCommands
             name,
             node,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var (database, member) = (run.Get(name), NodeName.Normalize(run.Get(node)));
-                Confirmation.Ask(run, yes, $"Discard the data of database {database} on {member} and clone it again?");
-                run.Report.Done(
-                    await run.Agent.CallAsync(ReplicatedDatabaseApi.Reinit.At(database, member), cancellationToken)
-                );
-            }
-        );
+        }
+            .Destructive(
+                (run, stop) =>
+                    DatabasePreviews.ReinitAsync(run.Agent, run.Get(name), NodeName.Normalize(run.Get(node)), stop)
+            )
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var (database, member) = (run.Get(name), NodeName.Normalize(run.Get(node)));
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        $"Discard the data of database {database} on {member} and clone it again?"
+                    );
+                    run.Report.Done(
+                        await run.Agent.CallAsync(ReplicatedDatabaseApi.Reinit.At(database, member), cancellationToken)
+                    );
+                }
+            );
     }
 
     public static Verb Promote()
@@ -70,28 +82,30 @@ internal static class MemberCommands
             node,
             force,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var (database, member) = (run.Get(name), NodeName.Normalize(run.Get(node)));
-                var preview = await run.Agent.CallAsync(
-                    ReplicatedDatabaseApi.PreviewPromotion.At(database, member),
-                    cancellationToken
-                );
-                if (!run.Get(force))
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    run.Report.Result(preview, _ => Explain(preview, run.Report));
-                    return (int)(preview.CanForce ? ExitCode.Ok : ExitCode.Conflict);
-                }
+                    var (database, member) = (run.Get(name), NodeName.Normalize(run.Get(node)));
+                    var preview = await run.Agent.CallAsync(
+                        ReplicatedDatabaseApi.PreviewPromotion.At(database, member),
+                        cancellationToken
+                    );
+                    if (run.IsDryRun || !run.Get(force))
+                    {
+                        run.Report.Result(preview, _ => Explain(preview, run.Report));
+                        return (int)(preview.CanForce ? ExitCode.Ok : ExitCode.Conflict);
+                    }
 
-                // Also after a refusal, because the state can change before the request arrives.
-                Confirmation.Ask(run, yes, $"{preview.Explanation} Force the promotion of {member}?");
-                run.Report.Done(
-                    await run.Agent.CallAsync(ReplicatedDatabaseApi.Promote.At(database, member), cancellationToken)
-                );
-                return (int)ExitCode.Ok;
-            }
-        );
+                    // Also after a refusal, because the state can change before the request arrives.
+                    Confirmation.Ask(run, yes, $"{preview.Explanation} Force the promotion of {member}?");
+                    run.Report.Done(
+                        await run.Agent.CallAsync(ReplicatedDatabaseApi.Promote.At(database, member), cancellationToken)
+                    );
+                    return (int)ExitCode.Ok;
+                }
+            );
     }
 
     private static Option<string> Node(string help) =>
@@ -106,6 +120,8 @@ internal static class MemberCommands
     {
         TextWrap.Write(report.Out, preview.Explanation, report.Width, indent: 0);
         if (preview.CanForce)
-            report.Line("Nothing was changed. To accept the loss, repeat the command with --force.");
+            report.Line(
+                "Nothing was changed. To accept the loss, repeat the command with --force and without --dry-run."
+            );
     }
 }

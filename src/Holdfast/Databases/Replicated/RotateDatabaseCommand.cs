@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Databases;
 
@@ -35,22 +36,35 @@ internal static class RotateDatabaseCommand
             password,
             certificates,
             finish,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var step = (run.Get(password), run.Get(certificates), run.Get(finish)) switch
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    (true, false, false) => DatabaseRotation.ReplicationPassword,
-                    (false, true, false) => DatabaseRotation.BeginCertificates,
-                    (false, true, true) => DatabaseRotation.FinishCertificates,
-                    _ => throw new UsageException(
-                        "options-conflict",
-                        "Use --replication-password, --certificates, or --certificates --finish."
-                    ),
-                };
-                var call = ReplicatedDatabaseApi.Rotate.At(run.Get(name));
-                run.Report.Done(await run.Agent.CallAsync(call, new DatabaseRotateRequest(step), cancellationToken));
-            }
-        );
+                    var step = (run.Get(password), run.Get(certificates), run.Get(finish)) switch
+                    {
+                        (true, false, false) => DatabaseRotation.ReplicationPassword,
+                        (false, true, false) => DatabaseRotation.BeginCertificates,
+                        (false, true, true) => DatabaseRotation.FinishCertificates,
+                        _ => throw new UsageException(
+                            "options-conflict",
+                            "Use --replication-password, --certificates, or --certificates --finish."
+                        ),
+                    };
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            await DatabasePreviews.RotateAsync(run.Agent, run.Get(name), step, cancellationToken)
+                        );
+                        return;
+                    }
+
+                    var call = ReplicatedDatabaseApi.Rotate.At(run.Get(name));
+                    run.Report.Done(
+                        await run.Agent.CallAsync(call, new DatabaseRotateRequest(step), cancellationToken)
+                    );
+                }
+            );
     }
 }

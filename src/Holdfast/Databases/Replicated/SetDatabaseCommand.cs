@@ -31,6 +31,7 @@ internal static class SetDatabaseCommand
         };
         return settings
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {

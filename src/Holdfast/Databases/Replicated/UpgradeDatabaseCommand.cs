@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts;
@@ -35,37 +36,45 @@ internal static class UpgradeDatabaseCommand
             dryRun,
             rollback,
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var database = run.Get(name);
-                if (run.Get(rollback) ? run.Has(bin) || run.Get(dryRun) : !run.Has(bin))
-                    throw new UsageException(
-                        "options-conflict",
-                        "Use either --bin, with or without --dry-run, or --rollback."
-                    );
-                if (run.Get(rollback))
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    Confirmation.Ask(
-                        run,
-                        yes,
-                        $"Roll database {database} back, without the commits since its upgrade?"
-                    );
-                    run.Report.Done(
-                        await run.Agent.CallAsync(ReplicatedDatabaseApi.RollBack.At(database), cancellationToken)
-                    );
-                    return;
-                }
+                    var database = run.Get(name);
+                    if (run.Get(rollback) == run.Has(bin))
+                        throw new UsageException("options-conflict", "Use either --bin or --rollback.");
+                    if (run.Get(rollback))
+                    {
+                        if (run.IsDryRun)
+                        {
+                            DryRun.Show(
+                                run,
+                                await DatabasePreviews.RollBackAsync(run.Agent, database, cancellationToken)
+                            );
+                            return;
+                        }
 
-                if (!run.Get(dryRun))
-                    Confirmation.Ask(
-                        run,
-                        yes,
-                        $"Database {database} is unavailable while its data is copied. Upgrade it?"
-                    );
-                await UpgradeAsync(run, database, new(run.Get(bin)!, run.Get(dryRun)), cancellationToken);
-            }
-        );
+                        Confirmation.Ask(
+                            run,
+                            yes,
+                            $"Roll database {database} back, without the commits since its upgrade?"
+                        );
+                        run.Report.Done(
+                            await run.Agent.CallAsync(ReplicatedDatabaseApi.RollBack.At(database), cancellationToken)
+                        );
+                        return;
+                    }
+
+                    if (!run.Get(dryRun))
+                        Confirmation.Ask(
+                            run,
+                            yes,
+                            $"Database {database} is unavailable while its data is copied. Upgrade it?"
+                        );
+                    await UpgradeAsync(run, database, new(run.Get(bin)!, run.Get(dryRun)), cancellationToken);
+                }
+            );
     }
 
     private static async Task UpgradeAsync(

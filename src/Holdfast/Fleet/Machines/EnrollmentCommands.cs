@@ -53,6 +53,7 @@ internal static class EnrollmentCommands
         };
         return options
             .AddTo(verb)
+            .Destructive()
             .Does(
                 async (run, cancellationToken) =>
                 {
@@ -63,6 +64,16 @@ internal static class EnrollmentCommands
                     var isService = state == NodePaths.DefaultState && SystemdUnits.IsInstalled(SystemdUnits.Node);
                     if (!isService)
                         await ClientConversion.RequireStoppedAsync(run.Socket, cancellationToken);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            $"Would enroll this machine and save its credential in {directory.Location}.",
+                            $"Would {(isService ? "stop the agent and " : "")}delete the cluster's keys from {state}."
+                        );
+                        return;
+                    }
+
                     Confirmation.Ask(run, yes, "Leave the cluster? This machine's present jobs will not run again.");
 
                     // The keys go only when the machine has a credential that works.
@@ -100,28 +111,39 @@ internal static class EnrollmentCommands
         )
         {
             yes,
-        }.Does(
-            async (run, cancellationToken) =>
-            {
-                var directory = MachineDirectory.Of(run);
-                if (!directory.Has(MachineDirectory.Credential))
-                    throw directory.NotEnrolled();
-                Confirmation.Ask(run, yes, "Leave the fleet? This machine will not be backed up any more.");
-                if (HasService(directory))
-                    await SystemdUnits.SwitchAsync(SystemdUnits.Fleet, on: false, cancellationToken);
-                using var held = directory.TryLock()
-                    ?? throw new HoldfastException(
-                        ErrorKind.Conflict,
-                        "fleet.busy",
-                        "A job is running.",
-                        "Try again when it has ended."
+        }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var directory = MachineDirectory.Of(run);
+                    if (!directory.Has(MachineDirectory.Credential))
+                        throw directory.NotEnrolled();
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            $"Would stop this machine's fleet backups and delete its credential from {directory.Location}."
+                        );
+                        return;
+                    }
+
+                    Confirmation.Ask(run, yes, "Leave the fleet? This machine will not be backed up any more.");
+                    if (HasService(directory))
+                        await SystemdUnits.SwitchAsync(SystemdUnits.Fleet, on: false, cancellationToken);
+                    using var held = directory.TryLock()
+                        ?? throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "fleet.busy",
+                            "A job is running.",
+                            "Try again when it has ended."
+                        );
+                    directory.Delete();
+                    run.Report.Done(
+                        new("Left the fleet. Revoke this machine on a cluster node: holdfast fleet revoke NAME")
                     );
-                directory.Delete();
-                run.Report.Done(
-                    new("Left the fleet. Revoke this machine on a cluster node: holdfast fleet revoke NAME")
-                );
-            }
-        );
+                }
+            );
     }
 
     private static bool HasService(MachineDirectory directory) =>

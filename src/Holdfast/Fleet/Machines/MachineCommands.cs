@@ -69,34 +69,37 @@ internal static class MachineCommands
             paths,
             overwrite,
             yes,
-        }.Does(
-            (run, cancellationToken) =>
-            {
-                if (run.Get(paths).Append(run.Get(target)).Contains(""))
-                    throw new UsageException("invalid", "TARGET and PATH cannot be empty.", "Nothing was changed.");
-                var directory = MachineDirectory.Of(run);
-                string[] arguments =
-                [
-                    "restore",
-                    $"--target={run.Get(target)}",
-                    $"--overwrite={run.Get(overwrite)}",
-                    $"--json={run.Json}",
-                    $"--yes={run.Get(yes)}",
-                    .. run.Get(paths).Select(MachineJob.Include),
-                    "--",
-                    run.Get(snapshot),
-                ];
-                var surroundings = directory.WithVault(run.Surroundings, directory.ReadConfig());
-                return HoldfastCommandLine.RunAsync(
-                    [.. arguments.Where(argument => argument != "--overwrite=")],
-                    surroundings with
-                    {
-                        Out = run.Report.Screen,
-                        Interrupted = cancellationToken,
-                    }
-                );
-            }
-        );
+        }
+            .Destructive()
+            .Does(
+                (run, cancellationToken) =>
+                {
+                    if (run.Get(paths).Append(run.Get(target)).Contains(""))
+                        throw new UsageException("invalid", "TARGET and PATH cannot be empty.", "Nothing was changed.");
+                    var directory = MachineDirectory.Of(run);
+                    string[] arguments =
+                    [
+                        "restore",
+                        $"--target={run.Get(target)}",
+                        $"--overwrite={run.Get(overwrite)}",
+                        $"--json={run.Json}",
+                        $"--yes={run.Get(yes)}",
+                        $"--dry-run={run.IsDryRun}",
+                        .. run.Get(paths).Select(MachineJob.Include),
+                        "--",
+                        run.Get(snapshot),
+                    ];
+                    var surroundings = directory.WithVault(run.Surroundings, directory.ReadConfig());
+                    return HoldfastCommandLine.RunAsync(
+                        [.. arguments.Where(argument => argument != "--overwrite=")],
+                        surroundings with
+                        {
+                            Out = run.Report.Screen,
+                            Interrupted = cancellationToken,
+                        }
+                    );
+                }
+            );
     }
 
     public static Verb Env() =>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
@@ -20,9 +21,9 @@ internal static class ClusterSyncCommands
             SyncStatusCommands.Show(),
             SyncTrialCommands.Test(),
             SyncTrialCommands.Preview(),
-            Control("start", "Run a cluster sync now. A monitor rescans its endpoints.", () => SyncApi.Run),
+            Start(),
             Pause(),
-            Control("resume", "Resume a paused cluster sync.", () => SyncApi.Resume),
+            Resume(),
             SyncBrakeCommands.Confirm(),
             SyncBrakeCommands.Reject(),
             SyncFileCommands.Conflicts(),
@@ -37,12 +38,42 @@ internal static class ClusterSyncCommands
 
     public static Argument<string> Name() => new("SYNC") { Description = "The name of the sync." };
 
-    private static Verb Control(string word, string description, Func<Contract<Done>> operation)
+    private static Verb Start()
     {
         var name = Name();
-        return new Verb(word, description, $"holdfast sync {word} projects") { name }.Does(
+        var verb = new Verb(
+            "start",
+            "Run a cluster sync now. A monitor rescans its endpoints.",
+            "holdfast sync start projects"
+        )
+        {
+            name,
+        };
+        return verb.Destructive()
+            .Does(
+                async (run, stop) =>
+                {
+                    if (run.IsDryRun)
+                    {
+                        run.Agent.AnswerLimit = ScanLimit;
+                        SyncTrialCommands.Show(
+                            run.Report,
+                            await run.Agent.CallAsync(SyncApi.Preview.At(run.Get(name)), stop)
+                        );
+                        return;
+                    }
+
+                    run.Report.Done(await run.Agent.CallAsync(SyncApi.Run.At(run.Get(name)), stop));
+                }
+            );
+    }
+
+    private static Verb Resume()
+    {
+        var name = Name();
+        return new Verb("resume", "Resume a paused cluster sync.", "holdfast sync resume projects") { name }.Does(
             async (run, cancellationToken) =>
-                run.Report.Done(await run.Agent.CallAsync(operation().At(run.Get(name)), cancellationToken))
+                run.Report.Done(await run.Agent.CallAsync(SyncApi.Resume.At(run.Get(name)), cancellationToken))
         );
     }
 
@@ -81,12 +112,13 @@ internal static class ClusterSyncCommands
             name,
             yes,
         };
-        return verb.Does(
-            async (run, cancellationToken) =>
-            {
-                Confirmation.Ask(run, yes, $"Stop and delete the sync {run.Get(name)}? Its files stay.");
-                run.Report.Done(await run.Agent.CallAsync(SyncApi.Delete.At(run.Get(name)), cancellationToken));
-            }
-        );
+        return verb.Destructive((run, stop) => SyncPreviews.DeleteAsync(run.Agent, run.Get(name), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    Confirmation.Ask(run, yes, $"Stop and delete the sync {run.Get(name)}? Its files stay.");
+                    run.Report.Done(await run.Agent.CallAsync(SyncApi.Delete.At(run.Get(name)), cancellationToken));
+                }
+            );
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
@@ -38,22 +39,34 @@ internal static class SyncBrakeCommands
         var name = ClusterSyncCommands.Name();
         var id = Arguments.Text("--id", "Refuse unless the held changes still have this ID from 'sync show'.", "ID");
         var yes = Confirmation.Option();
-        return new Verb(word, description, $"holdfast sync {word} projects") { name, id, yes }.Does(
-            async (run, cancellationToken) =>
-            {
-                var sync = (await run.Agent.CallAsync(SyncApi.Get.At(run.Get(name)), cancellationToken)).Sync;
-
-                // The request names the changes that were shown, so the agent refuses it if they have grown since.
-                // The agent also explains a sync that holds nothing, or something else.
-                var request = new SyncDecisionRequest(run.Get(id) ?? sync.Held?.Id ?? "");
-                if (sync.Held is { } held && held.Id == request.Id && isPossible(held))
+        return new Verb(word, description, $"holdfast sync {word} projects") { name, id, yes }
+            .Destructive()
+            .Does(
+                async (run, cancellationToken) =>
                 {
-                    SyncTables.Write(run.Report, held);
-                    Confirmation.Ask(run, yes, question);
-                }
+                    var sync = (await run.Agent.CallAsync(SyncApi.Get.At(run.Get(name)), cancellationToken)).Sync;
 
-                run.Report.Done(await run.Agent.CallAsync(operation().At(sync.Name), request, cancellationToken));
-            }
-        );
+                    // The request names the changes that were shown, so the agent refuses it if they have grown since.
+                    // The agent also explains a sync that holds nothing, or something else.
+                    var request = new SyncDecisionRequest(run.Get(id) ?? sync.Held?.Id ?? "");
+                    if (sync.Held is { } held && held.Id == request.Id && isPossible(held))
+                    {
+                        SyncTables.Write(run.Report, held);
+                        if (!run.IsDryRun)
+                            Confirmation.Ask(run, yes, question);
+                    }
+
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(
+                            run,
+                            SyncPreviews.Decide(sync, word, request.Id, sync.Held is not null && isPossible(sync.Held))
+                        );
+                        return;
+                    }
+
+                    run.Report.Done(await run.Agent.CallAsync(operation().At(sync.Name), request, cancellationToken));
+                }
+            );
     }
 }

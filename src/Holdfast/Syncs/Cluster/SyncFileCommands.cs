@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts;
@@ -70,17 +71,22 @@ internal static class SyncFileCommands
             path,
             yes,
         };
-        return verb.Does(
-            async (run, cancellationToken) =>
-            {
-                var request = new SyncUnlockRequest(run.Get(path));
-                var file = NameText.ForPeople(request.Path);
-                Confirmation.Ask(run, yes, $"Break the lock on {file}? Edits at two endpoints then cause a conflict.");
-                run.Report.Done(
-                    await run.Agent.CallAsync(SyncApi.Unlock.At(run.Get(name)), request, cancellationToken)
-                );
-            }
-        );
+        return verb.Destructive((run, stop) => SyncPreviews.UnlockAsync(run.Agent, run.Get(name), run.Get(path), stop))
+            .Does(
+                async (run, cancellationToken) =>
+                {
+                    var request = new SyncUnlockRequest(run.Get(path));
+                    var file = NameText.ForPeople(request.Path);
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        $"Break the lock on {file}? Edits at two endpoints then cause a conflict."
+                    );
+                    run.Report.Done(
+                        await run.Agent.CallAsync(SyncApi.Unlock.At(run.Get(name)), request, cancellationToken)
+                    );
+                }
+            );
     }
 
     private static void Write(Report report, SyncConflictList list)

@@ -39,10 +39,15 @@ internal static class SyncTrialCommands
                     SyncApi.PreviewDeclaration,
                     cancellationToken
                 );
-                run.Report.Result(preview, _ => Write(run.Report, preview));
-                SyncOutcomes.RequireSynced(preview.FailedPaths, dryRun: true);
+                Show(run.Report, preview);
             }
         );
+    }
+
+    public static void Show(Report report, SyncPreview preview)
+    {
+        report.Result(preview, _ => Write(report, preview));
+        SyncOutcomes.RequireSynced(preview.FailedPaths, dryRun: true);
     }
 
     private static (Verb, Subject) Create(string word, string description)

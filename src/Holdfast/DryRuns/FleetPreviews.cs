@@ -1,0 +1,91 @@
+using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Formatting;
+
+namespace Holdfast.Cli.DryRuns;
+
+/// <summary>Dry runs of the commands that manage fleet machines.</summary>
+internal static class FleetPreviews
+{
+    public static async Task<string[]> RevokeAsync(NodeApiClient agent, string name, CancellationToken stop)
+    {
+        var machine = (await agent.CallAsync(FleetApi.GetMachine.At(name), stop)).Machine;
+        return
+        [
+            $"Would revoke the credential of machine {name} ({Phrases.Word(machine.State)}).",
+            $"Its backups ({SizeText.Format(machine.VaultBytes)}) would be kept.",
+        ];
+    }
+
+    public static async Task<string[]> DeleteAsync(NodeApiClient agent, string name, CancellationToken stop)
+    {
+        var machine = (await agent.CallAsync(FleetApi.GetMachine.At(name), stop)).Machine;
+        if (
+            machine
+            is { State: FleetMachineState.Damaged }
+                or { State: not FleetMachineState.Revoked, Enrolled: not null }
+        )
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.not-revoked",
+                $"Machine {name} is not revoked.",
+                "Revoke it first."
+            );
+        return [$"Would delete machine {name} and all its backups ({SizeText.Format(machine.VaultBytes)})."];
+    }
+
+    public static async Task<string[]> ForgetAsync(
+        NodeApiClient agent,
+        string name,
+        string id,
+        CancellationToken stop
+    ) => [$"Would delete {await DescribeSnapshotAsync(agent, name, id, minimumDigits: 8, stop)}."];
+
+    public static async Task<string[]> RestoreAsync(
+        NodeApiClient agent,
+        string name,
+        FleetRestoreRequest request,
+        CancellationToken stop
+    ) =>
+        [
+            $"Would restore {await DescribeSnapshotAsync(agent, name, request.Snapshot, minimumDigits: 4, stop)}.",
+            $"It would overwrite existing files in {request.Target}, if the machine allows restores.",
+            .. DryRun.List("Only these paths", request.Paths ?? []),
+        ];
+
+    public static async Task<string[]> ReplaceAsync(NodeApiClient agent, string credential, CancellationToken stop)
+    {
+        var fleet = await agent.CallAsync(FleetApi.Get, stop);
+        var server = fleet.Server
+            ?? throw new HoldfastException(ErrorKind.NotFound, "fleet.no-server", "The cluster has no fleet server.");
+        return
+        [
+            $"Would replace the {credential} of {server.Url}, which serves {Phrases.Count(fleet.Machines.Count, "machine", "machines")}.",
+        ];
+    }
+
+    private static async Task<string> DescribeSnapshotAsync(
+        NodeApiClient agent,
+        string machine,
+        string id,
+        int minimumDigits,
+        CancellationToken stop
+    )
+    {
+        var all = (await agent.CallAsync(FleetApi.ListSnapshots.At(machine), stop)).Snapshots;
+        var matches =
+            id == "latest"
+                ? all.Where(one => one.State == FleetRunState.Completed).OrderBy(one => one.Arrived).TakeLast(1)
+                : all.Where(one => one.Id.StartsWith(id, StringComparison.Ordinal));
+        return id.Length >= minimumDigits && matches.ToList() is [var snapshot]
+            ? $"snapshot {snapshot.Id[..8]} of machine {machine}, from {Phrases.Instant(snapshot.Arrived)}"
+            : throw new HoldfastException(
+                ErrorKind.NotFound,
+                "snapshot.not-found",
+                $"'{id}' does not identify one snapshot of machine {machine}.",
+                $"Give at least {minimumDigits} digits of an ID from 'holdfast fleet snapshots {machine}'."
+            );
+    }
+}
