@@ -68,7 +68,6 @@ public sealed class ImageTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--include", "x")]
-    [InlineData("--dry-run")]
     public async Task What_means_nothing_for_an_image_is_refused_before_anything_is_written(params string[] option)
     {
         await BackUpAsync();

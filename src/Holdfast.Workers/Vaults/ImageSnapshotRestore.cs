@@ -33,6 +33,18 @@ internal sealed class ImageSnapshotRestore(
             );
         var (target, source, started) = (options.Target, snapshot.Paths[0], time.GetTimestamp());
         Utf8Values.RequireUtf8(target, "--target");
+        if (options.DryRun is not null)
+        {
+            var effect = Path.Exists(FileIn(target)) ? "overwrite" : "create";
+            return new(
+                [
+                    $"Would {effect} {FileIn(target)} with the image of {source} ({SizeText.Format(image.Layout.Length)}) from snapshot {snapshot.ShortId}{RepairNote}.",
+                    "Dry run: nothing was changed.",
+                ],
+                Files: Preview(image, target).Summary
+            );
+        }
+
         if (target.EndsWith('/'))
             Directory.CreateDirectory(target);
         target = FileIn(target);

@@ -49,7 +49,6 @@ internal sealed record SnapshotRestoreOptions
         : ConfirmDelete is not null ? "--delete"
         : NoSparse ? "--no-sparse"
         : Overwrite != OverwriteMode.Always ? "--overwrite"
-        : DryRun is not null ? "--dry-run"
         : null;
 }
 

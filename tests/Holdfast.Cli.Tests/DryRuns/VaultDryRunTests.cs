@@ -70,6 +70,7 @@ public sealed class VaultDryRunTests : FileCommandTest
 
         await FailsAsync("export.target-exists", [.. export, "--dry-run"]);
         await FailsAsync("export.target-exists", [.. export, "--yes"]);
+        await AssertUnchangedAsync(["restore", "latest", "--target", target], "Would overwrite");
         await AssertUnchangedAsync([.. export, "--overwrite"], "Would overwrite");
         await AssertOnlyRealRunChangesAsync($"recover copy-disk {source} {target} --overwrite", "Would overwrite");
     }
