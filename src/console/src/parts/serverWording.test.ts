@@ -44,6 +44,15 @@ test('the cause of a failure is never hidden', () => {
   expect(separate(cause, 'message')).toEqual({ prose: cause, shell: '' });
 });
 
+test('causes below a heading stay visible', () => {
+  const text = "There are errors.\nLine 2: no device; see 'lsblk --fs'.\nname: bad. Exit 2: no --fast.";
+
+  expect(separate(text, 'message')).toEqual({
+    prose: 'There are errors.\nLine 2: no device.\nname: bad. Exit 2: no --fast.',
+    shell: "See 'lsblk --fs'.",
+  });
+});
+
 test('a form names its own field in place of a flag, except within a command', () => {
   expect(withLabels("Correct --to, or run 'holdfast role move web --to b'.", labelsFrom({ to: 'Target' }))).toBe(
     "Correct “Target”, or run 'holdfast role move web --to b'.",

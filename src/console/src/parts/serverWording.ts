@@ -66,17 +66,24 @@ export function reword(text: string): string {
   );
 }
 
+// In "It has no such device; see 'lsblk --fs'", only the second half is advice.
+const shellReference = /; see (?='[^']* --[a-z])/g;
+const advice =
+  /^\s*('holdfast|Add|Check|Choose|Correct|First|For|Give|If|Install|List|Name|Omit|Or|Pass|Remove|Restore|Resume|Run|See|Set|To|Upgrade|Use|When)\b/;
+
 /**
- * Separates the sentences that still name a flag. Removing only the flag could turn a preview into a deletion.
- * A message's first sentence is its cause and may quote a program's output, so it always stays.
+ * Separates the advice that still names a flag. Removing only the flag could turn a preview into a deletion.
+ * A message's first sentence always stays, and so does any other that may state a cause or quote a program's output.
  */
 export function separate(text: string, kind: 'message' | 'hint'): { prose: string; shell: string } {
   const parts = { prose: '', shell: '' };
-  for (const [i, sentence] of (kind === 'hint' ? reword(text).replace(shellAlternative, '. Or ') : reword(text))
-    .split(/(?<=\.)(?=\s+[A-Z'])/)
-    .entries()) {
-    const isCause = kind === 'message' && i === 0;
-    parts[!isCause && cliFlag.test(sentence) ? 'shell' : 'prose'] += sentence;
+  const sentences = reword(text)
+    .replace(shellAlternative, '. Or ')
+    .replace(shellReference, '. See ')
+    .split(/(?<=\.)(?=\s+[A-Z'])|(?=\n)/);
+  for (const [i, sentence] of sentences.entries()) {
+    const isAdvice = kind === 'hint' || (i > 0 && advice.test(sentence));
+    parts[isAdvice && cliFlag.test(sentence) ? 'shell' : 'prose'] += sentence;
   }
   return { prose: parts.prose.trim(), shell: parts.shell.trim() };
 }
