@@ -177,9 +177,18 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Revoke" }).ClickAsync();
         await window.PressAsync("Delete");
         await dialog.GetByLabel("to confirm").FillAsync("web1");
-        await dialog.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
+        await Wait.ForDataAsync(TryDeleteAsync, "the vault is no longer in use after the forget");
         await window.HeadingAsync("Fleet");
         await Expect(Link(window, "web1")).ToHaveCountAsync(0);
+
+        async Task<bool> TryDeleteAsync()
+        {
+            var response = await window.Page.RunAndWaitForResponseAsync(
+                () => dialog.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync(),
+                response => response.Request.Method == "DELETE"
+            );
+            return response.Ok;
+        }
     }
 
     // Enrolling them would take minutes, so the browser repeats the server's remaining machine.

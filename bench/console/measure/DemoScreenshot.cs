@@ -60,6 +60,8 @@ internal static class DemoScreenshot
             "office",
             $"location=rest:http://{server.Address}:8000/office"
         );
+        await cluster.CommandAsync(node, "vault", "sheet", "office");
+        await cluster.CommandAsync(node, "vault", "sheet", "office", "--saved");
         await cluster.ApplyAsync(
             node,
             """

@@ -24,7 +24,10 @@ internal static class LargeSite
             echo bench >{Key}
             export HOLDFAST_VAULT={Vault} HOLDFAST_PASSWORD_FILE={Key}
             holdfast vault init
-            holdfast backup {Key}
+            cd {ScenarioSite.SharedDirectory}
+            mkdir -p items/1
+            seq 20 | split -l 1 - items/1/
+            holdfast backup items
             """
         );
         await SnapshotCloning.RunAsync(Path.Combine(shared, "vault"), Path.Combine(shared, "key"), Jobs, each);

@@ -76,6 +76,7 @@ export function Coverage() {
       <div className="panel">
         <DataTable<CoverageItem>
           label="Coverage"
+          initialRows={30}
           rows={sorted(data?.items ?? [], (item) => urgency[statusOf(item)], false)}
           find={(item) => `${item.id} ${item.policies.join(' ')}`}
           choices={choices}

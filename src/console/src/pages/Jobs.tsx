@@ -51,7 +51,7 @@ function Runs() {
 function JobTable() {
   const { data, error, isPending } = useGet('/jobs', {}, 10_000);
   return (
-    <DataTable<JobInfo> label="Jobs" rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
+    <DataTable<JobInfo> label="Jobs" initialRows={50} rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
       choices={[{ name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
       { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
       { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },

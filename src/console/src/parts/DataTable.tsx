@@ -28,6 +28,8 @@ interface Props<T> {
   /** Of a list that the service gives page by page: its next page. Of others the first rows are shown, and more when they are asked for. */
   more?: (() => void) | null;
   loadingMore?: boolean;
+  /** Fewer than the default suit rows with several controls, which are slow to draw. */
+  initialRows?: number;
   /** What of a row is searched in. Few rows are seen at a glance, and have no search. */
   find?: (row: T) => string;
   /** What else such a list can be narrowed by. */
@@ -70,8 +72,8 @@ function ChoiceSelect<T>({ choice, rows, query }: { choice: Choice<T>; rows: T[]
   );
 }
 
-function Rows<T>({ label, columns, rows: all, rowKey, empty, pending, error, more, loadingMore, sort }: Omit<Props<T>, 'find' | 'choices'> & { sort?: string }) {
-  const [most, setMost] = useState(atOnce);
+function Rows<T>({ label, columns, rows: all, rowKey, empty, pending, error, more, loadingMore, sort, initialRows = atOnce }: Omit<Props<T>, 'find' | 'choices'> & { sort?: string }) {
+  const [most, setMost] = useState(initialRows);
   const rows = more === undefined ? all.slice(0, most) : all;
   const shown = columns.filter(column => column.when !== false);
   if (error && rows.length === 0) return <div className="inside"><ProblemNote error={error} /></div>;

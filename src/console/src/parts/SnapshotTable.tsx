@@ -14,10 +14,12 @@ import { Link } from './router';
 import { SnapshotActions } from './SnapshotActions';
 import { When } from './When';
 
+const pageSize = 30;
+
 /** Points in time that can be gone back to. */
 export function SnapshotTable({ query }: { query: Query<'/snapshots'> }) {
   const can = useCan();
-  const snapshots = usePaged('/snapshots', row => `${row.vault}/${row.id}`, query);
+  const snapshots = usePaged('/snapshots', row => `${row.vault}/${row.id}`, query, pageSize);
   return (
     <DataTable label="Snapshots" rows={snapshots.items} error={snapshots.error} pending={snapshots.pending} more={snapshots.more} loadingMore={snapshots.loadingMore} rowKey={row => `${row.vault}/${row.id}`} empty="No snapshots." columns={[
       { title: 'Status', cell: row => <Group gap={4}>{row.vaultUnreachable && <VaultUnreachable />}{!(row.vaultUnreachable && row.status === 'complete') && <State of={row.status} />}</Group>, look: 'tight' },

@@ -2,14 +2,14 @@ import { Anchor, Breadcrumbs, Button, Checkbox, Group, Text, TextInput } from '@
 import { useQuery } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import { useCan } from '../../api/features';
-import { below, folderOf, isFolder, toggled } from '../../pages/paths';
+import { below, isFolder, toggled } from '../../pages/paths';
 import { ancestorsOf } from '../fleet/fleetText';
 import { bytes, moment } from '../format';
 import { ProblemNote } from '../ProblemNote';
 import { usePlace } from '../router';
-import { commonPath, insideOf, type FieldsProps } from './draft';
+import { insideOf, type FieldsProps } from './draft';
 import { restoreLabels } from './labels';
-import { downloadUrl, list, listFirst, type Entry } from './listing';
+import { downloadUrl, firstDirectory, listingQuery, type Entry } from './listing';
 import { Waiting } from './Step';
 
 const pageSize = 100;
@@ -17,18 +17,12 @@ const pageSize = 100;
 export function FileBrowser({ backup, draft, set }: FieldsProps) {
   const { query } = usePlace();
   const inside = insideOf(backup, draft);
-  const selected = query.get('select');
-  const first = query.get('path') ?? (inside ? '/' : selected ? folderOf(selected) : commonPath(backup.paths));
   const [opened, setOpened] = useState<string>();
   const [filter, setFilter] = useState('');
   const [limit, setLimit] = useState(pageSize);
   const crumbs = useRef<HTMLDivElement>(null);
-  const { data, error, isFetching, refetch } = useQuery({
-    queryKey: ['snapshot-files', backup.store, backup.snapshot, inside, opened ?? { first }],
-    queryFn: () => (opened ? list(backup, inside, opened) : listFirst(backup, inside, first)),
-    staleTime: Infinity,
-  });
-  const directory = data?.path ?? opened ?? first;
+  const { data, error, isFetching, refetch } = useQuery(listingQuery(backup, inside, query, opened));
+  const directory = data?.path ?? opened ?? firstDirectory(backup, inside, query);
   const entries = data?.entries.filter(({ name }) => name.toLowerCase().includes(filter.toLowerCase())) ?? [];
   const mayDownload = useCan()('GET /snapshots/{id}/content');
   const stepsTo = (path: string) => ancestorsOf(path, backup.isWindows ?? false);

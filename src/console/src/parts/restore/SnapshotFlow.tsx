@@ -2,7 +2,9 @@ import { useQuery } from '@tanstack/react-query';
 import { useCan } from '../../api/features';
 import { useGet, usePaged } from '../../api/hooks';
 import { call } from '../../api/world';
+import { usePlace } from '../router';
 import { restoreLink, snapshotLink } from './links';
+import { listingQuery } from './listing';
 import { nameOf, pointOf } from './points';
 import { Redirect } from './Redirect';
 import { RestoreForm } from './RestoreForm';
@@ -19,6 +21,14 @@ function useKind(vault: string, id: string) {
   });
 }
 
+/** Reads the first directory while the kind is still unknown, because each request has to open the vault. */
+function useEarlyListing(store: string, snapshot: string, paths: string[] | undefined) {
+  useQuery({
+    ...listingQuery({ kind: 'files', store, snapshot, paths: paths ?? [] }, null, usePlace().query),
+    enabled: useCan()('GET /snapshots/{id}/files') && paths !== undefined,
+  });
+}
+
 /** Files, images and machines. A snapshot that is not in the catalog has no timeline, but can still be restored. */
 export function SnapshotFlow({ vault, source, snapshot }: { vault: string; source: string; snapshot: string | null }) {
   const id = snapshot ?? source;
@@ -29,6 +39,7 @@ export function SnapshotFlow({ vault, source, snapshot }: { vault: string; sourc
   // The source's kind is read while the user looks at the timeline, and stands in until this snapshot's is known.
   const [ofSource, exact] = [useKind(vault, source), useKind(vault, id)];
   const content = exact.error ? undefined : (exact.data ?? ofSource.data);
+  useEarlyListing(vault, id, snapshot && !content && !row?.databaseBackup ? row?.paths : undefined);
   const isLookedUp = row !== undefined || (found.isFetched && !found.isPlaceholderData);
   if (row?.databaseBackup) return <Redirect to={snapshotLink(row)} />;
   if (content?.kind === 'database' && isLookedUp) return <Redirect to={restoreLink({ vault, kind: 'database' })} />;

@@ -4,7 +4,7 @@ import { target } from '../../api/routes';
 import { call } from '../../api/world';
 import { folderOf, isFolder, joinPath } from '../../pages/paths';
 import { insideParameters, type InsideQuery } from '../insideOptions';
-import type { Backup } from './draft';
+import { commonPath, type Backup } from './draft';
 
 export interface Entry {
   name: string;
@@ -51,6 +51,21 @@ export async function listFirst(backup: Backup, inside: InsideQuery | null, path
     if (path === '/' || !(error instanceof Problem && [400, 404, 409].includes(error.status))) throw error;
     return list(backup, inside, '/');
   }
+}
+
+export function firstDirectory({ paths }: Backup, inside: InsideQuery | null, query: URLSearchParams): string {
+  const selected = query.get('select');
+  return query.get('path') ?? (inside ? '/' : selected ? folderOf(selected) : commonPath(paths));
+}
+
+/** Lists the directory that the user has opened, or else the first one. */
+export function listingQuery(backup: Backup, inside: InsideQuery | null, query: URLSearchParams, opened?: string) {
+  const first = firstDirectory(backup, inside, query);
+  return {
+    queryKey: ['snapshot-files', backup.store, backup.snapshot, inside, opened ?? { first }],
+    queryFn: () => (opened ? list(backup, inside, opened) : listFirst(backup, inside, first)),
+    staleTime: Infinity,
+  };
 }
 
 export function downloadUrl(
