@@ -12,6 +12,7 @@ using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Http;
+using Holdfast.Contracts.Logs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
@@ -40,6 +41,10 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         try
         {
             if (node() is { } local && !Recoveries.Contains(contract?.Path)) revision = await PutAsync(local, key, record, 0, http.RequestAborted);
+        }
+        catch (HoldfastException) when (contract?.Path == LogApi.SupportBundle.Path)
+        {
+            // A bundle changes nothing and is needed most during an outage. This node's journal still records it.
         }
         catch (HoldfastException error)
         {

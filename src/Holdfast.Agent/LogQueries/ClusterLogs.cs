@@ -56,7 +56,10 @@ internal sealed class ClusterLogs(
             var answer = await peers.PostForBytesAsync(record, PeerPath, query, LogJson.Default.LogQuery, either.Token);
             return JsonSerializer.Deserialize(answer, LogJson.Default.LogExcerpt)!;
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error)
+            when (error is OperationCanceledException or { InnerException: OperationCanceledException }
+                && !cancellationToken.IsCancellationRequested
+            )
         {
             return Gap("The node did not respond in time.");
         }

@@ -47,6 +47,17 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
             ("configuration/calendars.json", JobApi.ListCalendars),
         ];
 
+    private static (string File, Contract Contract)[] ManagementDocuments =>
+        [
+            ("configuration/settings.json", SettingsApi.Get),
+            ("configuration/policies.json", PolicyApi.List),
+            ("configuration/vaults.json", VaultApi.List),
+            ("configuration/alert-rules.json", AlertApi.ListRules),
+            ("status/policies.json", PolicyApi.ListStatus),
+            ("status/alerts.json", AlertApi.List),
+            ("status/runs.json", HistoryApi.ListRuns),
+        ];
+
     public void MapEndpoints(NodeRoutes routes) =>
         routes.Always.MapRaw(LogApi.SupportBundle, http => WriteAsync(http, routes));
 
@@ -123,19 +134,14 @@ internal sealed class SupportFeature(NodeContext node, LogFeature logs, Manageme
     {
         if (node.Feed.Current?.View.Roles.ContainsKey(ManagementRole.Name) != true)
             return;
-        await AddAsync("configuration/settings.json", SettingsApi.Get);
-        await AddAsync("configuration/policies.json", PolicyApi.List);
-        await AddAsync("configuration/vaults.json", VaultApi.List);
-        await AddAsync("configuration/alert-rules.json", AlertApi.ListRules);
-        await AddAsync("status/policies.json", PolicyApi.ListStatus);
-        await AddAsync("status/alerts.json", AlertApi.List);
-        await AddAsync("status/runs.json", HistoryApi.ListRuns);
 
-        async Task AddAsync(string file, Contract contract)
+        // All at once, so that a service that does not answer costs one timeout.
+        var requests = ManagementDocuments.Select(one => (one.File, management.AskJsonAsync(one.Contract, stop)));
+        foreach (var (file, answer) in requests.ToList())
         {
             try
             {
-                if (await management.AskJsonAsync(contract, stop) is { } json)
+                if (await answer is { } json)
                     await bundle.AddJsonAsync(file, json);
                 else
                     bundle.AddMissing(file, "The management service is offline, or runs an earlier release.");

@@ -83,6 +83,26 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         );
     }
 
+    [ClusterFact]
+    [Slow]
+    public async Task A_node_without_quorum_creates_a_support_bundle_and_records_who_asked()
+    {
+        var a = lab["a"];
+        await lab.Cluster.ApplyAsync(a, Counter);
+        await lab.OnlineAsync("counter", a);
+        await lab["b"].PowerOffAsync();
+        await lab["c"].PowerOffAsync();
+
+        var output = await a.ShellAsync("holdfast support-bundle --out /tmp/alone.tar.gz 2>&1");
+
+        Assert.Matches("warning: nodes/b: Node b cannot be reached", output);
+        AssertComplete(Parse(await a.ShellAsync("tar -xzOf /tmp/alone.tar.gz && rm /tmp/alone.tar.gz")), "a");
+        Assert.Matches(
+            "user root .*/support-bundle: done",
+            await a.ShellAsync("holdfast logs --node a --source events")
+        );
+    }
+
     private static string Follow =>
         ": >/tmp/followed; setsid holdfast logs counter --follow --since 1h </dev/null >>/tmp/followed 2>&1 & echo $!";
 
