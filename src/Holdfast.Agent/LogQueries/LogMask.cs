@@ -41,6 +41,7 @@ internal sealed partial class LogMask
         // Colours go first, because one can split a secret. Each cut follows the masking that it would defeat.
         var text = ReplaceValues(Colour().Replace(line.Text.TrimEnd('\r'), ""));
         text = SecretText.Mask(Cut(text, 2 * MaxLineLength));
+        text = PrivateKey().Replace(Setting().Replace(text, MaskSetting), SecretText.Masked);
         return line with { Text = Cut(Invisible().Replace(text, match => Escape(match.Value[0])), MaxLineLength) };
     }
 
@@ -110,6 +111,11 @@ internal sealed partial class LogMask
         bool IsWord(int index) => index >= 0 && index < text.Length && char.IsLetterOrDigit(text[index]);
     }
 
+    private static string MaskSetting(Match match) =>
+        SecretText.IsSecret(match.Groups["name"].Value, match.Groups["value"].Value.Trim('"', '\''))
+            ? match.Groups["start"].Value + SecretText.Masked
+            : match.Value;
+
     private static string Cut(string text, int length) =>
         text.Length <= length ? text : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)] + "… [cut]";
 
@@ -120,6 +126,20 @@ internal sealed partial class LogMask
 
     [GeneratedRegex(@"\e\[[0-9;:]*[mK]")]
     private static partial Regex Colour();
+
+    // A line of YAML, and an entry of a dictionary as Python or JavaScript print it. "Bad token: expired" is neither.
+    [GeneratedRegex(
+        """^(?<start>[\s-]*(?<name>\w[\w.-]*): +)(?<value>\S+|'.*'|".*")$"""
+            + @"|(?<start>(?:^|[{,])\s*'?(?<name>[\w.-]+)'?: *)(?<value>'(?:[^'\\]|\\.)+')"
+    )]
+    private static partial Regex Setting();
+
+    // A page can begin inside a key, so a line of PEM or OpenSSH is recognized by its length and alphabet alone.
+    [GeneratedRegex(
+        @"(?<=BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^-]+"
+            + @"|^(?=.*[a-z])(?=.*[A-Z])\s*[A-Za-z0-9+/=]{64}(?:[A-Za-z0-9+/=]{6})?$"
+    )]
+    private static partial Regex PrivateKey();
 
     // Also line separators, changes of direction, and the noncharacters with which the CLI marks its own styles.
     [GeneratedRegex(@"[\p{Cc}\u2028-\u202E\u2066-\u2069\uFDD0-\uFDEF-[\t]]")]

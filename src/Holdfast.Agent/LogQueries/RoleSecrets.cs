@@ -6,8 +6,10 @@ using Holdfast.Configuration.Secrets;
 namespace Holdfast.Agent.LogQueries;
 
 /// <summary>Finds the text that a role's programs may print but nobody may read: what <see cref="RoleMask"/> hides.</summary>
-internal static class RoleSecrets
+internal static partial class RoleSecrets
 {
+    private const int LongestCommonPath = 8;
+
     /// <summary>Returns what to show instead of each value.</summary>
     public static async Task<Dictionary<string, string>> FindAsync(
         RoleSpec role,
@@ -44,7 +46,10 @@ internal static class RoleSecrets
             {
                 var parts = HiddenParts(line, SecretText.Mask(line)).Append(line);
                 foreach (var part in parts.Where(part => part.Length >= LogMask.ShortestValue))
-                    found.TryAdd(part, replacement);
+                {
+                    foreach (var spelling in SecretSpellings.Of(part))
+                        found.TryAdd(spelling, replacement);
+                }
             }
         }
     }
@@ -67,6 +72,15 @@ internal static class RoleSecrets
             return [];
         var pattern = string.Join("(.+?)", masked.Split(SecretText.Masked).Select(Regex.Escape));
         var match = Regex.Match(text, $@"^{pattern}\z", RegexOptions.Singleline);
-        return match.Groups.Values.Skip(1).Select(group => group.Value.Trim('"', '\''));
+        return match.Groups.Values.Skip(1).Select(group => WithServer(text, group).Trim('"', '\''));
     }
+
+    // Any URL's path may be a credential, but hiding "status" or "health" everywhere would garble the log.
+    private static string WithServer(string text, Group hidden) =>
+        hidden.Value.All(char.IsAsciiLetterLower) && hidden.Length <= LongestCommonPath
+            ? ServerAtEnd().Match(text[..hidden.Index]).Value + hidden.Value
+            : hidden.Value;
+
+    [GeneratedRegex(@"(?<=://|@)[^/@\s]+/\z")]
+    private static partial Regex ServerAtEnd();
 }

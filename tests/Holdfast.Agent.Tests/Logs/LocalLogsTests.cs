@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
@@ -53,6 +54,12 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     [InlineData("WORD=error is an error", "WORD=${WORD} is an error")]
     [InlineData("login with in-url failed", "login with ${URL} failed")]
     [InlineData("got in-argument", "got ***masked***")]
+    [InlineData("{'user': 'me', 'password': 'a\\' b'}", "{'user': 'me', 'password': ***masked***}")]
+    [InlineData("  api_key: unknown", "  api_key: ***masked***")]
+    [InlineData("password_file: /etc/key", "password_file: /etc/key")]
+    [InlineData("bad token: expired", "bad token: expired")]
+    [InlineData("http://web/status: exit status 7", "http://***masked***: exit status 7")]
+    [InlineData(@"BEGIN EC PRIVATE KEY-----\nMHcC\n-----END", "BEGIN EC PRIVATE KEY-----***masked***-----END")]
     [InlineData("token=unknown", "token=***masked***")]
     [InlineData(
         "\e]0;title\a\e[2J\r\u009b\u202e\ufdd3\t<b>ü",
@@ -63,6 +70,34 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
         Print(App, printed + "\n");
 
         Assert.Equal([shown], await TextsAsync(Web));
+    }
+
+    [Theory]
+    [InlineData("""a\"é&/ b""")]
+    [InlineData("""a\"\u00e9&/ b""")]
+    [InlineData("""a\"é\u0026/ b""")]
+    [InlineData("a%22%C3%A9%26%2F%20b")]
+    [InlineData("a%22%C3%A9%26/%20b")]
+    [InlineData("a%22%C3%A9%26%2F+b")]
+    public async Task A_secret_is_masked_in_json_and_in_a_url(string printed)
+    {
+        await DeclareAsync("B: 'a\"é&/ b'");
+        Print(App, printed + "\n");
+
+        Assert.Equal(["${B}"], await TextsAsync(Web));
+    }
+
+    [Fact]
+    public async Task An_unknown_private_key_is_masked_and_a_snapshot_id_is_not()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var id = RandomNumberGenerator.GetHexString(64, lowercase: true);
+        Print(App, $"{id}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+
+        Assert.Equal(
+            [id, "-----BEGIN PRIVATE KEY-----", "***masked***", "***masked***"],
+            (await TextsAsync(Web)).Take(4)
+        );
     }
 
     [Fact]
@@ -229,7 +264,7 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     private Task DeclareAsync(string variables)
     {
         var yaml =
-            $$"""roles: { web: { resources: { app: { type: process, command: [app, --password=in-argument], environment: { {{variables}} } } } } }""";
+            $$"""roles: { web: { resources: { app: { type: process, command: [app, --password=in-argument, 'http://web/status'], environment: { {{variables}} } } } } }""";
         var role = Assert.Single(DeclarationReader.Read(yaml, "web.yaml", null).Roles);
         _view = _view with { Roles = _view.Roles.SetItem(role.Name, new(role, 1)) };
         return _logs.RememberSecretsAsync(_view, CancellationToken.None);
