@@ -63,7 +63,8 @@ public static class ReportText
         $"{item.Item}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");
 
     private static string Describe(VaultCapacity vault) =>
-        $"{vault.Name}: size {Size(vault.SizeBytes)}, growth {Size(vault.GrowthBytes)}, free {Size(vault.FreeBytes)}. "
+        $"{vault.Name}: size {Size(vault.SizeBytes)}, growth {Size(vault.GrowthBytes)}, free {Size(vault.FreeBytes)}"
+        + (vault.Measured is { } at ? $", measured at {Phrases.Instant(at)}. " : ". ")
         + $"Time until full: {vault.Forecast}. {vault.Note}".TrimEnd();
 
     private static string Counts(List<RunSummary> runs)

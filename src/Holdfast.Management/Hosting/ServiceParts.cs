@@ -103,7 +103,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var sizes = new CapacityHistory(_repository.Samples, time);
         _capacity = new CapacityWatch(vaults, probes, fleetWatch, sizes, time, loggers.CreateLogger<CapacityWatch>());
         var reportBuilder = new ReportBuilder(
-            cluster, _repository.Operations, () => _follower.Status is { } status ? history.Report(status) : null,
+            cluster, agent, _repository.Operations, () => _follower.Status is { } status ? history.Report(status) : null,
             coverage, fleetWatch, new FleetRunReader(agent), _capacity, sizes, settings, time);
         var reportStore = new ReportStore(documents, time);
         var mailer = new ReportMailer(new MailSender(cluster, time), () => alertDesk.Channels, channelSecrets.OpenAsync, () => settings.Current.ConsoleAddress);

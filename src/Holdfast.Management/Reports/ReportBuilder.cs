@@ -1,8 +1,10 @@
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Capacity;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Fleet;
+using Holdfast.Management.Link;
 using Holdfast.Management.Repository.Tables;
 using Holdfast.Management.Settings;
 
@@ -12,6 +14,7 @@ namespace Holdfast.Management.Reports;
 /// <param name="historyStatus">Null until the cluster state is loaded.</param>
 internal sealed class ReportBuilder(
     string cluster,
+    AgentLink agent,
     OperationsTable runs,
     Func<HistoryStatus?> historyStatus,
     CoverageWatch coverage,
@@ -39,6 +42,8 @@ internal sealed class ReportBuilder(
         var jobs = await TryAsync("Job runs are unknown", async stop =>
             ReportSections.Runs(await runs.SummarizeAsync(period.From, period.To, stop))
         );
+        var present = await TryAsync("Unfinished runs are unknown", stop => agent.CallAsync(JobApi.List, stop));
+        warnings.AddRange(ReportSections.UnfinishedJobs(present ?? [], time.GetUtcNow()));
 
         var view = await fleet.GetAsync(inBackground: true, cancellationToken);
         var machines = await TryAsync("Fleet backups are unknown", stop => fleetRuns.ReadAsync(view, period, stop));

@@ -3,7 +3,9 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
@@ -38,6 +40,20 @@ internal static class ReportSections
                 LastProblem = Sanitize(runs.LastProblem),
             },
         ];
+
+    /// <summary>Only finished runs are counted, so a job that hangs or cannot start would leave a clean report.</summary>
+    public static IEnumerable<string> UnfinishedJobs(IEnumerable<JobInfo> jobs, DateTimeOffset now) =>
+        from job in jobs
+        let problem = job switch
+        {
+            { Status: JobStatus.Blocked } => "is blocked",
+            { Status: JobStatus.Retrying } => "is retrying",
+            { Present.Due: var due } when now - due > TimeSpan.FromDays(1) =>
+                $"has not finished the run that was due at {Phrases.Instant(due)}",
+            _ => null,
+        }
+        where problem is not null
+        select $"Job {job.Name} {problem}: {job.Reason}";
 
     public static RunSummary FleetRuns(FleetMachineDetail detail, ReportPeriod period)
     {

@@ -1,5 +1,7 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Capacity;
 using Holdfast.Management.Reports;
@@ -43,6 +45,24 @@ public sealed class ReportContentTests
         Assert.Equal(4, rows.Count(row => row["status"] == "unknown"));
         Assert.Equal(4, rows[^1].Values.Count(cell => cell == "unknown"));
     }
+
+    [Theory]
+    [InlineData(JobStatus.Blocked, 1, true)]
+    [InlineData(JobStatus.Retrying, 1, true)]
+    [InlineData(JobStatus.Running, 25, true)]
+    [InlineData(JobStatus.Running, 1, false)]
+    public void A_job_that_reaches_no_result_is_named(JobStatus status, int hours, bool isNamed)
+    {
+        Dictionary<string, long> figures = [];
+        var run = new RunInfo("1", Now.AddHours(-hours), JobState.Running, "", "a", 1, 0, 0, null, null, null, figures);
+        var job = new JobInfo("nightly", "backup", "every 1h", run.State, "", "a", null, null, run, Status: status);
+
+        Assert.Equal(isNamed, ReportSections.UnfinishedJobs([job], Now).Any());
+    }
+
+    [Fact]
+    public void A_vault_has_the_time_of_its_measurement() =>
+        Assert.Contains("measured at 20", ReportText.Lines(Empty with { Vaults = [new("office", Now, 5000)] }).Last());
 
     [Fact]
     public void A_vault_that_shrank_has_a_negative_number()
