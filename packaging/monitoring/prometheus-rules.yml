@@ -163,6 +163,13 @@ groups:
           summary: Alert rules in Holdfast have no working channel.
           description: Run 'holdfast alert channel list'.
 
+      - alert: HoldfastAlertsDropped
+        expr: max by (job) (delta(holdfast_alerts_dropped[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Holdfast discarded an alert or a notification.
+          description: Run 'holdfast alert list' and 'holdfast alert channel list'.
+
       - alert: HoldfastReportFailing
         expr: max by (job, report) (holdfast_report_failing) == 1
         for: 15m

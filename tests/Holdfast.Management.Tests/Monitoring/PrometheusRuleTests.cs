@@ -28,6 +28,6 @@ public sealed class PrometheusRuleTests
             PrometheusServer.Shipped("prometheus.yml")
         );
 
-    private static HashSet<string> ValuesOf(string file, string key) =>
-        [.. File.ReadLines(file).SelectMany(line => line.Split(key).Skip(1))];
+    private static string[] ValuesOf(string file, string key) =>
+        [.. File.ReadLines(file).SelectMany(line => line.Split(key).Skip(1)).Distinct().Order()];
 }

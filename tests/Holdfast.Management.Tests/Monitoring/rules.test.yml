@@ -296,3 +296,17 @@ tests:
             exp_annotations:
               summary: Report morning cannot be delivered.
               description: Run 'holdfast report list'.
+
+  - interval: 1m
+    input_series:
+      - series: holdfast_alerts_dropped{job="holdfast",instance="a"}
+        values: 3x69 4x70
+    alert_rule_test:
+      - { alertname: HoldfastAlertsDropped, eval_time: 69m, exp_alerts: [] }
+      - alertname: HoldfastAlertsDropped
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: { job: holdfast, severity: warning }
+            exp_annotations:
+              summary: Holdfast discarded an alert or a notification.
+              description: Run 'holdfast alert list' and 'holdfast alert channel list'.
