@@ -45,6 +45,7 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         try
         {
             await lab.UntilAsync(async () => (await FollowedAsync(c)).Count > 0, "c follows the log");
+            await a.ShellAsync("sync -f /var/lib/holdfast/log"); // A power cut loses unflushed output.
             await a.PowerOffAsync();
             await lab.UntilAsync(
                 async () => (await FollowedAsync(c))[^1].Node == "b",
@@ -88,15 +89,15 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
     public async Task A_node_without_quorum_creates_a_support_bundle_and_records_who_asked()
     {
         var a = lab["a"];
-        await lab.Cluster.ApplyAsync(a, Counter);
-        await lab.OnlineAsync("counter", a);
+        await lab.Cluster.ApplyAsync(a, Counter.Replace("counter", "alone", StringComparison.Ordinal).Replace("[a, b]", "[a]", StringComparison.Ordinal));
+        await lab.OnlineAsync("alone", a);
         await lab["b"].PowerOffAsync();
         await lab["c"].PowerOffAsync();
 
         var output = await a.ShellAsync("holdfast support-bundle --out /tmp/alone.tar.gz 2>&1");
 
         Assert.Matches("warning: nodes/b: Node b cannot be reached", output);
-        AssertComplete(Parse(await a.ShellAsync("tar -xzOf /tmp/alone.tar.gz && rm /tmp/alone.tar.gz")), "a");
+        AssertComplete(Parse(await a.ShellAsync("tar -xzOf /tmp/alone.tar.gz --wildcards '*/alone.log' && rm /tmp/alone.tar.gz")), "a");
         Assert.Matches(
             "user root .*/support-bundle: done",
             await a.ShellAsync("holdfast logs --node a --source events")
