@@ -147,7 +147,10 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         if (view.ClientOf(view.Roles[job.Name].Value) is { } client && !view.IsThere(client.Name))
             (state, reason, owner) = (ledger.Open is null ? JobState.Waiting : JobState.Resuming, $"waiting to start: machine {client.Name} is offline; {reason}", null);
         else if (owner is null) (state, reason) = (ledger.Open?.State ?? JobState.Waiting, $"{WhyNowhere(view, job.Name)}; {reason}");
-        var status = owner is null ? JobStatusRules.WithoutOwner(ledger, view.Roles[job.Name].Value.Desired == DesiredState.Offline) : JobStatusRules.Of(job, ledger, around, decision);
+        // A job that no other node can take stays assigned to its lost owner.
+        var isOwnerDown = owner is { } assigned && !view.IsThere(assigned);
+        if (isOwnerDown) reason = $"node {owner} is down; {reason}";
+        var status = owner is null || isOwnerDown ? JobStatusRules.WithoutOwner(ledger, view.Roles[job.Name].Value.Desired == DesiredState.Offline) : JobStatusRules.Of(job, ledger, around, decision);
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
         return new JobInfo(
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,

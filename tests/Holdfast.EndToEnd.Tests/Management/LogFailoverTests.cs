@@ -104,6 +104,29 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         );
     }
 
+    [ClusterFact]
+    [Slow]
+    public async Task A_job_whose_only_node_is_down_is_blocked_and_says_why()
+    {
+        var (cluster, a, c) = (lab.Cluster, lab["a"], lab["c"]);
+        await cluster.ApplyAsync(
+            a,
+            "{ kind: Job, name: bound, run: command, command: [/bin/true], placement: { required: [c] } }"
+        );
+        await lab.OnlineAsync("bound", c);
+
+        await c.PowerOffAsync();
+
+        await lab.UntilAsync(
+            async () =>
+                (await cluster.CommandAsync(a, "job", "show", "bound")).Contains(
+                    "blocked on c: node c is down",
+                    StringComparison.Ordinal
+                ),
+            "the job is blocked"
+        );
+    }
+
     private static string Follow =>
         ": >/tmp/followed; setsid holdfast logs counter --follow --since 1h </dev/null >>/tmp/followed 2>&1 & echo $!";
 
