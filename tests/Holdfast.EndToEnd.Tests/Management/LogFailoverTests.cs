@@ -89,7 +89,12 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
     public async Task A_node_without_quorum_creates_a_support_bundle_and_records_who_asked()
     {
         var a = lab["a"];
-        await lab.Cluster.ApplyAsync(a, Counter.Replace("counter", "alone", StringComparison.Ordinal).Replace("[a, b]", "[a]", StringComparison.Ordinal));
+        await lab.Cluster.ApplyAsync(
+            a,
+            Counter
+                .Replace("counter", "alone", StringComparison.Ordinal)
+                .Replace("[a, b]", "[a]", StringComparison.Ordinal)
+        );
         await lab.OnlineAsync("alone", a);
         await lab["b"].PowerOffAsync();
         await lab["c"].PowerOffAsync();
@@ -97,7 +102,10 @@ public sealed partial class LogFailoverTests(ThreeNodesWithStandbys lab) : IAsyn
         var output = await a.ShellAsync("holdfast support-bundle --out /tmp/alone.tar.gz 2>&1");
 
         Assert.Matches("warning: nodes/b: Node b cannot be reached", output);
-        AssertComplete(Parse(await a.ShellAsync("tar -xzOf /tmp/alone.tar.gz --wildcards '*/alone.log' && rm /tmp/alone.tar.gz")), "a");
+        AssertComplete(
+            Parse(await a.ShellAsync("tar -xzOf /tmp/alone.tar.gz --wildcards '*/alone.log' && rm /tmp/alone.tar.gz")),
+            "a"
+        );
         Assert.Matches(
             "user root .*/support-bundle: done",
             await a.ShellAsync("holdfast logs --node a --source events")
