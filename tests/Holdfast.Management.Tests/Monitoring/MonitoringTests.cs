@@ -141,7 +141,9 @@ public sealed partial class MonitoringTests(MonitoredCluster cluster) : IClassFi
         static SummaryReport Read(JsonElement json) => json.Deserialize(ReportJson.Default.SummaryReport)!;
     }
 
-    [GeneratedRegex(@"^\w+ by ?\((?<labels>[\w, ]+)\) \((?<metric>\w+)(\{[^}]*\})?\)( [=<>]+ [\d *]+)?$")]
+    [GeneratedRegex(
+        @"^\w+ by ?\((?<labels>[\w, ]+)\) \((delta\()?(?<metric>\w+)(\{[^}]*\})?(\[\w+\]\))?\)( [=<>]+ [\d *]+)?$"
+    )]
     private static partial Regex RuleExpression();
 
     [GeneratedRegex(@"\w+")]
