@@ -49,8 +49,6 @@ public sealed partial class VaultRepository
 
     private async Task SavePacksAsync(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, CancellationToken cancellationToken)
     {
-        // A large index file needs buffers of many megabytes. The runtime would add them to those of the last one.
-        if (packs.Sum(pack => pack.Count) >= IndexSaver.MaxBlobs / 4) GC.Collect();
         var name = await SaveIndexFileAsync(packs, [], cancellationToken);
         Index.Add(new IndexFile(name, [.. packs.Select(pack => pack[0].Pack)], []));
     }
