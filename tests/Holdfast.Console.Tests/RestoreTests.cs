@@ -130,8 +130,8 @@ public sealed class RestoreTests(Browser browser)
         await window.PressAsync("Restore");
         await window.ResultAsync("To start the database");
         await window.CheckPageAsync("restore-database-result");
-        using (var restored = PostgresServer.On(target))
-            Assert.Equal("yesterday", restored.Ask("select string_agg(day, ',') from orders"));
+        await window.Page.ReloadAsync();
+        Assert.Equal("yesterday", await QueryAsRoleAsync(window, target, "select string_agg(day, ',') from orders"));
 
         await window.GoAsync("/vaults", "Vaults");
         await window.PressAsync("Restore a database from databases");
@@ -273,5 +273,27 @@ public sealed class RestoreTests(Browser browser)
         start.Environment["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
         start.Environment["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
         (await TestProcess.RunAsync(start)).Succeeded();
+    }
+
+    private async Task<string> QueryAsRoleAsync(Window window, string directory, string query)
+    {
+        var api = browser.Service.Admin;
+        await window.PressAsync("Start as a role…");
+        await window.PressAsync("Apply");
+        await window.Page.WaitForURLAsync("**/roles/restored-*");
+        var role = new Uri(window.Page.Url).AbsolutePath[1..];
+        try
+        {
+            await Wait.ForDataAsync(
+                async () => (await api.GetAsync(role)).GetProperty("summary").Text("state") == "online",
+                "the restored server"
+            );
+            return PostgresServer.Run("psql", "-XAt", "-h", directory, "-U", "postgres", "-c", query).Trim();
+        }
+        finally
+        {
+            await window.GoAsync("/roles", "Roles");
+            await api.SetAsync(HttpMethod.Delete, role);
+        }
     }
 }

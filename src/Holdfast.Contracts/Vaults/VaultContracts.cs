@@ -103,7 +103,8 @@ public sealed record SnapshotDone(string Message, string? Id);
 /// <param name="Job">The job.</param>
 /// <param name="Changes">Of a dry run: what would be done, at most a thousand entries of it.</param>
 /// <param name="Figures">Of a dry run: how much.</param>
-public sealed record RestoreAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<RestoreStep>? Changes = null, IReadOnlyDictionary<string, long>? Figures = null);
+/// <param name="Server">Of a dry run for PostgreSQL, if the node has its programs: how a role would run the restored server.</param>
+public sealed record RestoreAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<RestoreStep>? Changes = null, IReadOnlyDictionary<string, long>? Figures = null, Helpers.Vaults.DatabaseServerProcess? Server = null);
 
 /// <summary>One thing that a restore would do.</summary>
 /// <param name="Action">create, change, delete …</param>

@@ -127,7 +127,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         if (asked.Database is { Only: null })
         {
             var plan = LookOutput.Read(PreviewHelpers.PreviewDatabaseRestore, told);
-            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", plan.Bytes)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
+            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", plan.Bytes)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs }, plan.Server);
         }
 
         if (asked.Database is not null)

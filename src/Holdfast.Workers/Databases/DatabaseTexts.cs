@@ -27,7 +27,8 @@ internal static class DatabaseTexts
 
     public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
         new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
-            request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand);
+            request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand,
+            restored.Launch is { } launch ? new(launch.User, launch.Command(restored.Folder, []), launch.ReadinessCommand()) : null);
 
     public static DatabaseDumpInfo Info(string database, string file, bool dryRun, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
         new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings]);

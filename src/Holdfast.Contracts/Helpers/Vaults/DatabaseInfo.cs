@@ -7,7 +7,7 @@ public sealed record DatabaseBackupInfo(string Snapshot, string Database, string
 /// <param name="BaseTime">When the base backup was taken.</param>
 /// <param name="Bytes">What was written, or of a dry run would be.</param>
 public sealed record DatabaseRestoreInfo(string Database, string Folder, string Base, DateTimeOffset BaseTime, int Logs, long Bytes, bool DryRun,
-    bool ReplacesSource, uint? Timeline, IReadOnlyList<string> Notes, IReadOnlyList<string> Warnings, string? StartCommand, string? ConnectCommand);
+    bool ReplacesSource, uint? Timeline, IReadOnlyList<string> Notes, IReadOnlyList<string> Warnings, string? StartCommand, string? ConnectCommand, DatabaseServerProcess? Server = null);
 
 /// <summary>A dump, as <c>--json</c> shows it.</summary>
 /// <param name="Base">The base backup that it was taken from.</param>

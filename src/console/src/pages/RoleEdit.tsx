@@ -4,12 +4,12 @@ import { path } from '../api/client';
 import { useChange, useGet } from '../api/hooks';
 import { Diff } from '../parts/Diff';
 import { DataTable } from '../parts/DataTable';
-import { useDraft, hasDraft } from '../parts/drafts';
+import { useDraft, hasDraft, newRoleDraft } from '../parts/drafts';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { ResourceForm } from '../parts/ResourceForm';
-import { go } from '../parts/router';
+import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
 import { useApplyDryRun } from '../parts/useApplyDryRun';
 import { useCluster } from '../parts/useCluster';
@@ -27,8 +27,9 @@ export function RoleEdit({ role }: { role?: string }) {
 }
 
 function Steps({ role, start }: { role: string | null; start: string }) {
-  const [text, setText, clear] = useDraft(`role.${role ?? ' new'}`, start);
-  const [step, setStep] = useState(0);
+  const prepared = usePlace().query.get('draft');
+  const [text, setText, clear] = useDraft(role ? `role.${role}` : newRoleDraft(prepared), start);
+  const [step, setStep] = useState(prepared ? 2 : 0);
   const draft = readRole(text);
   const nodes = useCluster().data?.nodes.filter(node => node.kind === 'member').map(node => node.name) ?? [];
   const leave = (to: string) => { clear(); go(to); };

@@ -8,17 +8,24 @@ export function useDraft<T>(key: string, initial: T): [T, (value: T | ((before: 
   const set = useCallback((next: T | ((before: T) => T)) => {
     setValue(before => {
       const after = typeof next === 'function' ? (next as (before: T) => T)(before) : next;
-      try {
-        sessionStorage.setItem(prefix + key, JSON.stringify(after));
-      } catch {
-        // Full or forbidden: the form works without.
-      }
+      saveDraft(key, after);
       return after;
     });
   }, [key]);
   const clear = useCallback(() => sessionStorage.removeItem(prefix + key), [key]);
   return [value, set, clear];
 }
+
+export function saveDraft(key: string, value: unknown) {
+  try {
+    sessionStorage.setItem(prefix + key, JSON.stringify(value));
+  } catch {
+    // Full or forbidden: the form works without.
+  }
+}
+
+/** The key of the draft that `/new-role?draft=ID` opens. The space keeps it apart from those of existing roles. */
+export const newRoleDraft = (id: string | null) => `role. new${id ?? ''}`;
 
 export const hasDraft = (key: string) => sessionStorage.getItem(prefix + key) !== null;
 

@@ -8,6 +8,7 @@ import { State } from '../Badge';
 import { ConfirmDialog } from '../ConfirmDialog';
 import { DataTable } from '../DataTable';
 import { PlanView } from '../disaster/PlanView';
+import { newRoleDraft, saveDraft } from '../drafts';
 import { withLabels, type LabelOf } from '../fieldLabels';
 import { CommandText } from '../fleet/CommandText';
 import { bytes } from '../format';
@@ -44,6 +45,7 @@ async function startAndFollow(plan: Plan, backup: Backup, reason: string) {
   if (waits(answer)) go('/approvals');
   else if ('operation' in answer) {
     startedPlans.set(String(answer.operation), plan);
+    if (plan.role) saveDraft(newRoleDraft(String(answer.operation)), plan.role);
     setQuery({ run: String(answer.operation) });
   } else if ('recovery' in answer) go(path`/recoveries/${String(answer.recovery)}`);
   else setQuery({ after: String(after) });

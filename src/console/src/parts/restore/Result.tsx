@@ -4,12 +4,13 @@ import { useGet } from '../../api/hooks';
 import { Problem } from '../../api/problem';
 import { State } from '../Badge';
 import { CancelRun } from '../CancelRun';
+import { hasDraft, newRoleDraft } from '../drafts';
 import { CommandText } from '../fleet/CommandText';
 import { RunTable } from '../fleet/RunTable';
 import { LastOutput } from '../logs/LastOutput';
 import { ProblemNote } from '../ProblemNote';
 import { ProgressBar } from '../ProgressBar';
-import { Link, setQuery } from '../router';
+import { go, Link, setQuery } from '../router';
 import { Message } from '../ServerText';
 import type { Plan } from './plan';
 import { Step, Waiting } from './Step';
@@ -43,12 +44,15 @@ export function RunResult({ id }: { id: string }) {
       {run?.state === 'failed' && <LastOutput job={run.job} run={run.run} />}
       {run?.state === 'completed' && plan?.command && (
         <>
-          <Text size="sm">To start the database, run this on {run.node}:</Text>
+          <Text size="sm">To start the database from a shell, run this on {run.node}:</Text>
           <CommandText text={plan.command} />
         </>
       )}
       <Group gap="sm">
         {isActive && detail && detail.job.present?.id === run.run && <CancelRun job={detail.job} />}
+        {run?.state === 'completed' && hasDraft(newRoleDraft(id)) && (
+          <Button onClick={() => go(path`/new-role?draft=${id}`)}>Start as a role…</Button>
+        )}
         {run?.ended && again}
         <Link to={path`/operations/${id}`}>Details of the run</Link>
       </Group>

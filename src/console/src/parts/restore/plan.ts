@@ -7,6 +7,7 @@ import { bytes, count, moment, some } from '../format';
 import { insideFields } from '../insideOptions';
 import { startRequest, type RecoveryKind } from '../recoveries';
 import { databaseOf, insideOf, isInPlace, writesFile, type Backup, type Draft } from './draft';
+import { serverRole } from './serverRole';
 
 /** A preview, and the request that it describes. Nothing else starts a restore, so the two cannot differ. */
 export interface Plan {
@@ -19,6 +20,8 @@ export interface Plan {
   fleet?: FleetRestoreCommands;
   /** The command that starts the restored database. */
   command?: string;
+  /** The declaration of a role that runs it. */
+  role?: string;
   start: (reason: string) => Promise<object>;
 }
 
@@ -129,6 +132,7 @@ async function planDatabase(vault: string, wanted: DatabaseWanted, draft: Draft)
     notes: notesOf(text),
     changes: preview.changes ?? [],
     command,
+    role: preview.server ? await serverRole(preview.server, node) : undefined,
     start: (reason) =>
       draft.method === 'instantRestore'
         ? call('POST /recoveries', { body: startRequest('instantRestore', { vault, database }, draft), reason })
