@@ -168,7 +168,7 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
         await RunAsync("access grant user:nobody viewer");
         await RunAsync("token create ci");
         await RunAsync(
-            $"alert channel add mail --smtp 127.0.0.1 --port {mailPort} --from hf@example.org --to ops@example.org"
+            $"alert channel add mail --smtp 127.0.0.1 --port {mailPort} --security none --from hf@example.org --to ops@example.org"
         );
         await RunAsync("alert rule set job-failed --severity info");
         await RunAsync("report set morning --channel mail");
