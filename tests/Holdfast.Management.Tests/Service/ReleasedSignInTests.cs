@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace Holdfast.Management.Tests.Service;
 
 /// <summary>This build takes over the state of a released one, whose record format is older.</summary>
-[Tier(Tier.Integration), Area(Area.Management), Slow]
+[Tier(Tier.Integration), Area(Area.Upgrade), Slow]
 public sealed class ReleasedSignInTests
 {
     private const string Password = "a long enough one";
