@@ -18,7 +18,7 @@ internal static class AgentRestart
                 ErrorKind.Unavailable,
                 "agent.not-back",
                 $"The cluster store was replaced, but this node has not rejoined the cluster: {cause}",
-                "Do not repeat the command. Check 'journalctl -u holdfast' and 'holdfast status'."
+                "Do not repeat the command. Check 'journalctl -u holdfast' and 'holdfast cluster status'."
             );
     }
 
