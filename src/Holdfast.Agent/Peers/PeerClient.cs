@@ -353,17 +353,21 @@ internal sealed class PeerClient : IPeers, IDisposable
         return [.. answers.Where(answer => answer.Answer is not null).Select(answer => (answer.Node, answer.Answer!))];
     }
 
-    private async Task<(NodeName Node, T? Answer)> AskAsync<T>(NodeRecord node, string path, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancellationToken)
+    private async Task<(NodeName Node, T? Answer)> AskAsync<T>(NodeRecord node, string path, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancellationToken) =>
+        (node.Name, await TryGetAsync(_http, Address(node, path), type, within, cancellationToken));
+
+    /// <summary>Returns null unless a whole answer arrives in time. A node that restarts can end a connection at any point.</summary>
+    internal static async Task<T?> TryGetAsync<T>(HttpClient http, Uri address, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancellationToken)
     {
         try
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             limit.CancelAfter(within);
-            return (node.Name, await _http.GetFromJsonAsync(Address(node, path), type, limit.Token));
+            return await http.GetFromJsonAsync(address, type, limit.Token);
         }
-        catch (Exception exception) when (exception is HttpRequestException or JsonException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or SocketException or JsonException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return (node.Name, default);
+            return default;
         }
     }
 
