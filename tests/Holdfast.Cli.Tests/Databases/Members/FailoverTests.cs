@@ -29,6 +29,12 @@ public sealed class FailoverTests
         Assert.Equal([b.Options.Node, c.Options.Node], sample.SynchronousStandbys.AsEnumerable());
         await a.SqlAsync("INSERT INTO t VALUES ('1')");
 
+        // A streaming standby is sampled without a WAL sender, which every commit would wake.
+        await Wait.UntilAsync(async () =>
+            (await b.UntilAsync(_ => true)).Position == (await a.UntilAsync(_ => true)).Position
+            && await b.SqlAsync("SELECT count(*) FROM pg_stat_replication") == "0"
+        );
+
         // The short timeouts are for members only.
         const string Timeouts =
             "SELECT current_setting('wal_sender_timeout') || ' ' || current_setting('wal_receiver_timeout')";

@@ -1,4 +1,5 @@
 using System.Data;
+using Holdfast.Cluster.Replication;
 using Npgsql;
 using Npgsql.Replication;
 
@@ -115,7 +116,7 @@ internal sealed class LocalConnection(LocalSessions sessions, TimeProvider time)
     }
 
     /// <summary>A standby's timeline and flushed position, which no SQL function returns as a pair.</summary>
-    public async Task<ReplicationSystemIdentification> IdentifyAsync(CancellationToken cancellationToken)
+    public async Task<WalPosition> IdentifyAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -126,7 +127,8 @@ internal sealed class LocalConnection(LocalSessions sessions, TimeProvider time)
                 _replication = opened;
             }
 
-            return await _replication.IdentifySystem(cancellationToken);
+            var identity = await _replication.IdentifySystem(cancellationToken);
+            return new((int)identity.Timeline, (long)(ulong)identity.XLogPos);
         }
         catch
         {

@@ -19,7 +19,7 @@ internal sealed class ServerSampler(LocalConnection connection, LocalSessions se
     // The WAL receiver starts only after the local WAL is replayed, and so does the wait for a retry.
     // Reading pg_locks stops all locking for a moment, so it is done only during a statement about a database.
     private const string Server = $"""
-        WITH activity AS MATERIALIZED (SELECT pid, backend_type, state, query, wait_event_type, wait_event FROM pg_stat_get_activity(NULL)),
+        WITH activity AS MATERIALIZED (SELECT pid, backend_type, application_name, state, query, wait_event_type, wait_event FROM pg_stat_get_activity(NULL)),
             startup AS (SELECT * FROM activity WHERE backend_type = 'startup')
         SELECT pg_is_in_recovery(),
             (SELECT system_identifier FROM pg_control_system()),
@@ -46,8 +46,14 @@ internal sealed class ServerSampler(LocalConnection connection, LocalSessions se
                 THEN EXISTS (SELECT FROM pg_locks JOIN pg_database home ON objid = home.oid AND datname = '{LocalSessions.Home}'
                     WHERE classid = 'pg_database'::regclass AND mode IN ('AccessExclusiveLock', 'ShareLock'))
                 ELSE false END,
-            current_setting('wal_level') = 'logical'
+            current_setting('wal_level') = 'logical',
+            pg_postmaster_start_time(),
+            (SELECT ARRAY[received_tli, (flushed_lsn - '0/0')::int8] FROM pg_stat_wal_receiver
+                WHERE status = 'streaming' AND flushed_lsn IS NOT NULL),
+            EXISTS (SELECT FROM activity WHERE backend_type = 'walsender' AND application_name <> 'holdfast')
         """;
+
+    private readonly StandbyPositionReader _position = new(connection.IdentifyAsync, connection.CloseReplicationAsync);
 
     // Reading pg_settings costs more than the rest of a sample, and only a reload changes this.
     private (DateTime LoadedAt, ImmutableArray<string> Names) _pendingRestart = (DateTime.UnixEpoch, []);
@@ -72,6 +78,7 @@ internal sealed class ServerSampler(LocalConnection connection, LocalSessions se
         );
         string[] limits = [.. ControlData.LimitLabels.Keys];
         var isHomeLocked = false;
+        StandbyProgress? progress = null;
         var samples = await connection.QueryAsync(
             Server,
             [limits, _pendingRestart.LoadedAt],
@@ -86,12 +93,15 @@ internal sealed class ServerSampler(LocalConnection connection, LocalSessions se
             return samples[0];
         }
 
-        var identity = await connection.IdentifyAsync(cancellationToken);
-        return samples[0] with { Position = new((int)identity.Timeline, (long)(ulong)identity.XLogPos) };
+        return samples[0] with
+        {
+            Position = await _position.ReadAsync(progress!, cancellationToken),
+        };
 
         ServerSample ReadSample(NpgsqlDataReader row)
         {
             isHomeLocked = row.GetBoolean(17);
+            progress = ReadProgress(row);
             return new()
             {
                 IsPrimary = !row.GetBoolean(0),
@@ -122,6 +132,16 @@ internal sealed class ServerSampler(LocalConnection connection, LocalSessions se
             return _pendingRestart.Names;
         }
     }
+
+    private static StandbyProgress ReadProgress(NpgsqlDataReader row) =>
+        new(
+            row.GetDateTime(19),
+            row.GetInt64(4),
+            !row.IsDBNull(20) && row.GetFieldValue<long[]>(20) is [var timeline, var lsn]
+                ? new((int)timeline, lsn)
+                : null,
+            row.GetBoolean(21)
+        );
 
     private static SlotSample ParseSlot(string text)
     {
