@@ -32,6 +32,10 @@ internal sealed record LogFile(string Name, string? Role, string Source, bool Is
     {
         var key = $"{node}/{Name}";
         var after = query.After?.GetValueOrDefault(key) - index.Removed;
+
+        // A power cut took lines that the follower has, and their marks too. Only what came after the reboot is new.
+        if (after > index.Length)
+            after = index.StartPosition - index.Removed;
         var position = index.Length;
         var (lines, truncated) = query.Take(
             NewestFirst().TakeWhile(line => !(line.At < query.Since)).Where(query.Matches)
@@ -42,14 +46,17 @@ internal sealed record LogFile(string Name, string? Role, string Source, bool Is
         IEnumerable<LogLine> NewestFirst()
         {
             var next = DateTimeOffset.MaxValue;
-            foreach (var (start, end, text, isEnded) in ReverseLines.Read(path, index.Length))
+            foreach (var (start, end, raw, isEnded) in ReverseLines.Read(path, index.Length))
             {
                 // A follower gets whole lines only: a secret that arrives in two parts would not be recognized.
                 if (!isEnded)
                     position = start;
-                if (end <= after && after <= index.Length)
+                if (end <= after)
                     break;
-                if (!isEnded && after is not null)
+
+                // After a power cut, a file system may have kept the length of a write, but zeros for its content.
+                var text = raw.TrimStart('\0');
+                if (!isEnded && (after is not null || text.Length == 0))
                     continue;
 
                 var stamped = IsStamped ? StampedLine.TryParse(text) : null;

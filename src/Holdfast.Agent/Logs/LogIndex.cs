@@ -40,6 +40,9 @@ internal sealed class LogIndex
     /// <summary>Gets how many bytes were cut off. Added to an offset, it gives a position that rotation preserves.</summary>
     public long Removed { get; private set; }
 
+    /// <summary>Gets or sets the position at which the log ended when this agent started.</summary>
+    public long StartPosition { get; set; }
+
     public long Length => _marks.Count == 0 ? 0 : _marks[^1].End;
 
     /// <summary>Records the present length and modification time of the log.</summary>

@@ -94,6 +94,8 @@ internal sealed partial class LogKeeper(
             index.Observe(file.Length, file.LastWriteTimeUtc.AddSeconds(correction), isEstimate: !_isWatching);
         }
 
+        if (!_isWatching)
+            index.StartPosition = index.Removed + index.Length;
         return index;
     }
 

@@ -216,6 +216,25 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
         Assert.Equal(expected, await TextsAsync(Web with { After = before.Positions }));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    [InlineData(10)]
+    public async Task A_power_cut_that_also_takes_marks_repeats_no_line_and_shows_no_zeros(int zeros)
+    {
+        Print(App, "kept\n", minute: 1);
+        var marks = await File.ReadAllBytesAsync(_folder[$".times/{App}.idx"]);
+        Print(App, "lost line\n", minute: 2);
+        var before = await ReadAsync(Web);
+        await File.WriteAllTextAsync(_folder[App], "kept\n" + new string('\0', zeros));
+        await File.WriteAllBytesAsync(_folder[$".times/{App}.idx"], marks);
+        RestartAgent();
+
+        Assert.Equal(["kept"], await TextsAsync(Web));
+        Print(App, "next\n", minute: 4);
+        Assert.Equal(["next"], await TextsAsync(Web with { After = before.Positions }));
+    }
+
     [Fact]
     public async Task A_log_is_rotated_and_read_although_its_index_cannot_be_written()
     {
