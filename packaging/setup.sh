@@ -30,7 +30,7 @@ declare -A package_of=(
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
   [guestfish]=guestfish [mkntfs]=ntfs-3g [hivexsh]=libhivex-bin
-  [promtool]=prometheus
+  [promtool]=prometheus [/usr/lib/x86_64-linux-gnu/Scrt1.o]=libc6-dev
   [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
@@ -61,8 +61,8 @@ management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py prometheus pro
 machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.
 clock_needs=(/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1)
-# What ./build runs for the console, and what its tests run.
-build_needs=(node npm)
+# What ./build runs for the console and the native leash, and what the console's tests run.
+build_needs=(node npm gcc /usr/lib/x86_64-linux-gnu/Scrt1.o)
 if grep -qsx ID=debian /etc/os-release; then console_needs=(chromium-headless-shell); else console_needs=(chromium); fi
 lab_needs=(ip nft ps perl unshare nsenter setpriv mount losetup mkfs.ext4 e2fsck blkid libsqlite3.so.0 libssl.so.3)
 
