@@ -31,6 +31,7 @@ internal sealed partial class RoleRunner(
     private readonly HashSet<RoleName> _straying = [];
     private readonly Dictionary<RoleName, (RoleStatus Status, long Revision)> _reported = [];
     private readonly TakeoverClock _takeovers = new();
+    private readonly HandoverReports _handovers = new();
     private readonly Dictionary<string, LeashEvent.UnitExited> _ended = [];
     private ImmutableArray<HeldUnit> _held = [];
     private long _incarnation;
@@ -134,7 +135,7 @@ internal sealed partial class RoleRunner(
 
                 _takeovers.See(state, context.Clock.Now);
 
-                if (await ReportAsync(state.View, cancellationToken)) pause = keeper.LongestRest;
+                pause = await ReportAsync(state.View, cancellationToken);
                 if (_awaitsFence) pause = FencePause;
             }
 
@@ -226,6 +227,7 @@ internal sealed partial class RoleRunner(
     {
         _runs.Remove(name);
         _reported.Remove(name);
+        _handovers.Forget(name);
     }
 
     /// <summary>Takes a role offline, closes its epoch at the leash, and only then records it as released (leases rule 11).</summary>
@@ -310,16 +312,19 @@ internal sealed partial class RoleRunner(
         }
     }
 
-    /// <summary>Tells how the roles are that run here; false when not all of it got through.</summary>
-    private async Task<bool> ReportAsync(ClusterView view, CancellationToken cancellationToken)
+    /// <summary>Tells how the roles are that run here, and returns when to look again.</summary>
+    private async Task<TimeSpan> ReportAsync(ClusterView view, CancellationToken cancellationToken)
     {
         List<(RoleStatus Status, long Revision)> news = [];
+        var pause = keeper.LongestRest;
         lock (_runs)
         {
             foreach (var (name, run) in _runs)
             {
                 if (IsReported(name, run.Status, view) || view.WhyFrozen(name) is not null || !view.Placements.TryGetValue(name, out var placement) || placement.Value.Epoch != run.Epoch) continue;
-                news.Add((run.Status, placement.Revision));
+                var status = run.Status;
+                if (_handovers.Postponement(status, view.Statuses.GetValueOrDefault(name).Value, placement.Value, context.Clock.Now) is not { } rest) news.Add((status, placement.Revision));
+                else if (rest < pause) pause = rest;
             }
         }
 
@@ -343,7 +348,7 @@ internal sealed partial class RoleRunner(
             }
         }
 
-        return isTold;
+        return isTold || pause < keeper.RenewInterval ? pause : keeper.RenewInterval;
     }
 
     /// <summary>Whether the store has this status, and not an older one whose commit was taken for lost and arrived after it.</summary>
