@@ -48,13 +48,16 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
         if (held is { ProcessId: not 0 } && (held.Tag == tag || (!trustAnew && held.Tag.Split(Trusting)[0] == started))) return;
         if (held is not null) await leash.StopAsync(Unit, 15, Grace, cancellationToken);
         Directory.CreateDirectory(DataDirectory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        await leash.StartAsync(
+        var processId = await leash.StartAsync(
             new StartRequest
             {
                 Unit = Unit, Warrant = new Warrant(null, 0, default), Command = command, Tag = tag,
                 Environment = ["GOGC=200"], LogFile = Path.Combine(stateDirectory, "log", "etcd.log"),
             },
             cancellationToken);
+
+        // Go's scheduler polls every 20 µs around each message, which is half of an idle member's wake-ups (ADR 132).
+        TimerSlack.TrySet(processId, TimeSpan.FromMilliseconds(1));
     }
 
     /// <summary>It ended by itself: starts it again until it runs, with a pause that grows while it keeps ending or cannot be started.</summary>

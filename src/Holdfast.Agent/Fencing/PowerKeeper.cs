@@ -40,7 +40,9 @@ internal sealed class PowerKeeper(
                 if (plan.LookAgainIn < pause) pause = plan.LookAgainIn.Value;
             }
 
-            await feed.WaitForChangeAsync(state, pause, cancellationToken);
+            // Renewals decide whose turn it is, which matters only once a lease has ended. That is news.
+            var areAllLive = state?.View.Leases.Values.All(lease => lease.Value.State == LeaseState.Live) == true;
+            await (areAllLive ? feed.WaitForNewsAsync(state, pause, cancellationToken) : feed.WaitForChangeAsync(state, pause, cancellationToken));
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
                 && (view.Roles != known?.Roles || view.EnvironmentSecrets != known.EnvironmentSecrets)
             )
                 await Local.RememberSecretsAsync(known = view, cancellationToken);
-            await _node.Feed.WaitForChangeAsync(state, cancellationToken);
+            await _node.Feed.WaitForNewsAsync(state, cancellationToken);
         }
     }
 

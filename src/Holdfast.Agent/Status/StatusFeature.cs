@@ -130,7 +130,7 @@ internal sealed class StatusFeature(
                 yield return status;
             last = shown;
             await Task.Delay(rest < LongestWatchRest ? rest : LongestWatchRest, node.Time, cancellationToken);
-            await node.Feed.WaitForChangeAsync(state, TimeSpan.FromMilliseconds(500), cancellationToken);
+            await node.Feed.WaitForNewsAsync(state, TimeSpan.FromMilliseconds(500), cancellationToken);
         }
     }
 }

@@ -12,6 +12,7 @@ internal sealed class EtcdEndpoints : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
 
     private readonly EtcdOptions _options;
+    private readonly long _createdAt = TimeProvider.System.GetTimestamp();
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _disposing = new();
     private volatile EtcdEndpoint[] _all = [];
@@ -69,7 +70,7 @@ internal sealed class EtcdEndpoints : IAsyncDisposable
             {
                 if (attempt > 0 && attempt % ranked.Length == 0)
                 {
-                    await Task.WhenAny(Task.Delay(Pause, TimeProvider.System, cancellationToken)); // WhenAny: a cancellation ends the loop, above.
+                    await Task.WhenAny(Task.Delay(NextPause(), TimeProvider.System, cancellationToken)); // WhenAny: a cancellation ends the loop, above.
                     ranked = Ranked;
                 }
 
@@ -145,17 +146,25 @@ internal sealed class EtcdEndpoints : IAsyncDisposable
         _disposing.Dispose();
     }
 
+    // Until a member has answered once, no election is awaited: etcd is starting, and needs the processor that retries would take.
+    private TimeSpan NextPause() => Array.Exists(_all, endpoint => endpoint.Term != 0)
+        ? Pause
+        : Pause * Math.Clamp(TimeProvider.System.GetElapsedTime(_createdAt) / 8 / Pause, 1, 20);
+
     // A heartbeat is also the only way back for an endpoint that was found to be down.
     private async Task HeartbeatAsync(EtcdEndpoint endpoint)
     {
-        using var timer = new PeriodicTimer(_options.HeartbeatInterval);
         try
         {
             do
             {
+                var checkedAt = TimeProvider.System.GetTimestamp();
+                var interval = Task.Delay(_options.HeartbeatInterval, TimeProvider.System, Closing);
                 endpoint.Health = await CheckAsync(endpoint);
+                await interval;
+                await PostponeAsync(endpoint, checkedAt);
             }
-            while (await timer.WaitForNextTickAsync(Closing) && _all.Contains(endpoint));
+            while (_all.Contains(endpoint));
         }
         catch (OperationCanceledException) when (Closing.IsCancellationRequested)
         {
@@ -163,6 +172,16 @@ internal sealed class EtcdEndpoints : IAsyncDisposable
         catch (ObjectDisposedException)
         {
             // It was taken out of use while it was asked.
+        }
+    }
+
+    private async Task PostponeAsync(EtcdEndpoint endpoint, long checkedAt)
+    {
+        while (_all is [var preferred, ..]
+            && HeartbeatSchedule.Postponement(_options, endpoint.Health, TimeProvider.System.GetElapsedTime(checkedAt), preferred.Health, preferred.SinceDelivery) is { } rest)
+        {
+            if (endpoint != preferred) endpoint.Health = EndpointHealth.Unchecked;
+            await Task.Delay(rest + TimeSpan.FromMilliseconds(1), TimeProvider.System, Closing); // Timers round down.
         }
     }
 

@@ -43,8 +43,11 @@ public sealed record EtcdOptions
     /// <summary>Gets how long one endpoint is waited for before a read is sent to the next one as well. The default is 100 ms.</summary>
     public TimeSpan HedgeDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets how often every endpoint is asked for its status, which keeps its connection warm. The default is 500 ms.</summary>
+    /// <summary>Gets how often every endpoint is asked for its status while the preferred one delivers no commits. The default is 500 ms.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Gets how often healthy endpoints are asked otherwise, which keeps their connections warm. The default is 5 seconds.</summary>
+    public TimeSpan KeepWarmInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets how long a heartbeat is waited for before the endpoint is avoided. The default is 400 ms.</summary>
     public TimeSpan HeartbeatTimeout { get; init; } = TimeSpan.FromMilliseconds(400);

@@ -23,7 +23,8 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
     /// <summary>See <see cref="IClusterStore.WatchAsync"/>.</summary>
     public async IAsyncEnumerable<StoreChange> FollowAsync(string prefix, long afterRevision, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var stream = await OpenAsync(Math.Max(1, afterRevision), cancellationToken);
+        var (endpoint, opened) = await OpenAsync(Math.Max(1, afterRevision), cancellationToken);
+        await using var stream = opened;
         await using var closing = endpoints.Closing.Register(stream.Cancel); // An open stream would outlive the connection pool.
         var seen = afterRevision;
         var events = new List<Event>();
@@ -36,6 +37,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
                 continue;
             }
 
+            if (response.Events.Count > 0) endpoint.OnDelivery(response.Header.RaftTerm);
             events.AddRange(response.Events);
             if (response.Fragment)
             {
@@ -69,7 +71,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
         }
     }
 
-    private async Task<GrpcDuplex<WatchRequest, WatchResponse>> OpenAsync(long startRevision, CancellationToken cancellationToken)
+    private async Task<(EtcdEndpoint Endpoint, GrpcDuplex<WatchRequest, WatchResponse> Stream)> OpenAsync(long startRevision, CancellationToken cancellationToken)
     {
         var start = keys.ToEtcd("");
         var create = new WatchRequest
@@ -91,7 +93,7 @@ internal sealed class EtcdWatch(EtcdOptions options, EtcdKeys keys, EtcdEndpoint
             try
             {
                 await stream.SendAsync(create, cancellationToken).WaitAsync(options.WatchProbeTimeout, cancellationToken);
-                return stream;
+                return (endpoint, stream);
             }
             catch (Exception e) when (e is GrpcException or TimeoutException)
             {

@@ -94,6 +94,28 @@ public sealed class EtcdFailoverTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Heartbeats_pause_while_commits_arrive_and_resume_when_the_preferred_member_freezes()
+    {
+        var follower = (await _cluster.LeaderAsync() + 1) % 3;
+        var options = _cluster.Options with { Endpoints = [_cluster.Clients[follower], _cluster.Clients[(follower + 1) % 3]], KeepWarmInterval = TimeSpan.FromHours(1) };
+        await using var writer = new EtcdClusterStore(options);
+        await using var endpoints = new EtcdEndpoints(options);
+        var byAddress = endpoints.Ranked.ToDictionary(endpoint => endpoint.Channel.Address);
+        var (preferred, spare) = (byAddress[options.Endpoints[0]], byAddress[options.Endpoints[1]]);
+        await using var watch = new EtcdWatch(options, new(options.KeyPrefix), endpoints, () => 0).FollowAsync("", 0, Limit).GetAsyncEnumerator(Limit);
+        while (spare.Health != EndpointHealth.Unchecked)
+        {
+            await CommitUntilKnownAsync(writer, "a", $"{Guid.NewGuid()}");
+            Assert.True(await watch.MoveNextAsync());
+        }
+
+        _cluster.Member(follower).Stop();
+        await Wait.UntilAsync(() => (preferred.Health, spare.Health) == (EndpointHealth.Down, EndpointHealth.Good), "both members are checked");
+
+        Assert.Same(spare, endpoints.Ranked[0]);
+    }
+
+    [Fact]
     public async Task A_watch_on_a_killed_member_ends_and_goes_on_elsewhere_without_a_gap()
     {
         var follower = (await _cluster.LeaderAsync() + 1) % 3;

@@ -146,7 +146,7 @@ internal sealed class GrpcChannel : IDisposable
             PooledConnectionLifetime = Timeout.InfiniteTimeSpan,
             InitialHttp2StreamWindowSize = 1024 * 1024,
 
-            // Pings are sent only after silence, and the heartbeat leaves none on a connection that lives: so they stay within
+            // Pings are sent only after silence during a call, which a connection that lives does not have: so they stay within
             // any limit of etcd's (--grpc-keepalive-min-time), and end one that died without a word.
             KeepAlivePingDelay = TimeSpan.FromSeconds(1.5),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(1),

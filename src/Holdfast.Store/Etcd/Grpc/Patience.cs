@@ -12,9 +12,7 @@ internal static class Patience
             return true;
         }
 
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(task, Task.Delay(limit, TimeProvider.System, ended.Token));
-        await ended.CancelAsync(); // Frees the timer.
+        await task.WaitAsync(limit, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!task.IsCompleted && cancellationToken.IsCancellationRequested)
         {
             task.Forget();
