@@ -91,6 +91,7 @@ internal static class Program
         }
 
         settings = settings with { RunDirectory = Path.GetFullPath(settings.RunDirectory), StateDirectory = Path.GetFullPath(settings.StateDirectory) };
+        if (!OpenFileLimit.TryRaise()) Log.Write("file-limit", $"the limit of open files cannot be raised: {Libc.LastError}");
         return sweep ? Sweep(settings) : Guard(settings);
     }
 

@@ -98,6 +98,14 @@ public sealed class RunningLeash : IAsyncDisposable
         return leash;
     }
 
+    /// <summary>Starts below a program such as <c>prlimit</c>.</summary>
+    public static async Task<RunningLeash> StartBelowAsync(params string[] prefix)
+    {
+        var leash = new RunningLeash { _prefix = prefix };
+        await leash.LaunchOrCleanUpAsync([]);
+        return leash;
+    }
+
     /// <summary>Starts as an unprivileged user would, in a user namespace that allows further ones or does not.</summary>
     public static async Task<RunningLeash> StartUnprivilegedAsync(bool namespacesAllowed)
     {
