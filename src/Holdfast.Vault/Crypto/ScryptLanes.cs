@@ -5,7 +5,7 @@ using Holdfast.Linux.Native;
 namespace Holdfast.Vault.Crypto;
 
 /// <summary>scrypt (RFC 7914) with two or four of its lanes at once. They do not depend on each other; OpenSSL takes them one by one, which is half of what opening a vault takes.</summary>
-/// <remarks>On one thread, and never in more memory than two lanes' tables: more would be the largest piece of memory in a whole backup.</remarks>
+/// <remarks>On one thread, and never in more memory than one lane's table: more would be the largest piece of memory in a whole backup.</remarks>
 internal static unsafe class ScryptLanes
 {
     // What one pair of lanes works in at most: twice what restic's keys ask for a lane.

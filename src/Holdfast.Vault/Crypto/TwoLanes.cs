@@ -8,6 +8,7 @@ namespace Holdfast.Vault.Crypto;
 /// <remarks>
 /// A step of Salsa20 waits for the one before it, so a processor works on a second lane while the first waits: two take as long as one. The words of a block
 /// lie by diagonals, which makes the rounds of columns and of rows the same but for a shuffle.
+/// Each lane stores only its even rows and recomputes the odd ones, so both fit into the memory of one table.
 /// </remarks>
 internal static unsafe class TwoLanes
 {
@@ -18,7 +19,7 @@ internal static unsafe class TwoLanes
     /// <summary>Whether this machine can, with blocks of a size that fits on the stack.</summary>
     public static bool Takes(int r) => Avx2.IsSupported && r <= MaxBlockSize;
 
-    /// <summary>How much memory it works in.</summary>
+    /// <summary>The size of two full tables. Only the first half is touched, so only that becomes resident.</summary>
     public static long TableBytes(long n, int r) => n * 2 * r * Diagonals * sizeof(Vector256<uint>);
 
     /// <summary>Mixes both in place.</summary>
@@ -33,23 +34,24 @@ internal static unsafe class TwoLanes
         var vectors = blocks * Diagonals;
         var x = stackalloc Vector256<uint>[vectors];
         var y = stackalloc Vector256<uint>[vectors];
+        var oddRows = stackalloc Vector128<uint>[2 * vectors];
         Gather(a, b, (uint*)x, blocks);
 
         // Each lane has a table of its own, for it looks up rows of its own.
         var rowsA = (Vector128<uint>*)table;
-        var rowsB = rowsA + ((nuint)n * (nuint)vectors);
+        var rowsB = rowsA + ((nuint)n / 2 * (nuint)vectors);
         for (nuint i = 0; i < (nuint)n; i += 2) // N is a power of two, and more than one.
         {
-            var at = i * (nuint)vectors;
+            var at = i / 2 * (nuint)vectors;
             Fill(x, y, rowsA + at, rowsB + at, blocks);
-            Fill(y, x, rowsA + at + vectors, rowsB + at + vectors, blocks);
+            Fill(y, x, oddRows, oddRows + vectors, blocks);
         }
 
         var mask = (uint)n - 1;
         for (var i = 0; i < n; i += 2)
         {
-            Look(x, y, rowsA, rowsB, mask, blocks);
-            Look(y, x, rowsA, rowsB, mask, blocks);
+            Look(x, y, rowsA, rowsB, oddRows, mask, blocks);
+            Look(y, x, rowsA, rowsB, oddRows, mask, blocks);
         }
 
         Scatter(a, b, (uint*)x, blocks);
@@ -98,12 +100,16 @@ internal static unsafe class TwoLanes
 
     /// <summary>Writes to y the BlockMix of x and the rows that the last words of x name: each lane has its own.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Look(Vector256<uint>* x, Vector256<uint>* y, Vector128<uint>* a, Vector128<uint>* b, uint mask, int blocks)
+    private static void Look(Vector256<uint>* x, Vector256<uint>* y, Vector128<uint>* a, Vector128<uint>* b, Vector128<uint>* oddRows, uint mask, int blocks)
     {
         var last = (blocks - 1) * Diagonals;
         var vectors = (nuint)(blocks * Diagonals);
-        a += (x[last].GetElement(0) & mask) * vectors;
-        b += (x[last].GetElement(4) & mask) * vectors;
+        var (rowA, rowB) = (x[last].GetElement(0) & mask, x[last].GetElement(4) & mask);
+        a += rowA / 2 * vectors;
+        b += rowB / 2 * vectors;
+        if ((rowA | rowB) % 2 != 0) NextRows(a, b, oddRows, oddRows + vectors, blocks);
+        if (rowA % 2 != 0) a = oddRows;
+        if (rowB % 2 != 0) b = oddRows + vectors;
         var (s0, s1, s2, s3) = (Both(x, a, b, last), Both(x, a, b, last + 1), Both(x, a, b, last + 2), Both(x, a, b, last + 3));
         for (var block = 0; block < blocks; block++)
         {
@@ -116,6 +122,24 @@ internal static unsafe class TwoLanes
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<uint> Both(Vector256<uint>* x, Vector128<uint>* a, Vector128<uint>* b, int at) => x[at] ^ Vector256.Create(a[at], b[at]);
+
+    /// <summary>Writes the BlockMix of a row of each lane.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void NextRows(Vector128<uint>* a, Vector128<uint>* b, Vector128<uint>* nextA, Vector128<uint>* nextB, int blocks)
+    {
+        var last = (blocks - 1) * Diagonals;
+        var (s0, s1, s2, s3) = (Pair(a, b, last), Pair(a, b, last + 1), Pair(a, b, last + 2), Pair(a, b, last + 3));
+        for (var block = 0; block < blocks; block++)
+        {
+            var (at, to) = (block * Diagonals, Place(block, blocks));
+            Salsa(ref s0, ref s1, ref s2, ref s3, Pair(a, b, at), Pair(a, b, at + 1), Pair(a, b, at + 2), Pair(a, b, at + 3));
+            (nextA[to], nextA[to + 1], nextA[to + 2], nextA[to + 3]) = (s0.GetLower(), s1.GetLower(), s2.GetLower(), s3.GetLower());
+            (nextB[to], nextB[to + 1], nextB[to + 2], nextB[to + 3]) = (s0.GetUpper(), s1.GetUpper(), s2.GetUpper(), s3.GetUpper());
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<uint> Pair(Vector128<uint>* a, Vector128<uint>* b, int at) => Vector256.Create(a[at], b[at]);
 
     // The even blocks first, then the odd ones.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
