@@ -9,6 +9,10 @@ public readonly record struct BlobId : IComparable<BlobId>
     /// <summary>Its length in bytes.</summary>
     public const int Length = 32;
 
+    // Creating an OpenSSL context takes as long as hashing a small blob.
+    [ThreadStatic]
+    private static IncrementalHash? _idleHasher;
+
     private readonly ulong _a;
     private readonly ulong _b;
     private readonly ulong _c;
@@ -32,7 +36,11 @@ public readonly record struct BlobId : IComparable<BlobId>
     public static BlobId Of(ReadOnlySpan<byte> content)
     {
         Span<byte> hash = stackalloc byte[Length];
-        SHA256.HashData(content, hash);
+        var hasher = _idleHasher ?? IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        _idleHasher = null; // One that throws is not used again.
+        hasher.AppendData(content);
+        hasher.GetHashAndReset(hash);
+        _idleHasher = hasher;
         return new(hash);
     }
 

@@ -16,7 +16,14 @@ internal static class IndexJson
 
     public static ReadOnlyMemory<byte> Write(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes)
     {
-        var output = new ArrayBufferWriter<byte>(4096 + (EntryBytes * packs.Sum(pack => 1 + pack.Count)));
+        var output = new ArrayBufferWriter<byte>();
+        Write(output, packs, supersedes);
+        return output.WrittenMemory;
+    }
+
+    public static void Write(IBufferWriter<byte> output, IReadOnlyList<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes)
+    {
+        output.GetMemory(4096 + (EntryBytes * packs.Sum(pack => 1 + pack.Count)));
         using (var json = new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true }))
         {
             json.WriteStartObject();
@@ -32,15 +39,16 @@ internal static class IndexJson
             json.WriteEndArray();
             json.WriteEndObject();
         }
-
-        return output.WrittenMemory;
     }
 
     /// <summary>Reads an index file; also the array of packs that restic wrote before 2015.</summary>
     /// <param name="json">The text.</param>
-    /// <param name="takePack">Takes the blobs of one pack after the other, which are then not in what is returned; null to have all of them there.</param>
+    /// <param name="takePack">Takes the blobs in batches, which are then not in what is returned; null to have all of them there.</param>
     /// <exception cref="JsonException">It is none; the message says where.</exception>
-    public static IndexContents Read(ReadOnlySpan<byte> json, Action<ReadOnlySpan<PackedBlob>>? takePack = null)
+    public static IndexContents Read(ReadOnlySpan<byte> json, Action<ReadOnlySpan<PackedBlob>>? takePack = null) =>
+        CompactIndexParser.TryParse(json, takePack) ?? ReadAnyLayout(json, takePack);
+
+    internal static IndexContents ReadAnyLayout(ReadOnlySpan<byte> json, Action<ReadOnlySpan<PackedBlob>>? takePack = null)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });
         var contents = new IndexContents { TakePack = takePack };

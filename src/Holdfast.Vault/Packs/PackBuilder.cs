@@ -42,16 +42,18 @@ internal sealed class PackBuilder(byte[] buffer)
     public FinishedPack Finish(MasterKey key)
     {
         var entries = CollectionsMarshal.AsSpan(_entries);
-        var plain = new byte[entries.Length * PackHeader.MaxEntryBytes];
+        var plain = buffer.AsSpan(_length + Sealer.NonceBytes); // Encrypted in place.
         var headerLength = PackHeader.Write(entries, plain);
         var boxLength = headerLength + Sealer.Overhead;
-        key.Seal(plain.AsSpan(0, headerLength), buffer.AsSpan(_length, boxLength));
+        key.Seal(plain[..headerLength], buffer.AsSpan(_length, boxLength));
         _length += boxLength;
         BinaryPrimitives.WriteInt32LittleEndian(buffer.AsSpan(_length), boxLength);
         _length += PackHeader.TrailerBytes;
 
         var content = buffer.AsMemory(0, _length);
         var name = BlobId.Of(content.Span);
-        return new(name, content, Array.ConvertAll(_entries.ToArray(), entry => entry.In(name)));
+        var blobs = new PackedBlob[entries.Length];
+        for (var at = 0; at < blobs.Length; at++) blobs[at] = entries[at].In(name);
+        return new(name, content, blobs);
     }
 }

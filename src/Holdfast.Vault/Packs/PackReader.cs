@@ -58,7 +58,7 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
 
         var header = key.Open(box.Span) ?? throw VaultErrors.Damaged(backend, file, "its header failed authentication");
         var entries = PackHeader.Read(header, boxAt) ?? throw VaultErrors.Damaged(backend, file, "its header does not match its content");
-        return [.. entries.Select(entry => entry.In(pack))];
+        return new PackedBlobList(pack, entries);
     }
 
     /// <summary>Reads blobs of one pack with few requests, in the order of the pack.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
 
@@ -15,10 +16,12 @@ internal sealed class UnpackedCodec(MasterKey key, Zstd zstd, int version)
     {
         if (version < 2) return key.Seal(plain);
         // What cannot be compressed takes a few bytes more.
-        var buffer = GC.AllocateUninitializedArray<byte>(1 + plain.Length + (plain.Length >> 7) + 512);
+        var buffer = BlobMemory.Rent(1 + plain.Length + (plain.Length >> 7) + 512);
         buffer[0] = ZstdFormat;
         var length = zstd.TryCompress(plain, buffer.AsSpan(1));
-        return length == 0 ? throw new InvalidOperationException("libzstd needs more room than it says.") : key.Seal(buffer.AsSpan(0, 1 + length));
+        var box = length == 0 ? throw new InvalidOperationException("libzstd needs more room than it says.") : key.Seal(buffer.AsSpan(0, 1 + length));
+        BlobMemory.ReturnTrimmed(buffer);
+        return box;
     }
 
     /// <summary>What is wrong with the file, or null and its content. The box is used up: the content lies in it, or in lent memory that is to be returned.</summary>

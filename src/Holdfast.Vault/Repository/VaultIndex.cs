@@ -92,6 +92,17 @@ public sealed class VaultIndex(string? spillDirectory = null)
         return found;
     }
 
+    /// <summary>The position in <see cref="All"/> of the entry that <see cref="TryFind"/> returns, or -1. Valid until the index changes.</summary>
+    internal int PositionOf(BlobKind kind, BlobId id)
+    {
+        lock (_lock) return _blobs.Find(kind, id);
+    }
+
+    internal PackedBlob At(int position)
+    {
+        lock (_lock) return Entry(position);
+    }
+
     internal void Clear()
     {
         lock (_lock)

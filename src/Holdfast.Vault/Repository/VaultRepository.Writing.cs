@@ -2,6 +2,7 @@ using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Packs;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Vault.Repository;
 
@@ -49,10 +50,16 @@ public sealed partial class VaultRepository
 
     private async Task SavePacksAsync(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, CancellationToken cancellationToken)
     {
+        // Packs of small blobs leave large arrays behind, which would stay resident beside the text of the index file.
+        if (packs.Sum(pack => pack.Count) >= IndexSaver.MaxBlobs) GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         var name = await SaveIndexFileAsync(packs, [], cancellationToken);
         Index.Add(new IndexFile(name, [.. packs.Select(pack => pack[0].Pack)], []));
     }
 
-    private Task<string> SaveIndexFileAsync(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes, CancellationToken cancellationToken) =>
-        SaveUnpackedAsync(VaultFileKind.Index, IndexJson.Write(packs, supersedes), cancellationToken);
+    private async Task<string> SaveIndexFileAsync(IReadOnlyList<IReadOnlyList<PackedBlob>> packs, IReadOnlyList<string> supersedes, CancellationToken cancellationToken)
+    {
+        using var text = new TreeText();
+        IndexJson.Write(text, packs, supersedes);
+        return await SaveUnpackedAsync(VaultFileKind.Index, text.Written, cancellationToken);
+    }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Vault.Trees;
 
@@ -13,6 +14,7 @@ public sealed record Tree(IReadOnlyList<Node> Nodes)
     public static async Task<Tree> LoadAsync(IBlobSource source, BlobId id, CancellationToken cancellationToken)
     {
         await StackRoom.EnsureAsync(); // Whoever goes down a snapshot comes by here.
+        if (source is VaultRepository vault && await vault.TryLoadLargeTreeAsync(id, cancellationToken) is { } large) return large;
         return TreeJson.Parse(await source.LoadAsync(BlobKind.Tree, id, cancellationToken), id);
     }
 

@@ -9,7 +9,9 @@ public static partial class TreeJson
     /// <param name="json">The blob's content.</param>
     /// <param name="id">The blob, for the error.</param>
     /// <exception cref="HoldfastException"><c>tree.damaged</c>: it is no tree.</exception>
-    public static Tree Parse(ReadOnlySpan<byte> json, BlobId id)
+    public static Tree Parse(ReadOnlySpan<byte> json, BlobId id) => CompactTreeParser.TryParse(json) is { } nodes ? new(nodes) : ParseAnyLayout(json, id);
+
+    internal static Tree ParseAnyLayout(ReadOnlySpan<byte> json, BlobId id)
     {
         try
         {

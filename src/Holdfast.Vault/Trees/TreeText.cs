@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Buffers.Text;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Vault.Trees;
 
 /// <summary>JSON bytes that are being written, in a pooled buffer.</summary>
-public sealed class TreeText : IDisposable
+public sealed class TreeText : IBufferWriter<byte>, IDisposable
 {
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(16 * 1024);
+    private byte[] _buffer = BlobMemory.Rent(16 * 1024);
     private int _length;
 
     /// <summary>Gets what was written.</summary>
@@ -15,18 +16,28 @@ public sealed class TreeText : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BlobMemory.ReturnTrimmed(_buffer);
         _buffer = [];
         _length = 0;
+    }
+
+    void IBufferWriter<byte>.Advance(int count) => Advance(count);
+
+    Span<byte> IBufferWriter<byte>.GetSpan(int sizeHint) => Space(Math.Max(1, sizeHint));
+
+    Memory<byte> IBufferWriter<byte>.GetMemory(int sizeHint)
+    {
+        Space(Math.Max(1, sizeHint));
+        return _buffer.AsMemory(_length);
     }
 
     internal Span<byte> Space(int bytes)
     {
         if (_buffer.Length - _length < bytes)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_buffer.Length * 2, _length + bytes));
+            var larger = BlobMemory.Rent(Math.Max(_buffer.Length * 2, _length + bytes));
             _buffer.AsSpan(0, _length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BlobMemory.ReturnTrimmed(_buffer);
             _buffer = larger;
         }
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Vault.Walking;
 
-/// <summary>The blobs that a tree names, read without building its nodes: walking a vault is mostly this.</summary>
+/// <summary>The blobs that a tree names: walking a vault is mostly this.</summary>
 /// <param name="Subtrees">The trees of its directories.</param>
 /// <param name="Content">The data blobs of its files, in their order.</param>
 /// <param name="Faults">What is wrong with nodes of it, one sentence each.</param>
@@ -11,9 +12,33 @@ public sealed record TreeReferences(IReadOnlyList<BlobId> Subtrees, IReadOnlyLis
 {
     private const int MaxDepth = 64;
 
+    // The fast parser builds all nodes, which a large tree has no memory for.
+    private const int MaxCompactBytes = 512 << 10;
+
     /// <summary>Reads the JSON of a tree.</summary>
     /// <exception cref="JsonException">It is none.</exception>
-    public static TreeReferences Read(ReadOnlySpan<byte> json)
+    public static TreeReferences Read(ReadOnlySpan<byte> json) => TryReadCompact(json) ?? ReadAnyLayout(json);
+
+    /// <summary>Returns null unless the tree has the usual layout and no fault.</summary>
+    private static TreeReferences? TryReadCompact(ReadOnlySpan<byte> json)
+    {
+        if (json.Length > MaxCompactBytes || CompactTreeParser.TryParse(json) is not { } nodes) return null;
+        List<BlobId> subtrees = [], content = [];
+        foreach (var node in nodes)
+        {
+            switch (node)
+            {
+                case { Name: "" }: return null;
+                case { Type: NodeType.Directory, Subtree: { IsNone: false } subtree }: subtrees.Add(subtree); break;
+                case { Type: NodeType.File, Content: { } blobs }: content.AddRange(blobs); break;
+                case { Type: NodeType.Directory or NodeType.File }: return null;
+            }
+        }
+
+        return new(subtrees, content, []);
+    }
+
+    internal static TreeReferences ReadAnyLayout(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });
         List<BlobId> subtrees = [], content = [];
