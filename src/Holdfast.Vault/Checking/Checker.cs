@@ -17,9 +17,9 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
     private const int BlobsBetweenCollections = 16 * 1024;
 
     private readonly ConcurrentQueue<VaultProblem> _problems = [];
-    private readonly HashSet<BlobHandle> _used = [];
     private readonly ConcurrentDictionary<BlobId, bool> _badTrees = [];
     private IReadOnlyList<BlobId> _unlisted = [];
+    private bool[] _used = []; // By position in the index.
 
     /// <summary>Checks. A problem is part of the answer, not an exception; only a vault that cannot be reached, or of which index, snapshots or trees may not be read, is one.</summary>
     public async Task<CheckReport> CheckAsync(CheckOptions options, CancellationToken cancellationToken)
@@ -29,15 +29,28 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         await LoadIndexAsync(cancellationToken);
         var packs = await CheckPacksAsync(cancellationToken);
         var snapshots = await SnapshotFiles.ListAsync(vault, (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error), cancellationToken);
-        await CheckTreesAsync(snapshots, cancellationToken);
+        var (read, bytes, trusted) = await CheckTreesAndDataAsync(snapshots, packs, options, cancellationToken);
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
-        _used.Clear();
-        _used.TrimExcess();
-        // The garbage of the index and the trees would otherwise stay resident beside the buffers for packs.
-        if (options.Read is not null) GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        var (read, bytes, trusted) = options.Read is { } subset ? await ReadAsync(packs, subset, options, cancellationToken) : default;
         return new([.. _problems.OrderByDescending(problem => problem.Kind)], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
+    }
+
+    private async Task<(int Packs, long Bytes, int Trusted)> CheckTreesAndDataAsync(
+        IReadOnlyList<Snapshot> snapshots, IReadOnlyDictionary<BlobId, long> packs, CheckOptions options, CancellationToken cancellationToken)
+    {
+        // Over a network, each level of the trees waits for round trips, so the data is read meanwhile.
+        var isTogether = options.Read is not null && !vault.Backend.IsNear;
+        if (!isTogether) await CheckTreesAsync(snapshots, progress, cancellationToken);
+        if (options.Read is not { } subset) return default;
+
+        // The garbage of the index and the trees would otherwise stay resident beside the buffers for packs.
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        (int, long, int) read = default;
+        List<Func<CancellationToken, Task>> stages = [async token => read = await ReadAsync(packs, subset, options, token)];
+        if (isTogether) stages.Add(token => CheckTreesAsync(snapshots, null, token));
+        // The first failure cancels the other stage and is thrown.
+        await Parallel.ForEachAsync(stages, new ParallelOptions { MaxDegreeOfParallelism = stages.Count, CancellationToken = cancellationToken }, async (stage, token) => await stage(token));
+        return read;
     }
 
     private void Add(VaultProblem problem) => _problems.Enqueue(problem);
@@ -123,16 +136,16 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         return packs;
     }
 
-    private async Task CheckTreesAsync(IReadOnlyList<Snapshot> snapshots, CancellationToken cancellationToken)
+    private async Task CheckTreesAsync(IReadOnlyList<Snapshot> snapshots, IProgress<CheckProgress>? meter, CancellationToken cancellationToken)
     {
         var done = 0L;
-        _used.EnsureCapacity(vault.Index.Count);
+        _used = new bool[vault.Index.Count];
         var trees = await TreeWalker.WalkAsync(vault, snapshots.Select(snapshot => snapshot.Tree), Visit, (tree, error) =>
         {
             Add(Problems.TreeUnreadable(tree, error, _unlisted.Count > 0));
             _badTrees[tree] = true;
         }, cancellationToken);
-        foreach (var tree in trees) _used.Add(new(BlobKind.Tree, tree));
+        foreach (var tree in trees) TryUse(BlobKind.Tree, tree);
         if (!_badTrees.IsEmpty) await NameAffectedAsync(snapshots, cancellationToken);
 
         void Visit(BlobId id, TreeReferences tree)
@@ -140,11 +153,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
             foreach (var fault in tree.Faults) Bad(id, Problems.TreeFault(id, fault));
             foreach (var blob in tree.Content)
             {
-                lock (_used) _used.Add(new(BlobKind.Data, blob));
-                if (!vault.Index.TryFind(BlobKind.Data, blob, out _)) Bad(id, Problems.DataMissing(id, blob, _unlisted.Count > 0));
+                if (!TryUse(BlobKind.Data, blob)) Bad(id, Problems.DataMissing(id, blob, _unlisted.Count > 0));
             }
 
-            progress?.Report(new("trees", Interlocked.Increment(ref done), 0));
+            meter?.Report(new("trees", Interlocked.Increment(ref done), 0));
         }
 
         void Bad(BlobId id, VaultProblem problem)
@@ -152,6 +164,14 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
             Add(problem);
             _badTrees[id] = true;
         }
+    }
+
+    /// <summary>Marks a blob as used. Returns false if the index does not have it.</summary>
+    private bool TryUse(BlobKind kind, BlobId id)
+    {
+        var position = vault.Index.PositionOf(kind, id);
+        if (position >= 0) _used[position] = true;
+        return position >= 0;
     }
 
     // A second walk, and one for each snapshot: only when something is lost, and then people ask of what.
@@ -172,7 +192,7 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         long blobs = 0, bytes = 0;
         foreach (var blob in IndexEntries.Once(vault.Index))
         {
-            if (_used.Contains(new(blob.Kind, blob.Id))) continue;
+            if (_used[vault.Index.PositionOf(blob.Kind, blob.Id)]) continue;
             blobs++;
             bytes += blob.Length;
         }
@@ -182,26 +202,25 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
 
     private async Task<(int Packs, long Bytes, int Trusted)> ReadAsync(IReadOnlyDictionary<BlobId, long> packs, ReadSubset subset, CheckOptions options, CancellationToken cancellationToken)
     {
-        var counts = IndexEntries.Once(vault.Index).CountBy(blob => blob.Pack).ToDictionary();
+        var listing = new PackListing(vault.Index);
         // A pack that no index lists has nothing that anybody would miss.
-        var listed = packs.Where(pack => counts.ContainsKey(pack.Key)).ToDictionary();
+        var listed = packs.Where(pack => listing.Contains(pack.Key)).ToDictionary();
         var chosen = subset.Choose(listed, pack => options.History?.LastRead(pack), options.Random);
         var due = chosen.Where(pack => !IsTrusted(pack)).ToList();
-        var blobs = due.ToDictionary(pack => pack, pack => new List<PackedBlob>(counts[pack]));
-        foreach (var blob in IndexEntries.Once(vault.Index)) blobs.GetValueOrDefault(blob.Pack)?.Add(blob);
         var (total, doneBytes, donePacks, doneBlobs) = (due.Sum(pack => packs[pack]), 0L, 0, 0L);
-        var atOnce = Environment.ProcessorCount + (vault.Backend.IsNear ? 0 : DownloadsAhead); // Each pack is held in memory.
+        var atOnce = Environment.ProcessorCount + (vault.Backend.IsNear ? 0 : DownloadsAhead); // Each holds a piece of its pack in memory.
         try
         {
             await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken }, async (pack, token) =>
             {
-                var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], blobs[pack], token);
+                var blobs = listing.BlobsOf(pack);
+                var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], blobs, token);
                 foreach (var problem in problems) Add(problem);
                 options.History?.Note(pack, whole: problems.Count == 0, time.GetUtcNow());
                 progress?.Report(new("data", Interlocked.Add(ref doneBytes, packs[pack]), total));
                 if (Interlocked.Increment(ref donePacks) % SaveHistoryEvery == 0) options.History?.Save(packs);
                 // A pack of small blobs leaves large arrays behind, which the runtime collects late.
-                if (Interlocked.Add(ref doneBlobs, counts[pack]) % BlobsBetweenCollections < counts[pack]) GC.Collect();
+                if (Interlocked.Add(ref doneBlobs, blobs.Length) % BlobsBetweenCollections < blobs.Length) GC.Collect();
             });
         }
         finally

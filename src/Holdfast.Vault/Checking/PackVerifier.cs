@@ -9,8 +9,13 @@ namespace Holdfast.Vault.Checking;
 /// <summary>Reads one pack whole and compares everything in it: its name, its header with the index, each blob with its id.</summary>
 internal static class PackVerifier
 {
-    // From elsewhere a pack comes in one request.
     private const int NearPieceBytes = 1024 * 1024;
+
+    // Three requests for a pack of the usual size.
+    private const int FarPieceBytes = 6 * 1024 * 1024;
+
+    // More pieces at once would need more memory, and would all finish together and leave the processors idle.
+    private static readonly SemaphoreSlim Processors = new(Environment.ProcessorCount);
 
     /// <summary>What is wrong with it.</summary>
     /// <param name="vault">The vault.</param>
@@ -21,7 +26,8 @@ internal static class PackVerifier
     public static async Task<IReadOnlyList<VaultProblem>> VerifyAsync(VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed, CancellationToken cancellationToken)
     {
         if (length > Array.MaxLength) return [Problems.PackDamaged(pack, $"a pack of {length} bytes exceeds the maximum pack size")];
-        foreach (var blob in listed)
+        var blobs = InPackOrder(listed);
+        foreach (var blob in blobs)
         {
             if (vault.ReadLimits?.RefusalOf(blob) is { } refusal) return [Problems.BlobDamaged(blob, refusal)];
         }
@@ -29,8 +35,7 @@ internal static class PackVerifier
         List<VaultProblem> damaged = [];
         IReadOnlyList<VaultProblem> ofHeader = [];
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var blobs = listed.OrderBy(blob => blob.Offset).ToArray();
-        var most = vault.Backend.IsNear ? NearPieceBytes : (int)length;
+        var most = vault.Backend.IsNear ? NearPieceBytes : FarPieceBytes;
         try
         {
             var next = 0;
@@ -42,12 +47,20 @@ internal static class PackVerifier
                 {
                     var piece = buffer.AsMemory(0, end - at);
                     await vault.Backend.ReadAsync(new(VaultFileKind.Pack, pack.ToString()), at, piece, cancellationToken);
-                    hash.AppendData(piece.Span);
-                    if (piece.Length == length) ofHeader = await CompareHeaderAsync(pack, listed, vault.ReadPackHeaderAsync(pack, piece, cancellationToken));
-                    for (; next < blobs.Length && blobs[next].Offset < end; next++)
+                    await Processors.WaitAsync(cancellationToken);
+                    try
                     {
-                        cancellationToken.ThrowIfCancellationRequested();
-                        if (WrongWith(vault, blobs[next], piece, at) is { } wrong) damaged.Add(Problems.BlobDamaged(blobs[next], wrong));
+                        hash.AppendData(piece.Span);
+                        if (piece.Length == length) ofHeader = await CompareHeaderAsync(pack, blobs, vault.ReadPackHeaderAsync(pack, piece, cancellationToken));
+                        for (; next < blobs.Length && blobs[next].Offset < end; next++)
+                        {
+                            cancellationToken.ThrowIfCancellationRequested();
+                            if (WrongWith(vault, blobs[next], piece, at) is { } wrong) damaged.Add(Problems.BlobDamaged(blobs[next], wrong));
+                        }
+                    }
+                    finally
+                    {
+                        Processors.Release();
                     }
                 }
                 finally
@@ -57,7 +70,7 @@ internal static class PackVerifier
             }
 
             foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "it extends past the end of the pack"));
-            if (most < length) ofHeader = await CompareHeaderAsync(pack, listed, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
+            if (most < length) ofHeader = await CompareHeaderAsync(pack, blobs, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
         }
         catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
         {
@@ -65,6 +78,16 @@ internal static class PackVerifier
         }
 
         return new BlobId(hash.GetHashAndReset()) == pack ? [.. ofHeader, .. damaged] : [Problems.PackDamaged(pack, "its SHA-256 checksum does not match its name"), .. ofHeader, .. damaged];
+    }
+
+    private static PackedBlob[] InPackOrder(IReadOnlyList<PackedBlob> blobs)
+    {
+        for (var at = 1; at < blobs.Count; at++)
+        {
+            if (blobs[at - 1].Offset > blobs[at].Offset) return [.. blobs.OrderBy(blob => blob.Offset)];
+        }
+
+        return blobs as PackedBlob[] ?? [.. blobs];
     }
 
     /// <summary>Where a piece ends that begins at a place: not within a blob.</summary>
@@ -80,7 +103,7 @@ internal static class PackVerifier
         return end;
     }
 
-    private static async Task<IReadOnlyList<VaultProblem>> CompareHeaderAsync(BlobId pack, IReadOnlyList<PackedBlob> listed, Task<IReadOnlyList<PackedBlob>> reading)
+    private static async Task<IReadOnlyList<VaultProblem>> CompareHeaderAsync(BlobId pack, PackedBlob[] listed, Task<IReadOnlyList<PackedBlob>> reading)
     {
         try
         {

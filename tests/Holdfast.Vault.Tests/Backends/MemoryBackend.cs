@@ -16,6 +16,9 @@ public sealed class MemoryBackend(string location = "memory:") : IVaultBackend
     public bool ShowsAtOnce => true;
 
     /// <inheritdoc/>
+    public int WritesAtOnce { get; init; } = 1;
+
+    /// <inheritdoc/>
     public Task CreateAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
