@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Trees;
@@ -76,14 +75,15 @@ public sealed class EarlyScan(BackupRequest request, TimeProvider time) : IDispo
         var names = DirectoryListing.Read(path);
         if (Volatile.Read(ref _ahead) + names.Count > MaxEntriesAhead) return;
         var entries = new SeenEntry?[names.Count];
-        var memory = Array.Empty<byte>(); // Of one path after the other: most of what a scan would allocate.
+        using var examiner = new EntryExaminer(path);
         for (var i = 0; i < entries.Length; i++)
         {
             if (_ended.IsCancellationRequested) return;
             if (_filter.HasPatterns && _filter.LeavesOut(SnapshotPaths.Join(recorded, names[i]))) continue;
-            entries[i] = Look(path.Child(names[i], ref memory));
+            entries[i] = examiner.TryExamine(names[i]);
         }
 
+        examiner.Release();
         Interlocked.Add(ref _ahead, entries.Length);
         _seen[path.Text] = new(names, entries, at);
         for (var i = 0; i < entries.Length; i++)
@@ -96,19 +96,6 @@ public sealed class EarlyScan(BackupRequest request, TimeProvider time) : IDispo
             catch (LinuxError)
             {
             }
-        }
-    }
-
-    private static SeenEntry? Look(ReadOnlySpan<byte> path)
-    {
-        try
-        {
-            var stat = FileStat.Of(LibC.AtCurrentDirectory, path);
-            return new(stat, stat.Type == NodeType.File ? ExtendedAttributes.Of(path) : null);
-        }
-        catch (LinuxError)
-        {
-            return null;
         }
     }
 }

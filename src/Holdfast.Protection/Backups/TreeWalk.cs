@@ -213,19 +213,25 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         OpenDirectory directory, LinuxPath path, string recorded, FileStat stat, ulong? device, List<string> names, SeenDirectory? seen, List<DirectoryTag> tags, CancellationToken cancellationToken)
     {
         var previous = directory.Previous;
+        var isOrdinary = directory.Rules is null && run.Request.Prepared is null;
+        using var examiner = new EntryExaminer(path);
         for (var at = 0; at < names.Count; at++)
         {
             var entry = names[at];
             if (tags.Count > 0 && tags.Any(tag => tag.FileName != entry)) continue;
             var place = directory.AddSlot();
+            var found = seen?.Entries[at];
+            if (found is null && isOrdinary && previous.Find(entry) is { Type: NodeType.File } && !(_filter.HasPatterns && _filter.LeavesOut(SnapshotPaths.Join(recorded, entry))))
+                found = examiner.TryExamine(entry);
             // Most files of most backups: their paths, which are needed for nothing else, would be half of what a walk allocates.
-            if (seen?.Entries[at] is { Attributes: not null } file && !_filter.LeavesOut(file.Stat, device, stat.Device == device) && UnchangedAsSeen(entry, file, previous) is { } same)
+            if (found is { Attributes: not null } file && !_filter.LeavesOut(file.Stat, device, stat.Device == device) && UnchangedAsSeen(entry, file, previous) is { } same)
             {
                 await run.CompleteAsync(directory, place, same, cancellationToken);
                 continue;
             }
 
-            await VisitAsync(directory, place, entry, path.Child(entry), SnapshotPaths.Join(recorded, entry), device, stat.Device == device, previous, seen?.Entries[at], cancellationToken);
+            examiner.Release();
+            await VisitAsync(directory, place, entry, path.Child(entry), SnapshotPaths.Join(recorded, entry), device, stat.Device == device, previous, found, cancellationToken);
         }
     }
 

@@ -53,6 +53,12 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             foreach (var file in _files.Where(file => file is { IsStarted: true, Remaining: > 0 }))
                 Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again, and overwrite it.");
         }
+
+        if (isLast) return;
+        // The runtime would collect this plan only after the next one has grown beside it.
+        _files.Clear();
+        _packs.Clear();
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     private List<Place>? Plan(RestoredFile file, CancellationToken cancellationToken)
@@ -214,8 +220,9 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         {
             var isFirst = !file.Existed && file.Node.Content!.Count == 1;
             using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file);
-            log.AddWritten(!request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset));
-            if (isFirst && request.Sparse && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
+            var written = !request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset);
+            log.AddWritten(written);
+            if (isFirst && written < content.Length && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
             // Lets the disk work meanwhile. It waits for nothing, so the final sync still reports every error.
             if (request.Sync && content.Length >= EarlyWriteBackBytes) _ = LibC.sync_file_range(open.Number, place.Offset, content.Length, LibC.StartWriteBack);
             log.AddProgress(content.Length);
