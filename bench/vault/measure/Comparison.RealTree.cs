@@ -3,10 +3,12 @@ using System.Text.Json;
 
 namespace Holdfast.Bench.Vault;
 
-/// <content>The headline: restic and Holdfast on a real tree, with a local vault and over REST.</content>
+/// <content>The headline: restic and Holdfast on a real tree, locally and over REST, and on many small files.</content>
 internal sealed partial class Comparison
 {
-    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(30);
+    private const int FewFiles = 40_000;
+
+    private static readonly (string Part, int Milliseconds)[] RoundTrips = [("rest", 30), ("distant", 50)];
 
     private void MeasureRealTree(IReadOnlyCollection<string> parts)
     {
@@ -27,22 +29,33 @@ internal sealed partial class Comparison
 
         var firstStep = _steps.Count;
         if (parts.Contains("local"))
-            MeasureRealTree("", tools, empty.Url);
+            MeasureSteps("", realTree, tools, empty.Url);
 
-        if (parts.Contains("rest"))
+        var program = tools.OfType<Ours>().Single().Program;
+        foreach (var (_, milliseconds) in RoundTrips.Where(trip => parts.Contains(trip.Part)))
         {
-            using var server = new RestServer(tools.OfType<Ours>().Single().Program, vaults, RoundTrip);
-            MeasureRealTree(
-                "REST: ",
-                [.. tools.Select(tool => tool with { Url = server.UrlOf(tool.Name) })],
-                empty.Url
-            );
+            using var server = new RestServer(program, vaults, TimeSpan.FromMilliseconds(milliseconds));
+            var clients = tools.ConvertAll(tool => tool with { Url = server.UrlOf(tool.Name) });
+            MeasureSteps($"REST {milliseconds} ms: ", realTree, clients, empty.Url);
+        }
+
+        if (parts.Contains("files"))
+        {
+            var few = Math.Max(1, (int)(FewFiles * scale));
+            foreach (var count in (int[])[few, 10 * few])
+            {
+                var source = Path.Combine(folder, $"files-{count}");
+                DataSets.MakeSmallFiles(source, count);
+                // Holdfast rereads files that changed within two seconds before the parent backup.
+                Thread.Sleep(TimeSpan.FromSeconds(3));
+                MeasureSteps($"{count} files: ", source, tools, empty.Url);
+            }
         }
 
         PrintHeadline(_steps[firstStep..], empty.Url);
     }
 
-    private void MeasureRealTree(string prefix, List<Tool> tools, string emptyVault)
+    private void MeasureSteps(string prefix, string source, List<Tool> tools, string emptyVault)
     {
         for (var run = 1; run <= runs; run++)
         {
@@ -51,14 +64,14 @@ internal sealed partial class Comparison
                 // Kept until the end, because ext4 allocates slowly around recently freed inodes.
                 var target = Directory.CreateDirectory(Path.Combine(folder, "real", Path.GetRandomFileName())).FullName;
                 Execute("cp", "-a", emptyVault, tool.Vault);
-                ReadIntoPageCache(realTree);
-                Step(prefix + "first backup", tool, tool.Backup(realTree));
-                Step(prefix + "unchanged backup", tool, tool.Backup(realTree));
+                ReadIntoPageCache(source);
+                Step(prefix + "first backup", tool, tool.Backup(source));
+                Step(prefix + "unchanged backup", tool, tool.Backup(source));
                 ReadIntoPageCache(tool.Vault);
                 Step(prefix + "check, all data read", tool, tool.Check);
                 Step(prefix + "restore", tool, tool.Restore(target));
                 if (tool is Ours)
-                    Execute("diff", "-rq", "--no-dereference", realTree, target + realTree);
+                    Execute("diff", "-rq", "--no-dereference", source, target + source);
 
                 Clean(tool);
             }

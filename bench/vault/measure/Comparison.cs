@@ -10,10 +10,10 @@ internal sealed partial class Comparison(string root, string folder, string rest
     private readonly Dictionary<(string Step, string Tool), List<double>> _megabytes = [];
     private readonly List<string> _steps = [];
 
-    /// <summary>Runs the parts named: <c>local</c>, <c>rest</c>, <c>tree</c>, <c>image</c>, <c>growth</c>, <c>index</c>, <c>sparse</c>.</summary>
+    /// <summary>Runs the parts named: <c>local</c>, <c>rest</c>, <c>distant</c>, <c>files</c>, <c>tree</c>, <c>image</c>, <c>growth</c>, <c>index</c>, <c>sparse</c>.</summary>
     public void Run(IReadOnlyCollection<string> parts)
     {
-        if (parts.Contains("local") || parts.Contains("rest")) MeasureRealTree(parts);
+        if (parts.Any(part => part is "local" or "rest" or "distant" or "files")) MeasureRealTree(parts);
         if (parts.Contains("tree")) MeasureTree();
         if (parts.Contains("image")) MeasureImage();
         if (parts.Contains("growth")) MeasureGrowth();

@@ -99,6 +99,19 @@ internal static class DataSets
         }
     }
 
+    /// <summary>Distinct text files of 200 to 4000 bytes, 50 in each directory.</summary>
+    public static void MakeSmallFiles(string folder, int count)
+    {
+        var random = new Random(count);
+        for (var number = 0; number < count; number++)
+        {
+            var directory = Path.Combine(folder, $"d{number / 2500}", $"d{number / 50}");
+            if (number % 50 == 0) Directory.CreateDirectory(directory);
+            using var file = File.OpenHandle(Path.Combine(directory, $"file-{number}.txt"), FileMode.CreateNew, FileAccess.Write);
+            RandomAccess.Write(file, Text(random, random.Next(200, 4001)), 0);
+        }
+    }
+
     private static IEnumerable<long> Places(long end, int pieces, int length, int seed)
     {
         var random = new Random(HashCode("places", seed, 0));
