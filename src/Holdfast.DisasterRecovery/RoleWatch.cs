@@ -21,6 +21,7 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
         var (shown, lastProgress) = ("", context.Time.GetTimestamp());
         while (true)
         {
+            var asked = context.Time.GetTimestamp();
             var isOverdue = context.Time.GetElapsedTime(lastProgress) > Retry.OutageLimit;
             try
             {
@@ -38,7 +39,8 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
                 Show(error.Message);
             }
 
-            await Task.Delay(Interval, context.Time, cancellationToken);
+            var pause = PollPace.After(context.Time.GetElapsedTime(asked), Interval);
+            await Task.Delay(pause, context.Time, cancellationToken);
         }
 
         void Show(string line)

@@ -3,7 +3,7 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Agent.Local;
 
 /// <summary>Where a voter's etcd member listens.</summary>
-internal static class EtcdAddress
+public static class EtcdAddress
 {
     public const int ClientPort = 2379;
     public const int PeerPort = 2380;

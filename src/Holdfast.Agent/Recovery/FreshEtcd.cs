@@ -30,13 +30,15 @@ internal sealed class FreshEtcd(AgentOptions options, ILeash leash, EventJournal
     };
 
     /// <summary>Makes it and fills it; nothing of it is left when that fails.</summary>
-    public async Task FillAsync(NodeIdentity identity, NodeKeys keys, TimingProfile profile, StoreRebirth rebirth, StoreView old, CancellationToken cancellationToken)
+    /// <param name="beforeFilling">Runs while etcd starts; nothing is written before it has completed.</param>
+    public async Task FillAsync(NodeIdentity identity, NodeKeys keys, TimingProfile profile, StoreRebirth rebirth, StoreView old, CancellationToken cancellationToken, Func<Task>? beforeFilling = null)
     {
         var etcd = new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal);
         if (Directory.Exists(etcd.DataDirectory)) Directory.Delete(etcd.DataDirectory, recursive: true);
         try
         {
             await etcd.StartAsideAsync(etcd.DataDirectory, alone: false, cancellationToken);
+            if (beforeFilling is not null) await beforeFilling();
             await using (var store = new EtcdClusterStore(etcd.AsideOptions))
             {
                 await ClusterFounding.WaitForStoreAsync(store, time, StartLimit, cancellationToken);

@@ -68,12 +68,10 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
                 Lost = [.. lost.Select(node => node.Name)],
                 Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord)).AddRange(renewal?.Records ?? []),
             };
-            var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
-            while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
-            await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
 
             var identity = FreshEtcd.IdentityOf(local.Identity, generation);
-            await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, old, cancellationToken);
+            await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, old, cancellationToken,
+                beforeFilling: () => WaitOutLeasesAsync(old, shutSince, tell, cancellationToken));
             renewal?.Install(keys);
             keys.InstallRevocations(revoked.List);
             identity.Save(options.StateDirectory); // From here on this is the store.
@@ -110,13 +108,18 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
         if (local.Identity.Client && ViewBuilder.From(old).Leases.Values.Any(lease => lease.Value.Promisers is not null))
             throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} is a client and cannot end failsafe mode on the members.", "Run this command on a member.");
-        var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
-        while (clock.Now.ObservedSince(shutSince) < shutFor) await Task.Delay(Poll, time, cancellationToken);
-        await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
+        await WaitOutLeasesAsync(old, shutSince, tell, cancellationToken);
 
         await PostgresDatabase.AdoptAsync(database, old, new StoreRebirth(local.Name, generation).Records(old), cancellationToken);
         journal.Add("cluster.recovered", $"The cluster was recovered from the current contents of database {database.Address}, in generation {generation}.");
         return $"The cluster was recovered from the current database contents, in generation {generation}. Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
+    }
+
+    private async Task WaitOutLeasesAsync(StoreView old, ClockReading shutSince, Func<string, Task> tell, CancellationToken cancellationToken)
+    {
+        var shutFor = StoreRebirth.ShutFor(old, keeper.Profile);
+        while (shutFor - clock.Now.ObservedSince(shutSince) is { Ticks: > 0 } left) await Task.Delay(left + Poll, time, cancellationToken);
+        await tell($"waited {shutFor.TotalMilliseconds:0} ms for all leases to expire");
     }
 
     /// <param name="emptyIsLost">A sole voter that has lost its copy starts an empty store, which responds.</param>

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Machines;
@@ -19,6 +20,11 @@ public sealed class FirstBoot
 
     // Failing attempts would take processor time from the starting agent. After the limit, they report its absence.
     private const string AwaitAgent = "for _ in $(seq 120); do test -S /run/holdfast/agent.sock || sleep 1; done";
+
+    // An agent without a store keeps retrying at nice -10. On one slow processor, that would starve the command.
+    private const string AboveAgent = "nice -n -15";
+
+    private const int StoreWaitSeconds = 180;
 
     private const string UnitText = $"""
         [Unit]
@@ -51,7 +57,7 @@ public sealed class FirstBoot
     ) =>
         new(
             keepsIdentity: true,
-            $"{Program} cluster recover --from backup --cluster-key key --replacements tokens --yes >output 2>&1"
+            $"{AboveAgent} {Program} cluster recover --from backup --cluster-key key --replacements tokens --yes >output 2>&1"
                 + " || grep -q recover.not-needed output",
             new()
             {
@@ -72,6 +78,14 @@ public sealed class FirstBoot
             new() { ["token"] = Encoding.UTF8.GetBytes(token) }
         );
     }
+
+    /// <summary>Delays each attempt until a new store listens. An earlier one only slows the node that creates it.</summary>
+    public FirstBoot AwaitingStore(IPEndPoint store) => new(KeepsIdentity, $"{AwaitPort(store)}; {_attempt}", _files);
+
+    /// <summary>A shell command that waits a limited time for a TCP port. Without bash, it ends at once.</summary>
+    internal static string AwaitPort(IPEndPoint endpoint) =>
+        $"timeout {StoreWaitSeconds} bash -c "
+        + $"'until true </dev/tcp/{endpoint.Address}/{endpoint.Port}; do sleep 1; done' 2>/dev/null";
 
     /// <param name="root">Where the restored root file system is mounted.</param>
     internal void Install(string root, MachineNode node)

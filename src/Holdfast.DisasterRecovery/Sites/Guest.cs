@@ -1,6 +1,8 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using Holdfast.Agent.Local;
 using Holdfast.Contracts.DisasterRecovery;
 
 namespace Holdfast.DisasterRecovery.Sites;
@@ -29,6 +31,10 @@ internal sealed record Guest(
     /// <summary>Gets where its disk is built, before the virtual machine takes it over.</summary>
     [JsonIgnore]
     public string PreparedDisk => Path.Join(Directory, "disk.raw");
+
+    /// <summary>Gets where its etcd member accepts clients, once it has one.</summary>
+    [JsonIgnore]
+    public IPEndPoint Store => new(IPAddress.Parse(Node.Address), EtcdAddress.ClientPort);
 
     /// <summary>One name for each node, so that the appliance never has two machines with one identity.</summary>
     public static string NameOf(string clusterId, string node)

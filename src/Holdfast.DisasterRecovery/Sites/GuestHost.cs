@@ -11,6 +11,9 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IG
     /// <summary>Long enough for a node to hand its roles over.</summary>
     private const int ShutdownSeconds = 150;
 
+    private static readonly TimeSpan StoreWaitLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StoreProbeInterval = TimeSpan.FromSeconds(1);
+
     private readonly IGuestMachines _machines = machines ?? new GuestMachines();
 
     private ClusterRoles Roles => new(context.LocalAgent!, context);
@@ -22,8 +25,10 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IG
         (await context.LocalAgent!.CallAsync(RoleApi.List, cancellationToken)).Any(role => role.Name == guest.Name);
 
     /// <summary>Builds the disk and starts the machine. One that has been started before is never built again.</summary>
+    /// <param name="alsoAbsent">Other nodes whose originals must be silent when this one first starts.</param>
     public async Task StartAsync(
         Func<Task<FirstBoot>> firstBoot,
+        IEnumerable<Guest> alsoAbsent,
         string passwordFile,
         CancellationToken cancellationToken
     )
@@ -33,7 +38,11 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IG
             var snapshot = await _machines.FindSnapshotAsync(context, guest, cancellationToken);
             if (!HasState(guest.Directory))
                 await _machines.BuildDiskAsync(context, guest, await firstBoot(), cancellationToken);
-            await RequireAbsentAsync(cancellationToken);
+            await Task.WhenAll(
+                alsoAbsent
+                    .Prepend(guest)
+                    .Select(one => new GuestHost(context, one, _machines).RequireAbsentAsync(cancellationToken))
+            );
             await DeclareAsync(snapshot, passwordFile, cancellationToken);
         }
 
@@ -51,6 +60,17 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IG
                 "Power it off."
             );
         }
+    }
+
+    /// <summary>Waits a while for the node's etcd port to open. A firewall may hide it, so the limit is no error.</summary>
+    public async Task AwaitStorePortAsync(CancellationToken cancellationToken)
+    {
+        var since = context.Time.GetTimestamp();
+        while (
+            context.Time.GetElapsedTime(since) < StoreWaitLimit
+            && !await _machines.IsStoreListeningAsync(guest, context.Time, cancellationToken)
+        )
+            await Task.Delay(StoreProbeInterval, context.Time, cancellationToken);
     }
 
     private async Task DeclareAsync(string snapshot, string passwordFile, CancellationToken cancellationToken)

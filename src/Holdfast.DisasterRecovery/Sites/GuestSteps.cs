@@ -32,7 +32,8 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
 
     public ScenarioStep Boot(
         Guest guest,
-        Func<DisasterRecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot
+        Func<DisasterRecoveryContext, CancellationToken, Task<FirstBoot>> firstBoot,
+        IEnumerable<Guest>? alsoAbsent = null
     ) =>
         new(
             $"boot:{guest.Node.Name}",
@@ -40,19 +41,22 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
             (context, stop) =>
                 new GuestHost(context, guest, machines).StartAsync(
                     () => firstBoot(context, stop),
+                    alsoAbsent ?? [],
                     plan.Parameters[StoragePlanner.PasswordParameter],
                     stop
                 )
         );
 
-    public Task RequireAbsentAsync(
+    private Task RequireAbsentAsync(
         DisasterRecoveryContext context,
         IEnumerable<Guest> guests,
         CancellationToken stop
     ) => Task.WhenAll(guests.Select(guest => new GuestHost(context, guest, machines).RequireAbsentAsync(stop)));
 
-    public ScenarioStep Await(string id, string description, IReadOnlyList<Guest> guests) =>
-        new(id, description, (context, stop) => AwaitAsync(context, guests, stop));
+    public ScenarioStep AwaitStore(Guest seed) =>
+        new("store", $"Wait for {seed.Node.Name} to create the cluster store", (context, stop) =>
+            AwaitAsync(context, [seed], createsStore: true, stop)
+        );
 
     /// <summary>Evicts the originals, and has their virtual machines join under the same names.</summary>
     public IEnumerable<ScenarioStep> Replace() =>
@@ -68,7 +72,9 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
     {
         if (guests.Count == 0)
             yield break;
-        yield return Await("join", $"Wait for {Names(guests)} to join", guests);
+        yield return new("join", $"Wait for {Names(guests)} to join", (context, stop) =>
+            AwaitAsync(context, guests, createsStore: false, stop)
+        );
         yield return new("settings", "Restore the node settings", (context, stop) => SetAsync(context, guests, stop));
     }
 
@@ -156,6 +162,7 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
     private async Task AwaitAsync(
         DisasterRecoveryContext context,
         IReadOnlyList<Guest> guests,
+        bool createsStore,
         CancellationToken cancellationToken
     )
     {
@@ -184,6 +191,10 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
             RoleWatch.RequireNotFailed(
                 (await context.LocalAgent!.CallAsync(RoleApi.Get.At(guest.Name), cancellationToken)).Summary
             );
+
+            // Without a store, the node would spend a TLS handshake on each request only to refuse it.
+            if (createsStore)
+                await new GuestHost(context, guest, machines).AwaitStorePortAsync(cancellationToken);
             if (
                 !(await cluster.CallAsync(NodesApi.List, cancellationToken)).Any(node =>
                     node.Name == name && IsUp(node)

@@ -8,6 +8,8 @@ internal interface IGuestMachines
 {
     Task<Presence> ProbeAsync(LayoutNode node, TimeProvider time, CancellationToken stop);
 
+    Task<bool> IsStoreListeningAsync(Guest guest, TimeProvider time, CancellationToken stop);
+
     /// <summary>Returns the ID under which the vault now lists the guest's machine backup.</summary>
     Task<string> FindSnapshotAsync(DisasterRecoveryContext context, Guest guest, CancellationToken stop);
 

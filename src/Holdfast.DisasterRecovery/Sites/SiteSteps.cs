@@ -25,9 +25,9 @@ internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = nu
         ScenarioStep[] steps =
         [
             .. storage["serve"],
-            _guests.Boot(Seed, SeedAsync),
+            _guests.Boot(Seed, SeedAsync, alsoAbsent: Others),
             .. Others.Select(guest => _guests.Boot(guest, (context, stop) => JoinAsync(context, guest, stop))),
-            _guests.Await("store", $"Wait for {Seed.Node.Name} to create the cluster store", [Seed]),
+            _guests.AwaitStore(Seed),
             .. _guests.CompleteJoin(Others),
             .. storage["stop"],
             .. storage["switch"],
@@ -50,14 +50,13 @@ internal sealed class SiteSteps(RecoveryPlan plan, IGuestMachines? machines = nu
 
     private async Task<FirstBoot> SeedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
-        await _guests.RequireAbsentAsync(context, Others, cancellationToken);
         var manifest = await ReadManifestAsync(context, cancellationToken);
         var tokens = Others.ToDictionary(guest => guest.Node.Name, guest => TokenOf(guest, manifest));
         return FirstBoot.Recover(RestoredSettings.ForSite(manifest.Configuration), manifest.Keys.ClusterKey, tokens);
     }
 
     private async Task<FirstBoot> JoinAsync(DisasterRecoveryContext context, Guest guest, CancellationToken stop) =>
-        GuestSteps.Join(guest, TokenOf(guest, await ReadManifestAsync(context, stop)));
+        GuestSteps.Join(guest, TokenOf(guest, await ReadManifestAsync(context, stop))).AwaitingStore(Seed.Store);
 
     private string TokenOf(Guest guest, ClusterManifest manifest) =>
         ReplacementToken.Derive(

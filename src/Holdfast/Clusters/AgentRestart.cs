@@ -35,6 +35,7 @@ internal static class AgentRestart
         while (true)
         {
             string cause;
+            var asked = time.GetTimestamp();
             try
             {
                 var info = await agent.CallAsync(AgentApi.Get, cancellationToken);
@@ -49,7 +50,7 @@ internal static class AgentRestart
 
             if (time.GetElapsedTime(started) > Limit)
                 return cause;
-            await Task.Delay(PollInterval, time, cancellationToken);
+            await Task.Delay(PollPace.After(time.GetElapsedTime(asked), PollInterval), time, cancellationToken);
         }
     }
 }

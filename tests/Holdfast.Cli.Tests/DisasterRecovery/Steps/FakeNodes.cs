@@ -28,6 +28,10 @@ internal sealed class FakeNodes(FakeRoles roles, CrashInjector crashes) : IGuest
     /// <summary>Gets or sets the node that creates a new store, which needs no evictions; null if there is one.</summary>
     public string? Seed { get; set; }
 
+    public bool IsStorePortFiltered { get; set; }
+
+    public int RequestsWithoutStore { get; private set; }
+
     private bool HasStore => Seed is null || Up.Contains(Seed);
 
     public bool HasRunningGuest(string node) => roles.IsRunning(Guest.NameOf(StepVault.Layout.Id, node));
@@ -55,6 +59,9 @@ internal sealed class FakeNodes(FakeRoles roles, CrashInjector crashes) : IGuest
             Returned.Contains(node.Name) || HasRunningGuest(node.Name) ? Presence.Answers : Presence.Silent
         );
 
+    public Task<bool> IsStoreListeningAsync(Guest guest, TimeProvider time, CancellationToken stop) =>
+        Task.FromResult(HasStore && !IsStorePortFiltered);
+
     public Task<string> FindSnapshotAsync(DisasterRecoveryContext context, Guest guest, CancellationToken stop) =>
         Task.FromResult(guest.Snapshot.Id);
 
@@ -81,7 +88,11 @@ internal sealed class FakeNodes(FakeRoles roles, CrashInjector crashes) : IGuest
     private List<NodeStatus> Describe()
     {
         if (!HasStore)
+        {
+            RequestsWithoutStore++;
             throw new HoldfastException(ErrorKind.Unavailable, "recover.cluster-unavailable", "No node responds.");
+        }
+
         return
         [
             .. from node in StepVault.Layout.Nodes

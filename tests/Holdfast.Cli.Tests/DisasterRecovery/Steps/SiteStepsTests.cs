@@ -35,6 +35,20 @@ public sealed class SiteStepsTests(StepVault vault) : IClassFixture<StepVault>
         Assert.False(harness.Cluster.Nodes.HasRunningGuest(StepPlans.Seed));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_first_node_is_asked_once_its_store_listens_or_after_a_limit(bool isPortFiltered)
+    {
+        using var harness = new StepHarness(vault);
+        harness.Cluster.Nodes.IsStorePortFiltered = isPortFiltered;
+
+        await harness.RunAsync(Arrange(harness));
+
+        Assert.Equal(0, harness.Cluster.Nodes.RequestsWithoutStore);
+        harness.Cluster.AssertRunsOn(harness.Plans.StandIn.Url);
+    }
+
     private static RecoveryPlan Arrange(StepHarness harness)
     {
         harness.Cluster.Nodes.Seed = StepPlans.Seed;
