@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Holdfast.Contracts.Nodes;
 
@@ -24,7 +25,13 @@ public static class LoginInput
     public static IReadOnlyDictionary<string, VaultLogin> Take(Func<Stream> openInput)
     {
         var given = Environment.GetEnvironmentVariable(Variable);
-        if (given is not (FromInput or ['{', ..])) return new Dictionary<string, VaultLogin>();
+        return given is FromInput or ['{', ..] ? Read(given, openInput) : new Dictionary<string, VaultLogin>();
+    }
+
+    // Apart, so that a command without logins does not load the serializer.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static IReadOnlyDictionary<string, VaultLogin> Read(string given, Func<Stream> openInput)
+    {
         Environment.SetEnvironmentVariable(Variable, null); // Commands that this one starts are given nothing.
         if (given != FromInput) return JsonSerializer.Deserialize(given, ApiJson.Default.IReadOnlyDictionaryStringVaultLogin)!;
         using var input = openInput();

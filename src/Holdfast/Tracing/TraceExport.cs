@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Agent.Tracing;
 using Holdfast.Contracts.Tracing;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;

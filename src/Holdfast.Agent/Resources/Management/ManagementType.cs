@@ -1,9 +1,9 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Tracing;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Agent.Resources.Management;
 
