@@ -26,8 +26,10 @@ internal static class IdleFeatures
         await using var lab = await LabNetwork.CreateAsync(new() { ProductFolder = Path.Combine(checkout, "dist") });
         await lab.AddSharedDiskAsync("data", 128 << 20);
         foreach (var name in (string[])["a", "b", "c"])
-            await ShellAsync(await lab.AddHostAsync(name), $"mkdir -p /srv/notes && echo {name} >/srv/notes/{name}");
+            await lab.AddHostAsync(name);
         var cluster = await LabCluster.CreateAsync(lab, lab.Hosts, "standard");
+        foreach (var host in lab.Hosts)
+            await ShellAsync(host, $"mkdir -p /srv/notes && echo note >/srv/notes/{host.Name}");
         var first = lab.Hosts[0];
         await ShellAsync(first, "holdfast database create orders --nodes a,b,c --address 10.77.0.102/24");
         await ShellAsync(
