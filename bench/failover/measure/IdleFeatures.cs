@@ -23,7 +23,9 @@ internal static class IdleFeatures
 
     public static async Task PrintAsync(string checkout)
     {
-        await using var lab = await LabNetwork.CreateAsync(new() { ProductFolder = Path.Combine(checkout, "dist") });
+        await using var lab = await LabNetwork.CreateAsync(
+            new() { ProductFolder = Path.Combine(checkout, "dist"), DataDisk = new("/var/lib/postgresql", 4L << 30) }
+        );
         await lab.AddSharedDiskAsync("data", 128 << 20);
         foreach (var name in (string[])["a", "b", "c"])
             await lab.AddHostAsync(name);

@@ -9,7 +9,7 @@ namespace Holdfast.Vault.Tests.Checking;
 
 /// <summary>A remote check reads packs in pieces, and walks the trees meanwhile.</summary>
 [Tier(Tier.Quick), Area(Area.Backup)]
-public sealed class RemoteCheckTests : IAsyncLifetime
+public sealed class RemoteCheckTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly MemoryBackend _backend = new() { WritesAtOnce = 3 };
     private List<PackedBlob> _blobs = [];
@@ -25,7 +25,9 @@ public sealed class RemoteCheckTests : IAsyncLifetime
         _blobs = [.. vault.Index.All];
     }
 
-    public async Task DisposeAsync() => await _backend.DisposeAsync();
+    public ValueTask DisposeAsync() => _backend.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task A_pack_in_two_index_files_is_sound_and_counts_once()
