@@ -1,3 +1,5 @@
+using Holdfast.Store.Registry;
+
 namespace Holdfast.Store;
 
 /// <summary>
@@ -89,6 +91,10 @@ public sealed class RetryingStore(IClusterStore store, TimeProvider time) : IClu
             var record = view.Records.GetValueOrDefault(write.Key);
             if (record is null && write.Value is null)
                 continue;
+
+            // The planner replaces it at once. The role's own record shows whether the transaction committed.
+            if (record is not null && IsPlacementOfNewRole(write.Key, transaction))
+                continue;
             if (record is null || write.Value is not { } value || !value.Span.SequenceEqual(record.Value.Span))
                 return null;
             revisions.Add(record.Revision);
@@ -98,6 +104,12 @@ public sealed class RetryingStore(IClusterStore store, TimeProvider time) : IClu
         var isNew = transaction.Conditions.All(condition => condition.Revision < revision);
         return revisions.Count <= 1 && isNew ? new CommitOutcome.Committed(revision) : null;
     }
+
+    private static bool IsPlacementOfNewRole(string key, StoreTransaction transaction) =>
+        key.StartsWith(RegistryKeys.Placements, StringComparison.Ordinal)
+        && transaction.Conditions.Contains(new(key, 0))
+        && RegistryKeys.Roles + key[RegistryKeys.Placements.Length..] is var role
+        && transaction.Writes.Any(write => write.Key == role && write.Value is not null);
 
     private static string CommonPrefix(string left, string right) => left[..left.AsSpan().CommonPrefixLength(right)];
 }

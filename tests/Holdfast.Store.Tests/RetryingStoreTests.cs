@@ -48,6 +48,25 @@ public sealed class RetryingStoreTests : IDisposable
         Assert.IsType<CommitOutcome.Unknown>(await CommitAsync(Create));
     }
 
+    [Theory]
+    [InlineData("placements/a", "1", true)]
+    [InlineData("placements/a", "other", false)]
+    [InlineData("placements/b", "1", false)]
+    [InlineData("owners/a", "1", false)]
+    public async Task Only_the_placement_of_a_new_role_may_have_changed_since(string key, string role, bool isFound)
+    {
+        var revision = await _flaky.Inner.MustCommitAsync(Writes(("roles/a", role), (key, "unplaced")));
+        await _flaky.Inner.MustCommitAsync(Put(key, "assigned"));
+        _flaky.Failures = 1;
+
+        var outcome = await CommitAsync(Writes(("roles/a", "1"), (key, "unplaced")).If("roles/a", 0).If(key, 0));
+
+        Assert.Equal<CommitOutcome>(
+            isFound ? new CommitOutcome.Committed(revision) : new CommitOutcome.Unknown("No answer."),
+            outcome
+        );
+    }
+
     [Fact]
     public async Task A_value_that_was_already_stored_does_not_prove_a_commit()
     {
