@@ -38,6 +38,7 @@ public sealed class MistakeTests
     }
 
     [Fact]
+    [Slow]
     public void A_campaign_names_a_seed_that_fails_again_with_the_same_trace()
     {
         var result = Campaign.Run(FirstSeed[Mistake.LeaseFromReply], MostSeeds, Mistake.LeaseFromReply);

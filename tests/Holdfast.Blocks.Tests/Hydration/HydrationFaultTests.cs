@@ -97,6 +97,7 @@ public sealed class HydrationFaultTests
     }
 
     [RootFact]
+    [Slow]
     public async Task In_a_vault_outage_a_write_waits_through_a_handled_signal_but_can_be_killed()
     {
         using var lab = await InstantLab.BackedUpAsync(100_000);

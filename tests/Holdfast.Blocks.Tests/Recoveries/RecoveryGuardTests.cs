@@ -72,6 +72,7 @@ public sealed class RecoveryGuardTests
     }
 
     [RootFact]
+    [Slow]
     public async Task An_outage_of_the_vault_is_a_problem_during_the_retries_and_does_not_hold_up_a_stop()
     {
         await using var world = await DiskWorld.CreateAsync();

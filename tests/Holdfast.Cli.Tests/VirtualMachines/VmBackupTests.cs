@@ -120,6 +120,7 @@ public sealed class VmBackupTests : IAsyncLifetime, IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Slow]
     public async Task A_bitmap_in_qcow2_survives_only_a_clean_stop(bool isClean)
     {
         await StartWithDataAsync();

@@ -18,6 +18,7 @@ public sealed class SeedTests : IAsyncLifetime
 
     [Fact]
     [Tier(Tier.Integration)]
+    [Slow]
     public async Task A_seed_of_a_cluster_with_shared_volumes_works_and_an_incomplete_one_is_refused_with_what_is_missing()
     {
         await BackUpAsync("etc-1", "node1", "etc-1");
