@@ -4,7 +4,7 @@ using Holdfast.Contracts.Logs;
 namespace Holdfast.Agent.LogQueries;
 
 /// <summary>The answer of a source, a node or the cluster to a <see cref="LogQuery"/>.</summary>
-/// <param name="Positions">Where each source ends, by <c>NODE/SOURCE</c>.</param>
+/// <param name="Positions">Where each source ends, by <c>NODE/SOURCE</c>, and in which boot, by <c>NODE/boot</c>.</param>
 /// <param name="FailedAt">When a resource of the role last failed on the node.</param>
 internal sealed record LogExcerpt(
     IReadOnlyList<LogLine> Lines,

@@ -24,18 +24,25 @@ internal sealed record LogFile(string Name, string? Role, string Source, bool Is
     /// <summary>Reads the newest matching lines, masked.</summary>
     public LogExcerpt Read(LogKeeper keeper, string node, LogQuery query, LogMask mask)
     {
-        var excerpt = keeper.Read(Name, (path, index) => Read(path, index, node, query, mask));
-        return excerpt with { Lines = [.. excerpt.Lines.Select(mask.Apply)] };
+        var bootKey = $"{node}/boot";
+        var hasRebooted = query.After?.GetValueOrDefault(bootKey) != keeper.Boot;
+        var excerpt = keeper.Read(Name, (path, index) => Read(path, index, node, query, mask, hasRebooted));
+        return excerpt with
+        {
+            Lines = [.. excerpt.Lines.Select(mask.Apply)],
+            Positions = excerpt.Positions.Add(bootKey, keeper.Boot),
+        };
     }
 
-    private LogExcerpt Read(string path, LogIndex index, string node, LogQuery query, LogMask mask)
+    private LogExcerpt Read(string path, LogIndex index, string node, LogQuery query, LogMask mask, bool hasRebooted)
     {
         var key = $"{node}/{Name}";
         var after = query.After?.GetValueOrDefault(key) - index.Removed;
 
-        // A power cut took lines that the follower has, and their marks too. Only what came after the reboot is new.
-        if (after > index.Length)
-            after = index.StartPosition - index.Removed;
+        // A power cut can take lines that the follower has, and new lines then get their positions.
+        var bootOffset = index.BootPosition - index.Removed;
+        if (after > (hasRebooted ? bootOffset : index.Length))
+            after = bootOffset;
         var position = index.Length;
         var (lines, truncated) = query.Take(
             NewestFirst().TakeWhile(line => !(line.At < query.Since)).Where(query.Matches)

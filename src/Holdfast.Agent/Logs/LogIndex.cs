@@ -10,11 +10,12 @@ internal sealed class LogIndex
 {
     public const int MaxMarks = 8192;
 
-    private const long Format = 1;
+    private const long Format = 2;
     private static readonly int MarkBytes = Marshal.SizeOf<Mark>();
 
     private readonly string _path;
     private List<Mark> _marks = [];
+    private long _boot;
     private int? _saved; // Null when the file must be rewritten.
 
     /// <summary>Reads the index of a log. It is empty if it is missing, and ends where it is damaged.</summary>
@@ -22,9 +23,10 @@ internal sealed class LogIndex
     {
         _path = Path.Join(Path.GetDirectoryName(log), ".times", Path.GetFileName(log) + ".idx");
         var bytes = File.Exists(_path) ? File.ReadAllBytes(_path) : [];
-        if (MemoryMarshal.Cast<byte, long>(bytes.AsSpan()) is not [Format, >= 0 and var removed, .. var rest])
+        var numbers = MemoryMarshal.Cast<byte, long>(bytes.AsSpan());
+        if (numbers is not [Format, >= 0 and var removed, var boot, var bootPosition, .. var rest])
             return;
-        Removed = removed;
+        (Removed, _boot, BootPosition) = (removed, boot, bootPosition);
         var latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
         foreach (var mark in MemoryMarshal.Cast<long, Mark>(rest))
         {
@@ -33,15 +35,15 @@ internal sealed class LogIndex
             _marks.Add(mark);
         }
 
-        if (bytes.Length == (2 * sizeof(long)) + (_marks.Count * MarkBytes))
+        if (bytes.Length == (4 * sizeof(long)) + (_marks.Count * MarkBytes))
             _saved = _marks.Count;
     }
 
     /// <summary>Gets how many bytes were cut off. Added to an offset, it gives a position that rotation preserves.</summary>
     public long Removed { get; private set; }
 
-    /// <summary>Gets or sets the position at which the log ended when this agent started.</summary>
-    public long StartPosition { get; set; }
+    /// <summary>Gets the position of the first byte that was written since the machine started.</summary>
+    public long BootPosition { get; private set; }
 
     public long Length => _marks.Count == 0 ? 0 : _marks[^1].End;
 
@@ -62,6 +64,13 @@ internal sealed class LogIndex
             _marks.Add(new(length, milliseconds, isEstimate));
         if (_marks.Count > MaxMarks)
             Thin();
+    }
+
+    /// <summary>Records where the output of a boot begins, unless an earlier agent in that boot has done so.</summary>
+    public void BeginBoot(long boot, long offset)
+    {
+        if (boot != _boot)
+            (_boot, BootPosition, _saved) = (boot, Removed + offset, null);
     }
 
     public void RemoveStart(long bytes)
@@ -88,7 +97,7 @@ internal sealed class LogIndex
         if (saved is null)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-            byte[] content = [.. MemoryMarshal.AsBytes<long>([Format, Removed]), .. unsaved];
+            byte[] content = [.. MemoryMarshal.AsBytes<long>([Format, Removed, _boot, BootPosition]), .. unsaved];
             File.WriteAllBytes(_path + ".new", content);
             File.Move(_path + ".new", _path, overwrite: true);
         }

@@ -28,6 +28,10 @@ internal sealed partial class LogKeeper(
     private volatile TaskCompletionSource _nudge = new();
     private bool _isWatching;
 
+    /// <summary>Gets a number that changes when the machine restarts.</summary>
+    public long Boot { get; init; } =
+        BitConverter.ToInt64(Guid.Parse(File.ReadAllText("/proc/sys/kernel/random/boot_id")).ToByteArray());
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.Yield(); // The agent's start must not wait for the disk.
@@ -94,8 +98,7 @@ internal sealed partial class LogKeeper(
             index.Observe(file.Length, file.LastWriteTimeUtc.AddSeconds(correction), isEstimate: !_isWatching);
         }
 
-        if (!_isWatching)
-            index.StartPosition = index.Removed + index.Length;
+        index.BeginBoot(Boot, _isWatching ? 0 : index.Length);
         return index;
     }
 

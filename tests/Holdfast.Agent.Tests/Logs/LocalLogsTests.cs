@@ -30,6 +30,7 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     };
     private ClusterView _view = new() { Revision = 1 };
     private string? _sealed = "swordfish\nsecond line";
+    private long _boot = 1;
     private LogKeeper _keeper = null!;
     private LocalLogs _logs = null!;
 
@@ -222,17 +223,28 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
     [InlineData(10)]
     public async Task A_power_cut_that_also_takes_marks_repeats_no_line_and_shows_no_zeros(int zeros)
     {
-        Print(App, "kept\n", minute: 1);
-        var marks = await File.ReadAllBytesAsync(_folder[$".times/{App}.idx"]);
-        Print(App, "lost line\n", minute: 2);
-        var before = await ReadAsync(Web);
-        await File.WriteAllTextAsync(_folder[App], "kept\n" + new string('\0', zeros));
-        await File.WriteAllBytesAsync(_folder[$".times/{App}.idx"], marks);
-        RestartAgent();
+        var before = await CutPowerAsync(zeros);
 
         Assert.Equal(["kept"], await TextsAsync(Web));
         Print(App, "next\n", minute: 4);
         Assert.Equal(["next"], await TextsAsync(Web with { After = before.Positions }));
+    }
+
+    [Theory]
+    [InlineData("2", true)]
+    [InlineData("longer than what was lost", false)]
+    [InlineData("longer than what was lost", true)]
+    public async Task A_follower_that_returns_late_after_a_power_cut_gets_each_new_line_once(string line, bool restarts)
+    {
+        var before = await CutPowerAsync();
+        Print(App, $"1\n{line}\n", minute: 4);
+        if (restarts)
+            RestartAgent();
+
+        var page = await ReadAsync(Web with { After = before.Positions });
+
+        Assert.Equal(["1", line], page.Lines.Select(one => one.Text));
+        Assert.Empty(await TextsAsync(Web with { After = page.Positions }));
     }
 
     [Fact]
@@ -269,10 +281,23 @@ public sealed class LocalLogsTests : IAsyncLifetime, IDisposable
         Assert.Equal(["the cause", "probe 2"], await TextsAsync(Web with { OfFailure = true, Limit = 1 }));
     }
 
+    private async Task<LogExcerpt> CutPowerAsync(int zeros = 0)
+    {
+        Print(App, "kept\n", minute: 1);
+        var marks = await File.ReadAllBytesAsync(_folder[$".times/{App}.idx"]);
+        Print(App, "lost line\n", minute: 2);
+        var before = await ReadAsync(Web);
+        await File.WriteAllTextAsync(_folder[App], "kept\n" + new string('\0', zeros));
+        await File.WriteAllBytesAsync(_folder[$".times/{App}.idx"], marks);
+        _boot++;
+        RestartAgent();
+        return before;
+    }
+
     private void RestartAgent()
     {
         _logs?.Dispose();
-        _keeper = new(_folder.Path, TimeProvider.System, NullLogger.Instance, Kept);
+        _keeper = new(_folder.Path, TimeProvider.System, NullLogger.Instance, Kept) { Boot = _boot };
         _keeper.Look();
         var masks = new LogMasks(_folder["masks"], (_, _) =>
             Task.FromResult<string?>(_sealed ?? throw new IOException("No key."))
