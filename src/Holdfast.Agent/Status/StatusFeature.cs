@@ -10,6 +10,7 @@ using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Contracts.Http.NodeApi;
 
@@ -27,10 +28,6 @@ internal sealed class StatusFeature(
     PeerFeature peers
 ) : IAgentFeature, IDisposable
 {
-    // A report on thousands of roles is slow, and with hundreds of nodes there is always a renewal. A watch therefore
-    // rests for a multiple of the time that its last report took.
-    private const int WatchRest = 4;
-    private static readonly TimeSpan LongestWatchRest = TimeSpan.FromSeconds(1);
     private readonly SingleFailures _singleFailures = new(node.Time);
 
     public StatusReport Report { get; } =
@@ -125,11 +122,13 @@ internal sealed class StatusFeature(
                 },
                 ApiJson.Default.ClusterStatus
             );
-            var rest = WatchRest * node.Time.GetElapsedTime(begun);
+
+            // A report on thousands of roles is slow, and with hundreds of nodes there is always a renewal.
+            var rest = PollPace.After(node.Time.GetElapsedTime(begun), TimeSpan.Zero);
             if (shown != last)
                 yield return status;
             last = shown;
-            await Task.Delay(rest < LongestWatchRest ? rest : LongestWatchRest, node.Time, cancellationToken);
+            await Task.Delay(rest, node.Time, cancellationToken);
             await node.Feed.WaitForNewsAsync(state, TimeSpan.FromMilliseconds(500), cancellationToken);
         }
     }

@@ -38,18 +38,21 @@ internal sealed class GuestHost(DisasterRecoveryContext context, Guest guest, IG
             var snapshot = await _machines.FindSnapshotAsync(context, guest, cancellationToken);
             if (!HasState(guest.Directory))
                 await _machines.BuildDiskAsync(context, guest, await firstBoot(), cancellationToken);
-            await Task.WhenAll(
-                alsoAbsent
-                    .Prepend(guest)
-                    .Select(one => new GuestHost(context, one, _machines).RequireAbsentAsync(cancellationToken))
-            );
+            await RequireAbsentAsync(context, [guest, .. alsoAbsent], _machines, cancellationToken);
             await DeclareAsync(snapshot, passwordFile, cancellationToken);
         }
 
         await Roles.StartAsync([guest.Name], cancellationToken);
     }
 
-    public async Task RequireAbsentAsync(CancellationToken cancellationToken)
+    public static Task RequireAbsentAsync(
+        DisasterRecoveryContext context,
+        IEnumerable<Guest> guests,
+        IGuestMachines? machines,
+        CancellationToken stop
+    ) => Task.WhenAll(guests.Select(guest => new GuestHost(context, guest, machines).RequireAbsentAsync(stop)));
+
+    private async Task RequireAbsentAsync(CancellationToken cancellationToken)
     {
         if (await _machines.ProbeAsync(guest.Node, context.Time, cancellationToken) != Presence.Silent)
         {

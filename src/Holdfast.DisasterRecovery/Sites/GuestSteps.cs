@@ -47,12 +47,6 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
                 )
         );
 
-    private Task RequireAbsentAsync(
-        DisasterRecoveryContext context,
-        IEnumerable<Guest> guests,
-        CancellationToken stop
-    ) => Task.WhenAll(guests.Select(guest => new GuestHost(context, guest, machines).RequireAbsentAsync(stop)));
-
     public ScenarioStep AwaitStore(Guest seed) =>
         new("store", $"Wait for {seed.Node.Name} to create the cluster store", (context, stop) =>
             AwaitAsync(context, [seed], createsStore: true, stop)
@@ -132,7 +126,7 @@ internal sealed class GuestSteps(RecoveryPlan plan, IGuestMachines? machines = n
         CancellationToken cancellationToken
     )
     {
-        await RequireAbsentAsync(context, guests, cancellationToken);
+        await GuestHost.RequireAbsentAsync(context, guests, machines, cancellationToken);
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         foreach (var guest in guests)
         {

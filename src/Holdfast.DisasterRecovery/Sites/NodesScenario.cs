@@ -80,7 +80,7 @@ internal sealed class NodesScenario : IDisasterScenario
         CancellationToken stop
     )
     {
-        await Task.WhenAll(steps.Guests.Select(guest => new GuestHost(context, guest).RequireAbsentAsync(stop)));
+        await GuestHost.RequireAbsentAsync(context, steps.Guests, machines: null, stop);
         var manifest = await steps.ReadManifestAsync(context, stop);
         var layout = manifest.Layout with { Nodes = [.. manifest.Layout.Nodes.Where(node => node.Name == survivor)] };
         using var node = new RemoteClusterClient(manifest with { Layout = layout }, context.Time);
