@@ -2,13 +2,12 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Selecting;
 
-/// <summary>The paths of <c>--files-from</c>, with the directories above them.</summary>
+/// <summary>The paths of <c>--files-from</c>.</summary>
 public sealed class FileList
 {
     public const int MaxLines = 1_000_000;
 
     private readonly HashSet<SyncPath> _listed = [];
-    private readonly HashSet<SyncPath> _parents = [];
     private readonly HashSet<SyncPath> _withContents = [];
 
     /// <param name="lines">Paths below the source. One that ends in a slash also selects the directory's own entries.</param>
@@ -28,7 +27,6 @@ public sealed class FileList
                 _listed.Add(path);
             if (isRecursive || names[^1] is "" or ".")
                 _withContents.Add(path);
-            _parents.UnionWith(path.Ancestors());
         }
     }
 
@@ -40,9 +38,5 @@ public sealed class FileList
 
     public bool IsListed(SyncPath path) => _listed.Contains(path);
 
-    public bool Selects(SyncPath path) =>
-        _listed.Contains(path)
-        || _parents.Contains(path)
-        || _withContents.Contains(path.Parent)
-        || (IsRecursive && path.Ancestors().Append(SyncPath.Root).Any(_withContents.Contains));
+    public bool IsListedWithContents(SyncPath directory) => _withContents.Contains(directory);
 }

@@ -10,6 +10,7 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
     // Paths come in order, so most ask about the directories of the one before.
     private readonly DirectoryCache _hidden = new();
     private readonly DirectoryCache _ignored = new();
+    private readonly DirectoryCache _entered = new();
 
     public IReadOnlyList<FilterRule> Rules => rules;
 
@@ -23,6 +24,14 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
                 )
             )
             .ToString();
+
+    /// <summary>Gets the directories above the listed paths that the rules may let through. No rule applies to them.</summary>
+    private HashSet<SyncPath> ImpliedDirectories =>
+        field ??= [
+            .. (files?.Listed ?? [])
+                .Where(path => RulesAllow(RuleSides.Sender, path, false) || RulesAllow(RuleSides.Sender, path, true))
+                .SelectMany(path => path.Ancestors()),
+        ];
 
     /// <summary>Whether the source does not send the path, because of its own name or a directory above it.</summary>
     public bool Hides(SyncPath path, bool isDirectory) =>
@@ -42,15 +51,31 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
 
     private bool Excludes(RuleSides side, SyncPath path, bool isDirectory)
     {
-        if (files?.Selects(path) == false)
-            return true;
+        if (files is null)
+            return !RulesAllow(side, path, isDirectory);
+        if (ImpliedDirectories.Contains(path))
+            return !isDirectory && !RulesAllow(side, path, isDirectory);
+        return !(files.IsListed(path) || Enters(files, path.Parent)) || !RulesAllow(side, path, isDirectory);
+    }
+
+    /// <summary>Whether the list selects a directory's entries. Rules apply from the listed path downwards.</summary>
+    private bool Enters(FileList list, SyncPath directory) =>
+        directory.IsRoot
+            ? list.IsListedWithContents(directory)
+            : _entered.Get(directory, one =>
+                (list.IsListedWithContents(one) || (list.IsRecursive && Enters(list, one.Parent)))
+                && RulesAllow(RuleSides.Sender, one, isDirectory: true)
+            );
+
+    private bool RulesAllow(RuleSides side, SyncPath path, bool isDirectory)
+    {
         foreach (var rule in rules)
         {
             if (rule.Sides.HasFlag(side) && rule.AppliesTo(path, isDirectory))
-                return !rule.Includes;
+                return rule.Includes;
         }
 
-        return false;
+        return true;
     }
 
     private sealed class DirectoryCache

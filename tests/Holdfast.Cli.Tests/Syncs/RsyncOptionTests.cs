@@ -36,6 +36,16 @@ public sealed class RsyncOptionTests
         );
 
     [Fact]
+    public Task A_listed_file_is_copied_from_an_excluded_directory_and_nothing_beside_it() =>
+        ProductShell.RunAsync(
+            """
+            mkdir -p a/d/cache a/e; touch a/d/{1,cache/{listed,other}} a/e/1.tmp
+            printf '%s\n' d d/cache/listed e/1.tmp | holdfast sync run -r --files-from - --exclude cache --exclude '*.tmp' a/ b
+            test "$(find b/* | sort | xargs)" = 'b/d b/d/1 b/d/cache b/d/cache/listed'
+            """
+        );
+
+    [Fact]
     public Task A_listed_file_that_is_missing_fails_the_run() =>
         ProductShell.RunAsync(
             """
