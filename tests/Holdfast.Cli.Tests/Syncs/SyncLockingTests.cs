@@ -99,6 +99,9 @@ public sealed class SyncLockingTests
             # Word keeps an owner file, writes a new file, closes the document, renames twice and opens it again.
             echo ann > owner
             say 'put owner ~$doc' 'open doc'
+
+            # An earlier probe would take the lock, and smbclient would silently open the document for reading.
+            eventually grep 'open file' word.log
             eventually locked b/doc
             for save in 1 2 3; do
               echo "draft $save" > draft
