@@ -52,7 +52,9 @@ public sealed class RecoveryTests(Browser browser)
         Assert.Null(await browser.Service.FileWithAsync("typed-secret"));
         Assert.NotNull(await browser.Service.FileWithAsync($"admin used the keyboard of {name}"));
         await window.GoAsync($"/restore/machines/{snapshot}?inside=true", "Restore");
-        await window.SeesAsync("note.txt");
+
+        // The helper VM may be emulated, and its first start also builds its appliance.
+        await Assertions.Expect(page.GetByText("note.txt").First).ToBeVisibleAsync(new() { Timeout = 300_000 });
         await window.KeepAsync("recovery-inside");
         Assert.Empty(window.Faults);
     }
