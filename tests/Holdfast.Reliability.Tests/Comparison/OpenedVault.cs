@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Protection.Restores;
 using Holdfast.Reliability.Tests.Programs;
@@ -37,10 +38,40 @@ internal sealed class OpenedVault : IAsyncDisposable
         return string.Join('\n', theirs.Except(own).Select(line => "restic " + line).Concat(own.Except(theirs).Select(line => "we     " + line)).Take(40));
     }
 
+    /// <summary>The files of a hard-linked inode that changed, or was reused, between the reads of its names.</summary>
+    public async Task<List<(string Path, Node Node)>> ChangedLinksAsync(BlobId tree) =>
+    [
+        .. (await FilesAsync(tree, ""))
+            .GroupBy(file => (file.Node.DeviceId, file.Node.Inode))
+            .Where(names => names.Any(file => file.Node.Links > 1))
+            .Where(names => names.DistinctBy(file => (file.Node.Links, file.Node.ChangedAt, string.Join(' ', file.Node.Content!))).Count() > 1)
+            .SelectMany(names => names),
+    ];
+
+    /// <summary>The SHA-256 of a file's content, as a <see cref="TreePicture"/> shows it.</summary>
+    public async Task<string> HashAsync(Node file)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var id in file.Content!) hash.AppendData(await _vault.LoadAsync(BlobKind.Data, id, default));
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _vault.DisposeAsync();
         await _backend.DisposeAsync();
+    }
+
+    private async Task<List<(string Path, Node Node)>> FilesAsync(BlobId tree, string prefix)
+    {
+        List<(string, Node)> files = [];
+        foreach (var node in (await Tree.LoadAsync(_vault, tree, default)).Nodes)
+        {
+            if (node.Subtree is { } subtree) files.AddRange(await FilesAsync(subtree, $"{prefix}{node.Name}/"));
+            else if (node is { Type: NodeType.File, Content: not null, IsUnreadable: false }) files.Add((prefix + node.Name, node));
+        }
+
+        return files;
     }
 
     private async Task<List<string>> LinesAsync(BlobId tree, string path)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Reliability.Tests.Programs;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
 using Xunit.Abstractions;
 
 namespace Holdfast.Reliability.Tests.Comparison;
@@ -107,6 +108,16 @@ internal sealed class Referee : IDisposable
         var theirs = TreePicture.Of(target + _tree.Path, namesOfLinks: false);
         Remove(target);
         if (PictureOf(snapshot) is { } expected) ExpectSame(expected, ours, "Our restore differs from what was backed up");
+
+        // restic 0.14 links such names by inode alone, and deletes one that it has already written. The vault decides instead.
+        await using var opened = await OpenedVault.OpenAsync(vault);
+        foreach (var (path, node) in await opened.ChangedLinksAsync(await opened.TreeOfAsync(snapshot, _tree.Path)))
+        {
+            Assert.EndsWith(await opened.HashAsync(node), ours[path], StringComparison.Ordinal);
+            _output.WriteLine($"A hard link changed during the backup. restic {(theirs.Remove(path) ? "restored" : "lost")} {ByteText.ToPrintable(path)}.");
+            comparable.Remove(path);
+        }
+
         ExpectSame(theirs, comparable, "Our restore differs from restic's");
     }
 
