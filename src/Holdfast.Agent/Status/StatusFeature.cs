@@ -124,7 +124,7 @@ internal sealed class StatusFeature(
             );
 
             // A report on thousands of roles is slow, and with hundreds of nodes there is always a renewal.
-            var rest = PollPace.After(node.Time.GetElapsedTime(begun), TimeSpan.Zero);
+            var rest = PollPace.After(node.Time.GetElapsedTime(begun), TimeSpan.Zero, longest: TimeSpan.FromSeconds(1));
             if (shown != last)
                 yield return status;
             last = shown;

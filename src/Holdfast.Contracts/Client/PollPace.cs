@@ -7,6 +7,6 @@ public static class PollPace
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the pause after a poll that took <paramref name="duration"/>.</summary>
-    public static TimeSpan After(TimeSpan duration, TimeSpan shortest) =>
-        new(Math.Max(shortest.Ticks, Math.Min(duration.Ticks * RestFactor, LongestPause.Ticks)));
+    public static TimeSpan After(TimeSpan duration, TimeSpan shortest, TimeSpan? longest = null) =>
+        new(Math.Max(shortest.Ticks, Math.Min(duration.Ticks * RestFactor, (longest ?? LongestPause).Ticks)));
 }
