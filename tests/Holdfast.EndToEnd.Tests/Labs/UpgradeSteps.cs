@@ -32,6 +32,8 @@ internal static class UpgradeSteps
                   - { tcp: "127.0.0.1:7180" }
         """;
 
+    public static readonly TimeSpan WalkLimit = TimeSpan.FromMinutes(4);
+
     /// <summary>Points the link at another build, as an installer does. Running processes are not affected.</summary>
     public static async Task InstallAsync(int build, params LabHost[] hosts)
     {
@@ -42,7 +44,7 @@ internal static class UpgradeSteps
     /// <summary>Runs a command that restarts node after node, which takes longer than other commands may.</summary>
     public static async Task WalkAsync(LabHost host, params string[] arguments)
     {
-        var result = await host.RunAsync(["holdfast", .. arguments], TimeSpan.FromMinutes(4));
+        var result = await host.RunAsync(["holdfast", .. arguments], WalkLimit);
         Assert.True(result.ExitCode == 0, $"{result.ExitCode}: {result.Output}");
     }
 }

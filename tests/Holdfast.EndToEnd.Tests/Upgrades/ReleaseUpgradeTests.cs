@@ -1,5 +1,6 @@
 using Holdfast.EndToEnd.Tests.Labs;
 using Xunit;
+using Xunit.Abstractions;
 using static Holdfast.EndToEnd.Tests.Labs.UpgradeSteps;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
@@ -8,7 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 [Collection(Alone.Name)]
 [Slow]
 [Tier(Tier.Lab), Area(Area.Upgrade)]
-public sealed class ReleaseUpgradeTests
+public sealed class ReleaseUpgradeTests(ITestOutputHelper output)
 {
     private const int Released = 1;
     private const int Current = 2;
@@ -31,7 +32,7 @@ public sealed class ReleaseUpgradeTests
         }
     }
 
-    private static async Task UpgradeUnderLoadAsync(ReleasedCluster lab, string release)
+    private async Task UpgradeUnderLoadAsync(ReleasedCluster lab, string release)
     {
         var (cluster, a) = (lab.Cluster, lab["a"]);
         var format = (await cluster.QueryAsync(a, "cluster", "upgrade", "--check")).Number("format");
@@ -47,7 +48,7 @@ public sealed class ReleaseUpgradeTests
         {
             await ProgressAsync(workloads);
             await InstallAsync(build, [.. cluster.Hosts]);
-            await WalkAsync(a, "cluster", "upgrade");
+            await UpgradeAsync(lab);
             var status = await cluster.QueryAsync(a, "cluster", "upgrade", "--check");
             Assert.Equal(format, status.Number("format"));
             Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
@@ -66,6 +67,25 @@ public sealed class ReleaseUpgradeTests
         await Safety.CheckAsync(() => Task.FromResult(lab.Beats("beat").RequireOneAtATime()));
         Assert.All(cluster.Hosts, host => Assert.Equal(0, host.Resets));
         Assert.True(unplanned.Count == 0, $"Unplanned moves:\n{string.Join('\n', unplanned)}");
+    }
+
+    /// <summary>Repeats the command, as the upgrade notes advise, only if the log shows the releases' known fault.</summary>
+    private async Task UpgradeAsync(ReleasedCluster lab)
+    {
+        var logFile = Path.Join(lab.Lab.LogFolder, "a-product.log");
+        var earlierLines = File.ReadLines(logFile).Count();
+        var result = await lab["a"].RunAsync(["holdfast", "cluster", "upgrade"], WalkLimit);
+        if (result.ExitCode == 0)
+            return;
+
+        var log = string.Join('\n', File.ReadLines(logFile).Skip(earlierLines));
+        output.WriteLine($"{result.Output}\nThe log of node a:\n{log}");
+        Assert.Contains("[agent.connection-lost]", result.Output, StringComparison.Ordinal);
+
+        // A released agent throws if a restarting peer breaks off its answer. Only later builds have the second frame.
+        Assert.Contains("PeerClient.AskAsync", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("PeerClient.TryGetAsync", log, StringComparison.Ordinal);
+        await WalkAsync(lab["a"], "cluster", "upgrade");
     }
 
     private static async Task ProgressAsync(List<Workload> workloads)
