@@ -35,12 +35,12 @@ public sealed class RsyncDifferentialTests
             using var work = new TempDirectory("hf-rsync-");
             var random = new Random(seed);
             var paths = CreateTrees(work, random);
-            string[] options =
+            var selection = SelectionOptions(work, random, paths);
+            string[] rules =
             [
-                "-a",
-                .. SelectionOptions(work, random, paths),
                 .. Enumerable.Range(0, random.Next(1, 5)).SelectMany(i => Rule(work[$"rules{i}"], random)),
             ];
+            string[] options = ["-a", .. selection, .. rules];
 
             (await TestProcess.RunAsync("rsync", [.. options, work["source"] + "/", work["theirs"]])).Succeeded();
             var ran = await CommandLineRun.OfAsync([
@@ -56,10 +56,13 @@ public sealed class RsyncDifferentialTests
 
             // If a rule excludes a listed path for its kind alone, Holdfast still creates the directories above it.
             var listed = File.Exists(work["list"]) ? await File.ReadAllLinesAsync(work["list"]) : [];
-            ours.RemoveWhere(path =>
-                !theirs.Contains(path)
-                && listed.Any(line => line != path && line.StartsWith(path, StringComparison.Ordinal))
-            );
+            foreach (var path in listed.Select(line => line.TrimEnd('/')))
+            {
+                var parents = ours.Except(theirs).Where(one => path.StartsWith(one, StringComparison.Ordinal)).ToList();
+                if (parents.Count > 0 && await RsyncCopiesOtherKindAsync(work["source"], path, rules))
+                    ours.ExceptWith(parents);
+            }
+
             if (ran.Exit != 0 || !theirs.SetEquals(ours))
             {
                 differences.Add(
@@ -70,6 +73,23 @@ public sealed class RsyncDifferentialTests
         }
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
+    }
+
+    // Whether rsync would copy a listed directory if it were a file, or a listed file if it were a directory.
+    private static async Task<bool> RsyncCopiesOtherKindAsync(string source, string path, string[] rules)
+    {
+        using var work = new TempDirectory("hf-rsync-");
+        var other = Path.Join(work["source"], path);
+        Directory.CreateDirectory(Path.GetDirectoryName(other)!);
+        if (Directory.Exists(Path.Join(source, path)))
+            await File.WriteAllTextAsync(other, "");
+        else
+            Directory.CreateDirectory(other);
+        await File.WriteAllLinesAsync(work["list"], [path]);
+
+        string[] arguments = ["-a", "--files-from", work["list"], .. rules, work["source"], work["target"]];
+        (await TestProcess.RunAsync("rsync", arguments)).Succeeded();
+        return Path.Exists(Path.Join(work["target"], path));
     }
 
     // Returns the source's paths. A path has one kind wherever it exists.

@@ -12,7 +12,6 @@ public sealed class ApiClient : IDisposable
     public ApiClient(Uri address)
     {
         Http = new HttpClient(new PatientHandler(new SocketsHttpHandler { CookieContainer = _cookies, UseProxy = false, AllowAutoRedirect = false })) { BaseAddress = address };
-        Http.Timeout = TimeSpan.FromMinutes(Tier.IsLong ? 5 : 2); // A request for files in an image waits for an emulated helper VM.
     }
 
     public HttpClient Http { get; }

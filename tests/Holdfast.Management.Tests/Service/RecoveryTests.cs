@@ -80,13 +80,15 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
         var (snapshot, node) = (await vault.BackUpImageAsync(), await NodeAsync());
         var (exported, target) = (Path.Join(vault.Folder, "disk.qcow2"), Path.Join(vault.Folder, "restored"));
         string[] paths = ["/note.txt"];
+        using var api = await dev.WithTokenAsync("admin");
+        api.Http.Timeout = TimeSpan.FromMinutes(5); // The helper VM may be emulated, and first builds its appliance.
 
-        var files = await Api.GetAsync($"snapshots/{snapshot}/files?vault=images&inside=true");
-        var note = await Api.Http.GetStringAsync(
+        var files = await api.GetAsync($"snapshots/{snapshot}/files?vault=images&inside=true");
+        var note = await api.Http.GetStringAsync(
             $"api/v1/snapshots/{snapshot}/content?vault=images&inside=true&path=/note.txt"
         );
         // Without root, the jobs of a development cluster cannot mount the image.
-        var plan = await Api.PostAsync(
+        var plan = await api.PostAsync(
             "restores",
             new
             {
@@ -125,7 +127,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
                     ]
             )
             {
-                using var refusal = await Api.Http.GetAsync($"{url}&{option}");
+                using var refusal = await api.Http.GetAsync($"{url}&{option}");
                 Assert.Contains(code, await refusal.Content.ReadAsStringAsync());
             }
         }

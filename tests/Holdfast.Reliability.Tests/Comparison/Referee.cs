@@ -23,6 +23,7 @@ internal sealed class Referee : IDisposable
     private readonly AnyTree _tree;
     private readonly Dictionary<string, BlobId> _trees = [];
     private readonly Dictionary<BlobId, SortedDictionary<string, string>> _pictures = [];
+    private readonly HashSet<string> _disturbed = [];
     private VaultFolder _main;
     private VaultFolder _second;
 
@@ -108,17 +109,20 @@ internal sealed class Referee : IDisposable
         var theirs = TreePicture.Of(target + _tree.Path, namesOfLinks: false);
         Remove(target);
         if (PictureOf(snapshot) is { } expected) ExpectSame(expected, ours, "Our restore differs from what was backed up");
+        if (_disturbed.Contains(snapshot.LastingId)) await VerifyAndRemoveChangedLinksAsync(vault, snapshot, comparable, theirs);
+        ExpectSame(theirs, comparable, "Our restore differs from restic's");
+    }
 
-        // restic 0.14 links such names by inode alone, and deletes one that it has already written. The vault decides instead.
+    /// <summary>restic 0.14 links such names by inode alone, and deletes one that it has already written. The vault decides instead.</summary>
+    private async Task VerifyAndRemoveChangedLinksAsync(VaultFolder vault, Snapshot snapshot, SortedDictionary<string, string> ours, SortedDictionary<string, string> theirs)
+    {
         await using var opened = await OpenedVault.OpenAsync(vault);
         foreach (var (path, node) in await opened.ChangedLinksAsync(await opened.TreeOfAsync(snapshot, _tree.Path)))
         {
             Assert.EndsWith(await opened.HashAsync(node), ours[path], StringComparison.Ordinal);
             _output.WriteLine($"A hard link changed during the backup. restic {(theirs.Remove(path) ? "restored" : "lost")} {ByteText.ToPrintable(path)}.");
-            comparable.Remove(path);
+            ours.Remove(path);
         }
-
-        ExpectSame(theirs, comparable, "Our restore differs from restic's");
     }
 
     /// <summary>Over what another snapshot has left there.</summary>
@@ -194,6 +198,7 @@ internal sealed class Referee : IDisposable
         Assert.True(ended.ExitCode is 0 or 4, ended.ToString()); // 4: a file that was there could not be read.
 
         var made = (await _main.SnapshotsAsync()).Single(snapshot => !before.Contains(snapshot.Id));
+        _disturbed.Add(made.LastingId);
         await CheckAsync(_main);
         await RestoreAsync(_main, made);
         await BackUpAsync();
