@@ -43,7 +43,8 @@ public sealed class ManagementHost
         var clock = new AgentClock(agent, _time);
         clock.Observe(node);
         await using var parts = new ServiceParts(_options, schema, agent, documents, node.Cluster ?? "", clock, _loggers);
-        await using var app = Build(parts.Routes, parts.Operations, parts.Standing, parts.Metrics);
+        var shutdown = new GracefulShutdown(_time);
+        await using var app = Build(parts.Routes, parts.Operations, parts.Standing, parts.Metrics, shutdown);
         var socket = ManagementRole.SocketIn(_options.RunDirectory);
         File.Delete(socket);
         await app.StartAsync(cancellationToken);
@@ -55,9 +56,7 @@ public sealed class ManagementHost
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Streams do not end by themselves, and who reads one goes on with the next owner.
-            using var now = new CancellationTokenSource(Pause, _time);
-            await app.StopAsync(now.Token);
+            await shutdown.StopAsync(app);
         }
     }
 
@@ -79,7 +78,7 @@ public sealed class ManagementHost
         }
     }
 
-    private WebApplication Build(ApiRoutes routes, IReadOnlyList<Operation> operations, ServiceStanding standing, MetricsText metrics)
+    private WebApplication Build(ApiRoutes routes, IReadOnlyList<Operation> operations, ServiceStanding standing, MetricsText metrics, GracefulShutdown shutdown)
     {
         // Empty: the other builders watch their folder for settings, and everything below it.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -90,6 +89,7 @@ public sealed class ManagementHost
             kestrel.ListenUnixSocket(ManagementRole.SocketIn(_options.RunDirectory), listen => listen.Protocols = HttpProtocols.Http1);
         });
         var app = builder.Build();
+        app.Use(shutdown.TrackAsync);
         app.Use(SecurityHeaders.AddAsync);
         app.Use(new RequestSpans("management", () => _options.Node).ServeAsync);
         app.UseConsoleFiles(_options.ConsoleDirectory);
