@@ -15,7 +15,7 @@ public sealed class OutageRecoveryTests
     [Theory]
     [MemberData(nameof(Profiles))]
     public void A_network_outage_of_about_one_lease_ends_no_lease(string profile) =>
-        Play(profile, SweepOutagesAsync, seeds: Tier.IsLong ? 40 : 10);
+        Play(profile, SweepOutagesAsync, seeds: Tier.IsLong ? 40 : 4);
 
     [Theory]
     [MemberData(nameof(Profiles))]

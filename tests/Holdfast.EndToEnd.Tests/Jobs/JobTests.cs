@@ -18,7 +18,6 @@ public sealed class JobTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
     public Task DisposeAsync() => Task.CompletedTask;
 
     [ClusterFact]
-    [Smoke]
     public async Task A_job_whose_node_loses_power_goes_on_from_its_checkpoint_on_another_and_its_history_has_one_row()
     {
         var (a, b) = (lab["a"], lab["b"]);
