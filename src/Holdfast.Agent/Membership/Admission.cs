@@ -89,7 +89,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         var initialCluster = votes ? await AnnounceMemberAsync(node, request.Address, cancellationToken) : null;
         return new PeerJoinResponse(
             local.Identity.ClusterId, local.Identity.ClusterName, view.Settings!.Profile, view.Authority is { } trusted ? NodeKeys.PemOf(trusted.Value) : authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), clusterKey,
-            votes, initialCluster, [.. voters.Select(voter => voter.Address).Append(votes ? request.Address : null).OfType<string>()], revoked?.List, shared ? keys.LoadStoreAddress() : null);
+            votes, initialCluster, [.. voters.Select(voter => voter.Address).Append(votes ? request.Address : null).OfType<string>()], revoked?.List, shared ? keys.LoadStoreAddress() : null,
+            view.Settings.Generation);
     }
 
     /// <summary>Replaces a node's member of etcd by one that knows nothing yet and learns before it votes.</summary>

@@ -47,6 +47,7 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
             {
                 ClusterId = given.ClusterId, ClusterName = given.ClusterName, Node = node.Value, Address = request.Address, Store = given.StoreAddress is null ? StoreKind.Etcd : StoreKind.Postgres,
                 Voter = given.Voter, Client = request.Client, Voters = given.Voters, Profile = given.Profile, EtcdInitialCluster = given.EtcdInitialCluster, EtcdInitialState = given.Voter ? "existing" : null,
+                Generation = given.Generation,
             };
             identity.Save(options.StateDirectory);
         }

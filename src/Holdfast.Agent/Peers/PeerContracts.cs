@@ -16,9 +16,10 @@ namespace Holdfast.Agent.Peers;
 internal sealed record PeerJoinRequest(string TokenId, byte[] TokenSecret, string Node, string Address, int ApiPort, bool Witness, byte[] CertificateRequest, int Format = 1, bool Client = false, EtcdObstacle? EtcdObstacle = null);
 
 /// <summary>What a node needs to be part of the cluster.</summary>
+/// <param name="Generation">The generation that admitted the node, so only a later one can have left it behind. 0 from an earlier release.</param>
 internal sealed record PeerJoinResponse(
     string ClusterId, string ClusterName, string Profile, string AuthorityPem, string CertificatePem, byte[] ClusterKey,
-    bool Voter, string? EtcdInitialCluster, string[] Voters, string? RevocationPem, string? StoreAddress = null);
+    bool Voter, string? EtcdInitialCluster, string[] Voters, string? RevocationPem, string? StoreAddress = null, int Generation = 0);
 
 /// <summary>POST /v1/peer/promote: the node's etcd member runs and may vote as soon as it has caught up.</summary>
 internal sealed record PeerPromoteRequest(string Node);

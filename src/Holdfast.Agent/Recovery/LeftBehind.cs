@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Holdfast.Agent.Access;
@@ -140,7 +141,7 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
             var uri = new UriBuilder("https", address, local.Identity.ApiPort, "v1/peer/standing") { Query = $"node={Uri.EscapeDataString(local.Name.Value)}" }.Uri;
             return await http.GetFromJsonAsync(uri, PeerJson.Default.PeerStanding, cancellationToken);
         }
-        catch (Exception exception) when (exception is HttpRequestException or JsonException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or SocketException or JsonException or OperationCanceledException)
         {
             return null;
         }

@@ -63,6 +63,29 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
         Assert.True((await Cluster.NodeAsync(A, "c")).GetProperty("voter").GetBoolean());
     }
 
+    // With generation 0, a voter that does not list it yet would look like a cluster that was recovered without it.
+    [ClusterFact]
+    public async Task A_new_voter_knows_the_generation_before_it_can_read_the_store()
+    {
+        const string Identity = "/var/lib/holdfast/node.json";
+        var token = await Cluster.TokenAsync(A);
+        await C.ShellAsync("echo 'table inet etcd { chain out { type filter hook output priority 0; tcp dport 2379 reject; }; }' | nft -f -");
+
+        var joining = JoinAsync(C, token);
+        string saved;
+        try
+        {
+            saved = await C.ShellAsync($"until test -e {Identity}; do sleep 0.1; done; cat {Identity}");
+        }
+        finally
+        {
+            await C.ShellAsync("nft delete table inet etcd");
+            await joining;
+        }
+
+        Assert.Matches(@"""generation"":\s*1\b", saved);
+    }
+
     [ClusterFact]
     public async Task A_voter_whose_etcd_port_is_taken_is_refused_and_keeps_its_token()
     {
