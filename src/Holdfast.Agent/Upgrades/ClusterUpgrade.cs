@@ -45,10 +45,8 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
     public async Task<string?> RunAsync(NodeName? only, bool finish, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {local.Name}.", "Install the new version on this node first.");
-        var nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
+        var nodes = await VerifyUpgradedAsync(only, wanted, tell, cancellationToken);
         var online = Online(fleet.View).ToHashSet();
-        // Perhaps they have just come back, from this walk or one that was interrupted.
-        foreach (var back in nodes.Where(node => node.Runs(wanted) && (node.Node == local.Name || !IsMember(node.Node)))) await SettleAsync(back.Node, wanted, tell, cancellationToken);
         while (true)
         {
             var leader = await etcdMember.LeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
@@ -87,6 +85,22 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
         var raised = await operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
         if (raised) journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
         return raised ? $"Every node runs {Short(wanted)}, and the cluster now uses record format {RecordFormat.Newest}. Versions that do not support it are rejected." : $"Every node runs {Short(wanted)}; the cluster already uses record format {RecordFormat.Newest}.";
+    }
+
+    /// <summary>Checks the nodes that already run the build: an earlier call may have ended before or at their checks.</summary>
+    /// <returns>What the nodes run afterwards.</returns>
+    private async Task<IReadOnlyList<NodeUpgradeState>> VerifyUpgradedAsync(NodeName? only, string wanted, Func<string, Task> tell, CancellationToken cancellationToken)
+    {
+        HashSet<NodeName> verified = [];
+        while (true)
+        {
+            // Read each time, because a restart that an earlier call began can finish meanwhile.
+            var nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
+            // A node that is still starting goes first: the others' checks need it.
+            if (nodes.Where(node => node.Runs(wanted) && !verified.Contains(node.Node)).MinBy(node => IsMember(node.Node)) is not { } next) return nodes;
+            await SettleAsync(next.Node, wanted, tell, cancellationToken);
+            verified.Add(next.Node);
+        }
     }
 
     /// <summary>A broken standby only delays the upgrade. The drain still refuses to block writes.</summary>

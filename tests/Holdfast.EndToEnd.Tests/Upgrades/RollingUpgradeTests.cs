@@ -65,6 +65,8 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
             Assert.DoesNotContain(await Cluster.RolesAsync(a), role => role.Text("name") == "told");
         }
 
+        await RequireUnhealthyNodeStopsUpgradeAsync(a, c);
+
         // Interrupted half-way, and taken up again by the node that is restarted in the course of it.
         await InterruptAsync(b);
         var told = await ResumeAsync(a);
@@ -105,6 +107,18 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         }
 
         if (Tier.IsLong) await RequireOlderBuildRefusedAsync(a, c);
+    }
+
+    /// <summary>The command checks a node that an earlier call upgraded, before it restarts another.</summary>
+    private async Task RequireUnhealthyNodeStopsUpgradeAsync(LabHost asked, LabHost upgraded)
+    {
+        await upgraded.ShellAsync("fallocate -l $(( $(df --output=avail -B1 /var/lib/holdfast | tail -1) - (200 << 20) )) /var/lib/holdfast/filler");
+        var result = await asked.RunAsync(["holdfast", "cluster", "upgrade"], WalkLimit);
+        await upgraded.ShellAsync("rm /var/lib/holdfast/filler");
+
+        Assert.True(result.ExitCode == 4, $"{result.ExitCode}: {result.Output}");
+        Assert.Matches($@"(?s)Node {upgraded.Name} runs .*MiB free.*\[upgrade\.unwell\]", result.Output);
+        Assert.Equal(["0.1.0", "0.1.0", "0.2.0"], (await BuildsAsync(asked)).Select(node => node.Text("agent").Split('+')[0]));
     }
 
     /// <summary>The older build is no way back from here: it neither joins nor starts anything, and says why.</summary>
