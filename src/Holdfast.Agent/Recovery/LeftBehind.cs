@@ -1,7 +1,4 @@
-using System.Net.Http.Json;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using Holdfast.Agent.Access;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Events;
@@ -71,7 +68,7 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         {
             // Both at once: a machine that has just booted is slow, and who waits for the one answer has no time left for the other.
             var isReplaced = PeerClient.SaysReplacedAsync(keys, DoorAddress.At(address, local.Identity.ApiPort), deadline.Token);
-            var standing = await AskOneAsync(http, address, deadline.Token);
+            var standing = await AskOneAsync(http, address, limit, cancellationToken);
             return (Address: address, Standing: standing, IsReplaced: await isReplaced && standing is null);
         }));
         cancellationToken.ThrowIfCancellationRequested();
@@ -121,9 +118,7 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
     /// <summary>Whether every other voter follows the same store, as it is nearly always. Asked over connections that are kept: a whole look costs two handshakes for each.</summary>
     private async Task<bool> AllAgreeAsync(HttpClient kept, CancellationToken cancellationToken)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(AskLimit);
-        var answers = await Task.WhenAll(OtherVoters().Select(address => AskOneAsync(kept, address, deadline.Token)));
+        var answers = await Task.WhenAll(OtherVoters().Select(address => AskOneAsync(kept, address, AskLimit, cancellationToken)));
         return answers.All(answer => answer is not null && answer.StoreId == Known().StoreId);
     }
 
@@ -134,17 +129,10 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         if (heard.ReplacedAt is not null || heard.Answers.Count > 0) condition.LockedOut = Explain(heard.ReplacedAt);
     }
 
-    private async Task<PeerStanding?> AskOneAsync(HttpClient http, string address, CancellationToken cancellationToken)
+    private Task<PeerStanding?> AskOneAsync(HttpClient http, string address, TimeSpan limit, CancellationToken cancellationToken)
     {
-        try
-        {
-            var uri = new UriBuilder("https", address, local.Identity.ApiPort, "v1/peer/standing") { Query = $"node={Uri.EscapeDataString(local.Name.Value)}" }.Uri;
-            return await http.GetFromJsonAsync(uri, PeerJson.Default.PeerStanding, cancellationToken);
-        }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or SocketException or JsonException or OperationCanceledException)
-        {
-            return null;
-        }
+        var uri = new UriBuilder("https", address, local.Identity.ApiPort, "v1/peer/standing") { Query = $"node={Uri.EscapeDataString(local.Name.Value)}" }.Uri;
+        return PeerClient.TryGetAsync(http, uri, PeerJson.Default.PeerStanding, limit, cancellationToken);
     }
 
     private (int Generation, string? StoreId) Known() =>
