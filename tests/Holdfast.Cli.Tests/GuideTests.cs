@@ -7,18 +7,15 @@ namespace Holdfast.Cli.Tests;
 [Tier(Tier.Integration), Area(Area.Management)]
 public sealed class GuideTests
 {
+    [Fact]
+    public Task The_getting_started_guide_succeeds_as_written() => FollowAsync("getting-started.md");
+
     [Theory]
-    [InlineData("getting-started.md")]
+    [Slow]
     [InlineData("back-up-and-restore-files.md")]
     [InlineData("sync.md")]
     [InlineData("migrate.md")]
-    public async Task The_commands_of_a_guide_succeed_as_written(string guide)
-    {
-        var blocks = BlocksOf(await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", guide)));
-
-        Assert.NotEmpty(blocks);
-        await ProductShell.RunAsync(string.Concat(blocks));
-    }
+    public Task The_commands_of_a_guide_succeed_as_written(string guide) => FollowAsync(guide);
 
     [Fact]
     public async Task A_failing_command_in_a_list_item_fails_the_guide()
@@ -27,6 +24,14 @@ public sealed class GuideTests
 
         Assert.Equal(["false | cat\n", "true\n"], blocks);
         await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => ProductShell.RunAsync(string.Concat(blocks)));
+    }
+
+    private static async Task FollowAsync(string guide)
+    {
+        var blocks = BlocksOf(await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", guide)));
+
+        Assert.NotEmpty(blocks);
+        await ProductShell.RunAsync(string.Concat(blocks));
     }
 
     private static string[] BlocksOf(string markdown) =>

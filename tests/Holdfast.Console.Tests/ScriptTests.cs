@@ -10,7 +10,7 @@ public sealed class ScriptTests
     [ConsoleFact]
     public async Task The_unit_tests_pass()
     {
-        // 'npm test' would rewrite the generated types while lint reads them.
+        // Not 'npm test': the build has already generated the API's types.
         var start = new ProcessStartInfo("node", ["node_modules/.bin/vitest", "run"]) { WorkingDirectory = Path.Combine(DevService.Root(), "src", "console") };
         start.Environment["NO_COLOR"] = "1";
 
