@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Blocks.Tests.Iscsi;
 using Holdfast.Blocks.Tests.Support;
 using static Holdfast.Blocks.Tests.Disks.DiskWorld;
@@ -95,10 +93,5 @@ public sealed class DiskCommandTests
         (await space.HoldfastAsync("recovery", "show", "lab", "--wait")).FailedWith("mirror.failed");
     }
 
-    private static string FreePortal()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
-    }
+    private static string FreePortal() => $"127.0.0.1:{TestPorts.Reserve()}";
 }

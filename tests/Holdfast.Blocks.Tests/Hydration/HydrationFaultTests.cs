@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Blocks.Tests.Support;
 using Holdfast.Linux.Native;
 using Holdfast.Vault.Blobs;
@@ -116,12 +114,7 @@ public sealed class HydrationFaultTests
         (await server.StopAsync()).Succeeded();
     }
 
-    private static string FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
-    }
+    private static string FreeAddress() => $"127.0.0.1:{TestPorts.Reserve()}";
 
     private static void Flip(string path, long offset)
     {

@@ -240,12 +240,7 @@ public sealed class VmStartTests : IAsyncLifetime
         }
     }
 
-    private static IPEndPoint FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return (IPEndPoint)listener.LocalEndpoint;
-    }
+    private static IPEndPoint FreeAddress() => new(IPAddress.Loopback, TestPorts.Reserve());
 
     private TestProcess Start(params string[] options) =>
         _workspace.StartHoldfast([

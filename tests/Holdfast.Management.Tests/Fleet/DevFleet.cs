@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Fleet;
@@ -12,7 +10,7 @@ internal sealed class DevFleet(DevService dev) : IAsyncDisposable
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("holdfast-fleet-");
 
-    public int Port { get; } = FreePort();
+    public int Port { get; } = TestPorts.Reserve();
 
     public string Url => $"https://127.0.0.1:{Port}";
 
@@ -63,12 +61,5 @@ internal sealed class DevFleet(DevService dev) : IAsyncDisposable
             )
         );
         _directory.Delete(recursive: true);
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

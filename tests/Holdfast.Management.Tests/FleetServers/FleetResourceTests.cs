@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.Contracts.Fleet;
@@ -33,13 +31,7 @@ public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevServic
 
     private async Task DeclareAsync(TempDirectory data, string url)
     {
-        int port;
-        using (var listener = new TcpListener(IPAddress.Loopback, 0))
-        {
-            listener.Start();
-            port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        }
-
+        var port = TestPorts.Reserve();
         var status = JsonNode.Parse(await dev.RunAsync(0, ["cluster", "status", "--json"]))!;
         var yaml = $$"""
             roles:

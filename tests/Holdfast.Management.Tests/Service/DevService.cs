@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -33,7 +31,7 @@ public sealed partial class DevService : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        var port = FreePort();
+        var port = TestPorts.Reserve();
         Address = new Uri($"http://127.0.0.1:{port}/");
         var start = new ProcessStartInfo(Path.Combine(Root(), "dist", "holdfast"));
         foreach (var argument in (string[])["dev", "--state", State, "--listen", $"127.0.0.1:{port}"]) start.ArgumentList.Add(argument);
@@ -121,13 +119,6 @@ public sealed partial class DevService : IAsyncLifetime
         if (PasswordPattern().Match(said) is { Success: true } match) return match.Groups[1].Value;
         Assert.False(hasExited || said.Contains("\nerror:", StringComparison.Ordinal), $"holdfast dev did not start:{said}");
         return null;
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     [GeneratedRegex("sign in as admin with ([a-z0-9-]+)")]

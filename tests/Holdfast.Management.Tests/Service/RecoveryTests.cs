@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Holdfast.Management.Tests.Service;
@@ -223,12 +222,10 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
     private async Task<Dictionary<string, object>> TargetRequestAsync(KnownVault vault, string name)
     {
         var request = await RequestAsync("iscsi", vault, await vault.BackUpImageAsync(), name);
-        using var free = new TcpListener(IPAddress.Loopback, 0);
-        free.Start();
         request["iscsi"] = new
         {
             address = "127.0.0.1",
-            port = ((IPEndPoint)free.LocalEndpoint).Port,
+            port = TestPorts.Reserve(),
             noAuth = true,
         };
         return request;

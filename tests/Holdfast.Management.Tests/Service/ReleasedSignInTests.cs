@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -117,12 +116,7 @@ public sealed class ReleasedSignInTests
         }
     }
 
-    private static Uri FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return new Uri($"http://{listener.LocalEndpoint}/");
-    }
+    private static Uri FreeAddress() => new($"http://127.0.0.1:{TestPorts.Reserve()}/");
 
     private sealed class ReleasedFactAttribute : FactAttribute
     {

@@ -13,7 +13,7 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly TempDirectory _folder = new("hfm-login");
     private readonly CancellationTokenSource _ending = new();
-    private readonly int _port = FreePort();
+    private readonly int _port = TestPorts.Reserve();
     private TestProcess? _server;
     private Task<string?> _seen = Task.FromResult<string?>(null);
 
@@ -131,12 +131,5 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
         {
             return false;
         }
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

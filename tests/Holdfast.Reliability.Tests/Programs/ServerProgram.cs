@@ -6,7 +6,7 @@ namespace Holdfast.Reliability.Tests.Programs;
 /// <summary>Our vault server over a folder of vaults, as a process that can be killed and started again at the same port.</summary>
 internal sealed class ServerProgram(string folder) : IDisposable
 {
-    private readonly int _port = FreePort();
+    private readonly int _port = TestPorts.Reserve();
     private TestProcess? _program;
 
     public string Url(string vault) => $"rest:http://127.0.0.1:{_port}/{vault}/";
@@ -40,11 +40,4 @@ internal sealed class ServerProgram(string folder) : IDisposable
     }
 
     public void Dispose() => _program?.Dispose();
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 }

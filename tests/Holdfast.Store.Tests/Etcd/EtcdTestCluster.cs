@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Cluster;
 using Holdfast.Store.Etcd;
 
@@ -123,23 +121,7 @@ public sealed class EtcdTestCluster : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    public static int[] FreePorts(int count)
-    {
-        // All are held until all are known, so that none is given twice.
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        foreach (var listener in listeners)
-        {
-            listener.Start();
-        }
-
-        var ports = listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port).ToArray();
-        foreach (var listener in listeners)
-        {
-            listener.Dispose();
-        }
-
-        return ports;
-    }
+    public static int[] FreePorts(int count) => [.. Enumerable.Range(TestPorts.Reserve(count), count)];
 
     private static async Task<bool> HasLeaderAsync(EtcdCluster etcd, Uri client, CancellationToken cancellationToken)
     {

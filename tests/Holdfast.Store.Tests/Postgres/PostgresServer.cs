@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Store.Postgres;
 using Holdfast.Store.Tests.Etcd;
 using Npgsql;
@@ -61,7 +59,7 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
     public async Task StartAsync(params (string Name, string Value)[] settings)
     {
         foreach (var (name, value) in settings) _settings[name] = value;
-        Port = Port == 0 ? FreePort() : Port;
+        Port = Port == 0 ? TestPorts.Reserve() : Port;
         _process = MemberProcess.Start(AsPostgres[0], [.. AsPostgres[1..], "--pdeathsig", "KILL", "--", $"{Programs}/postgres", "-D", Data, "-p", $"{Port}", .. _settings.SelectMany(setting => (string[])["-c", $"{setting.Key}={setting.Value}"])], Path.Combine(_folder.Path, "log"));
         await Wait.AssertAsync(async () =>
         {
@@ -115,12 +113,5 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
         var start = new ProcessStartInfo(AsPostgres[0]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" };
         foreach (var argument in (string[])[.. AsPostgres[1..], "--", $"{Programs}/{program}", .. arguments]) start.ArgumentList.Add(argument);
         (await TestProcess.RunAsync(start)).Succeeded();
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

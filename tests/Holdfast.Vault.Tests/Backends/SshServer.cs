@@ -1,6 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Linux.Processes;
 
 namespace Holdfast.Vault.Tests.Backends;
@@ -21,12 +19,7 @@ public sealed class SshServer : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        using (var probe = new TcpListener(IPAddress.Loopback, 0))
-        {
-            probe.Start();
-            Port = ((IPEndPoint)probe.LocalEndpoint).Port;
-        }
-
+        Port = TestPorts.Reserve();
         var script = $"""
             for key in host user stranger; do ssh-keygen -q -t ed25519 -N '' -f $key; done
             for key in host stranger; do echo "[127.0.0.1]:{Port} $(cat $key.pub)" >$key.known; done

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Vault.Backends;
 
 namespace Holdfast.Vault.Tests.Backends;
@@ -82,7 +80,7 @@ public sealed class SwiftServer : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (WhyNot is not null) return;
-        _port = FreePorts();
+        _port = TestPorts.Reserve(5);
         _process = TestProcess.Start(new ProcessStartInfo("unshare", ["--mount", "--pid", "--fork", "--kill-child", "--", "bash", "-c", Start, "swift", _scratch.Path, $"{_port}"]) { RedirectStandardInput = true });
 
         // It is up when a bucket can be made: all four servers take part in that.
@@ -121,28 +119,4 @@ public sealed class SwiftServer : IAsyncLifetime
             _ => null,
         },
     };
-
-    // Five in a row: the others are counted from the first. Below those that the system gives to whoever asks for any, or another program has one by the time that Swift wants it.
-    private static int FreePorts()
-    {
-        while (true)
-        {
-            var first = Random.Shared.Next(15_000, 32_000);
-            if (Enumerable.Range(first, 5).All(IsFree)) return first;
-        }
-    }
-
-    private static bool IsFree(int port)
-    {
-        try
-        {
-            using var listener = new TcpListener(IPAddress.Loopback, port);
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
 }

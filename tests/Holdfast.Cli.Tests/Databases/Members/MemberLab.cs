@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Server;
 using Holdfast.Cluster.Naming;
@@ -24,9 +22,7 @@ internal sealed class MemberLab : IAsyncDisposable
     private MemberLab()
     {
         File.SetUnixFileMode(Root, (UnixFileMode)Convert.ToInt32("755", 8));
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        Port = ((IPEndPoint)probe.LocalEndpoint).Port;
+        Port = TestPorts.Reserve();
     }
 
     public static string Bin { get; } =
