@@ -71,6 +71,8 @@ public sealed class AvailabilityTests
         await using var lab = await VolumeLab.StartAsync(nodes: 1, ownerTimeout: TimeSpan.FromHours(1));
         await lab.RunAsync("touch a/f");
         await lab.StopServerAsync(Fault.Move);
+        // Until the mount notices, it answers from its delegations.
+        await lab.WaitForLogAsync("The connection to the server was lost");
         const string Script = """exec perl -e '$SIG{TERM} = sub {}; stat("a/f") or die $!'""";
         using var killed = TestProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
         using var signalled = TestProcess.Start(Shell.Of(lab.Disk.Workspace, Script));
@@ -82,8 +84,12 @@ public sealed class AvailabilityTests
 
         (await signalled.WaitForExitAsync()).Succeeded();
 
-        static bool IsWaiting(TestProcess program) =>
-            File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
+        static bool IsWaiting(TestProcess program)
+        {
+            if (program.HasExited)
+                Assert.Fail($"The program exited with {program.ExitCode} instead of waiting: {program.Errors}");
+            return File.ReadAllText($"/proc/{program.Id}/wchan") == "request_wait_answer";
+        }
     }
 
     [RootFact]
