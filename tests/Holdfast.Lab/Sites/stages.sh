@@ -53,6 +53,7 @@ run_drill() {
   grep -A1 "\"role\": \"$service\"" "$SITE"/appliance/drills/office-*.json | grep -q '"rtoSeconds": [1-9]'
   test ! -e "$SITE/appliance/drills/office.work"
   expect "$before" "$(vault_files)"
+  [[ $epoch == "$(epochs)" ]] || cli a events # They say why a role restarted.
   expect "$epoch" "$(epochs)"
   check_service "${1:-backed-up,later}"
 }
