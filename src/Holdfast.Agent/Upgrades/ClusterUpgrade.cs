@@ -8,7 +8,6 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
-using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Contracts.Nodes;
 
@@ -45,8 +44,11 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
     public async Task<string?> RunAsync(NodeName? only, bool finish, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {local.Name}.", "Install the new version on this node first.");
+        var online = RoleReadiness.Online(fleet.View);
         var nodes = await VerifyUpgradedAsync(only, wanted, tell, cancellationToken);
-        var online = Online(fleet.View).ToHashSet();
+        online.UnionWith(RoleReadiness.Online(fleet.View));
+        if (RoleReadiness.Missing(fleet.View).Except(online).ToList() is { Count: > 0 } missing)
+            await tell($"Continuing although these roles are not online: {string.Join(", ", missing)}. See 'holdfast role explain'.");
         while (true)
         {
             var leader = await etcdMember.LeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
@@ -62,8 +64,8 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
             await RestartAsync(node, cancellationToken);
             await tell($"{node}: restarting");
             await SettleAsync(node, wanted, tell, cancellationToken);
-            await fleet.UntilAsync(() => Task.FromResult(online.IsSubsetOf(Online(fleet.View))), BackLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.role-offline",
-                $"{string.Join(", ", online.Except(Online(fleet.View)))} did not come back online after {node} restarted. The upgrade has stopped.", "See 'holdfast role explain', then run the command again."), cancellationToken);
+            await fleet.UntilAsync(() => Task.FromResult(online.IsSubsetOf(RoleReadiness.Online(fleet.View))), BackLimit, () => new HoldfastException(ErrorKind.Conflict, "upgrade.role-offline",
+                $"{string.Join(", ", online.Except(RoleReadiness.Online(fleet.View)))} did not come back online after {node} restarted. The upgrade has stopped.", "See 'holdfast role explain', then run the command again."), cancellationToken);
             nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
         }
 
@@ -97,9 +99,10 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
             // Read each time, because a restart that an earlier call began can finish meanwhile.
             var nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
             // A node that is still starting goes first: the others' checks need it.
-            if (nodes.Where(node => node.Runs(wanted) && !verified.Contains(node.Node)).MinBy(node => IsMember(node.Node)) is not { } next) return nodes;
-            await SettleAsync(next.Node, wanted, tell, cancellationToken);
-            verified.Add(next.Node);
+            var pending = nodes.Where(node => node.Runs(wanted)).Select(node => node.Node).Except(verified).OrderBy(IsMember).ToList();
+            if (pending.Count == 0) return nodes;
+            foreach (var node in pending) await SettleAsync(node, wanted, tell, cancellationToken);
+            verified.UnionWith(pending);
         }
     }
 
@@ -184,8 +187,4 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
 
     // Enough of the commit to tell two builds of one version apart.
     private static string Short(string? version) => version is null ? "an unknown version" : version.IndexOf('+', StringComparison.Ordinal) is var plus and > 0 && version.Length > plus + 13 ? version[..(plus + 13)] : version;
-
-    private static IEnumerable<RoleName> Online(ClusterView view) =>
-        view.Placements.Values.Where(placement => placement.Value.Phase == PlacementPhase.Assigned && placement.Value.Role.Node is null
-            && view.Statuses.TryGetValue(placement.Value.Role, out var status) && status.Value.Epoch == placement.Value.Epoch && status.Value.State == OnlineState.Online).Select(placement => placement.Value.Role);
 }

@@ -75,6 +75,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         Assert.All((await Cluster.QueryAsync(a, "node", "list")).EnumerateArray(), node => Assert.Equal("active", node.Text("intent")));
         if (Tier.IsLong) await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file);
 
+        await RequireMissingRoleReportedAsync(a);
         await WalkAsync(b, "cluster", "upgrade", "--finish");
         if (Tier.IsLong)
         {
@@ -119,6 +120,13 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         Assert.True(result.ExitCode == 4, $"{result.ExitCode}: {result.Output}");
         Assert.Matches($@"(?s)Node {upgraded.Name} runs .*MiB free.*\[upgrade\.unwell\]", result.Output);
         Assert.Equal(["0.1.0", "0.1.0", "0.2.0"], (await BuildsAsync(asked)).Select(node => node.Text("agent").Split('+')[0]));
+    }
+
+    private async Task RequireMissingRoleReportedAsync(LabHost asked)
+    {
+        await Cluster.ApplyAsync(asked, "roles: { broken: { resources: { service: { type: process, command: [/nonexistent], user: nobody } } } }");
+        Assert.Matches("roles are not online: [^.]*broken", await ResumeAsync(asked));
+        await Cluster.CommandAsync(asked, "delete", "broken", "--yes");
     }
 
     /// <summary>The older build is no way back from here: it neither joins nor starts anything, and says why.</summary>
