@@ -52,7 +52,10 @@ internal sealed class MigrationConnection : IDisposable
         Socket socket,
         MigrationTls tls,
         CancellationToken cancellationToken
-    ) => SecureAsync(socket, stream => stream.AuthenticateAsServerAsync(tls.ForTarget(), cancellationToken));
+    ) =>
+        SecureAsync(socket, stream =>
+            stream.AuthenticateAsServerAsync((_, hello, _, _) => new(tls.ForTarget(hello)), null, cancellationToken)
+        );
 
     /// <summary>Begins to relay, and returns the socket for qemu. It ends when the connection does.</summary>
     public SafeSocketHandle Relay()

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
@@ -23,7 +24,16 @@ internal sealed class MigrationTls(NodeKeys? keys, NodeName peer)
         return options;
     }
 
-    public SslServerAuthenticationOptions ForTarget() => AuthorityTrust.Serve(_keys.CurrentCertificate(), IsPeer);
+    public SslServerAuthenticationOptions ForTarget(SslClientHelloInfo hello)
+    {
+        var options = AuthorityTrust.Serve(_keys.CurrentCertificate(), IsPeer);
+
+        // A released node's qemu sends no server name, and reads nothing after the handshake. With the session tickets
+        // of TLS 1.3 unread, its close resets the connection and drops unsent data. SslStream always sends them.
+        if (string.IsNullOrEmpty(hello.ServerName))
+            options.EnabledSslProtocols = SslProtocols.Tls12;
+        return options;
+    }
 
     private bool IsPeer(X509Certificate? shown)
     {
