@@ -101,6 +101,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
                 var contents = await vault.LoadIndexFileAsync(entry.File, token, blobs => packs.Add(blobs.ToArray()));
                 foreach (var blobs in packs) vault.Index.Add(blobs);
                 vault.Index.Add(entry.File.Name, contents);
+                // The copies of a large file's entries would pile up beside the index.
+                var copied = packs.Sum(blobs => blobs.Length);
+                packs.Clear();
+                if (copied >= BlobsBetweenCollections) GC.Collect();
             }
             catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {
