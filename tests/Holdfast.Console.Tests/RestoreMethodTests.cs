@@ -70,7 +70,7 @@ public sealed class RestoreMethodTests(Browser browser)
     {
         var api = browser.Service.Admin;
         await window.PressAsync(verb);
-        await window.Page.WaitForURLAsync("**/recoveries/*");
+        await window.ArrivesAtAsync("/recoveries/[^/]*$");
         var id = window.Page.Url.Split('/')[^1];
         try
         {

@@ -280,7 +280,7 @@ public sealed class RestoreTests(Browser browser)
         var api = browser.Service.Admin;
         await window.PressAsync("Start as a role…");
         await window.PressAsync("Apply");
-        await window.Page.WaitForURLAsync("**/roles/restored-*");
+        await window.ArrivesAtAsync("/roles/restored-[^/]*$");
         var role = new Uri(window.Page.Url).AbsolutePath[1..];
         try
         {

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Text.RegularExpressions;
 using Holdfast.Management.Tests.Service;
 using Microsoft.Playwright;
 
@@ -75,7 +76,7 @@ public sealed class SsoWorld : IAsyncLifetime
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "Use single sign-on" }).ClickAsync();
         await window.Page.Locator("input[name=login]").FillAsync(subject);
         await window.PressAsync("Log in");
-        await window.Page.WaitForURLAsync(url => url.StartsWith(Service.Address.ToString(), StringComparison.Ordinal));
+        await window.ArrivesAtAsync($"^{Regex.Escape(Service.Address.ToString())}");
     }
 
     /// <summary>A client of the API with the window's session.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
 
@@ -63,6 +64,9 @@ public sealed class Window : IAsyncDisposable
             await Page.WaitForTimeoutAsync((float)Pause.TotalMilliseconds);
         }
     }
+
+    /// <summary>Polls the address, so that a navigation is not missed while the wait begins.</summary>
+    public Task ArrivesAtAsync(string pattern) => Assertions.Expect(Page).ToHaveURLAsync(new Regex(pattern));
 
     public Task HeadingAsync(string title) => Assertions.Expect(Page.GetByRole(AriaRole.Heading, new() { Name = title, Level = 1, Exact = true })).ToBeVisibleAsync();
 
