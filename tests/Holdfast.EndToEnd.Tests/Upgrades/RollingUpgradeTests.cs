@@ -124,7 +124,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
 
     private async Task RequireMissingRoleReportedAsync(LabHost asked)
     {
-        await Cluster.ApplyAsync(asked, "roles: { broken: { resources: { service: { type: process, command: [/nonexistent], user: nobody } } } }");
+        await Cluster.ApplyAsync(asked, "roles: { broken: { resources: { service: { type: process, command: [/usr/bin/sleep, infinity], user: nobody, probes: [{ command: [/usr/bin/false], for: readiness }] } } } }");
         Assert.Matches("roles are not online: [^.]*broken", await ResumeAsync(asked));
         await Cluster.CommandAsync(asked, "delete", "broken", "--yes");
     }
