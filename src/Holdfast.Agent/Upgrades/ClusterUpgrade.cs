@@ -128,7 +128,7 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
     private async Task RestartAsync(NodeName node, CancellationToken cancellationToken)
     {
         if (peerClient is not { } peers) throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"Node {node} is unreachable.", "This cluster has one node.");
-        await peers.RestartAsync(operations.FindNode(node).Value, cancellationToken);
+        await RestartRetry.RunAsync(() => peers.RestartAsync(operations.FindNode(node).Value, cancellationToken), time, cancellationToken);
     }
 
     /// <summary>Waits until a node is back on the build, is a full member again, and finds nothing wrong with itself.</summary>

@@ -48,7 +48,7 @@ public sealed class ReleaseUpgradeTests(ITestOutputHelper output)
         {
             await ProgressAsync(workloads);
             await InstallAsync(build, [.. cluster.Hosts]);
-            await UpgradeAsync(lab);
+            await UpgradeAsync(lab, release);
             var status = await cluster.QueryAsync(a, "cluster", "upgrade", "--check");
             Assert.Equal(format, status.Number("format"));
             Assert.All(status.GetProperty("nodes").EnumerateArray(), node =>
@@ -69,8 +69,8 @@ public sealed class ReleaseUpgradeTests(ITestOutputHelper output)
         Assert.True(unplanned.Count == 0, $"Unplanned moves:\n{string.Join('\n', unplanned)}");
     }
 
-    /// <summary>Repeats the command, as the upgrade notes advise, only if the log shows the releases' known fault.</summary>
-    private async Task UpgradeAsync(ReleasedCluster lab)
+    /// <summary>Repeats the command, as the upgrade notes advise, only after one of the releases' known faults.</summary>
+    private async Task UpgradeAsync(ReleasedCluster lab, string release)
     {
         var logFile = Path.Join(lab.Lab.LogFolder, "a-product.log");
         var earlierLines = File.ReadLines(logFile).Count();
@@ -80,11 +80,21 @@ public sealed class ReleaseUpgradeTests(ITestOutputHelper output)
 
         var log = string.Join('\n', File.ReadLines(logFile).Skip(earlierLines));
         output.WriteLine($"{result.Output}\nThe log of node a:\n{log}");
-        Assert.Contains("[agent.connection-lost]", result.Output, StringComparison.Ordinal);
+        if (result.Output.Contains("still owns", StringComparison.Ordinal))
+        {
+            // A released agent asks a drained node only once, although that node's view may lag.
+            var status = await lab.Cluster.QueryAsync(lab["a"], "cluster", "upgrade", "--check");
+            var asked = status.GetProperty("nodes").EnumerateArray().Single(node => node.Text("node") == "a");
+            Assert.Contains($"+{release}", asked.Text("agent"), StringComparison.Ordinal);
+        }
+        else
+        {
+            // A released agent throws if a restarting peer breaks off its answer. Only later builds have the second frame.
+            Assert.Contains("[agent.connection-lost]", result.Output, StringComparison.Ordinal);
+            Assert.Contains("PeerClient.AskAsync", log, StringComparison.Ordinal);
+            Assert.DoesNotContain("PeerClient.TryGetAsync", log, StringComparison.Ordinal);
+        }
 
-        // A released agent throws if a restarting peer breaks off its answer. Only later builds have the second frame.
-        Assert.Contains("PeerClient.AskAsync", log, StringComparison.Ordinal);
-        Assert.DoesNotContain("PeerClient.TryGetAsync", log, StringComparison.Ordinal);
         await WalkAsync(lab["a"], "cluster", "upgrade");
     }
 
