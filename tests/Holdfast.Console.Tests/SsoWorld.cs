@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using System.Text.RegularExpressions;
 using Holdfast.Management.Tests.Service;
 using Microsoft.Playwright;
 
