@@ -22,6 +22,17 @@ public sealed class RoleReadinessTests
     }
 
     [Fact]
+    public void A_role_that_runs_everywhere_is_missing_only_without_any_instance()
+    {
+        var declared = Running.Role("agents", role => role with { Mode = RoleMode.Everywhere });
+        var started = declared.OnlineOn("agents@b", "b");
+
+        Assert.Equal([R("agents")], RoleReadiness.Missing(declared.View));
+        Assert.Empty(RoleReadiness.Missing(started.View));
+        Assert.Equal([R("web")], RoleReadiness.Online(started.View));
+    }
+
+    [Fact]
     public void Jobs_and_stopped_or_deleted_roles_are_not_missing()
     {
         var scene = Running
