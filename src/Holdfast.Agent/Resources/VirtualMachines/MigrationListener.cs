@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Authentication;
 
 namespace Holdfast.Agent.Resources.VirtualMachines;
 
@@ -33,7 +32,7 @@ internal sealed class MigrationListener(string address, TimeProvider time) : IDi
             {
                 return await MigrationConnection.AcceptAsync(socket, tls, either.Token);
             }
-            catch (Exception error) when (error is AuthenticationException or IOException or OperationCanceledException)
+            catch (Exception error) // SslStream throws various types for a malformed ClientHello.
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 reportRefused($"the TLS handshake with {client} failed: {error.Message}");

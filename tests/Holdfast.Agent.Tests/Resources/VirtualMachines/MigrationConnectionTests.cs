@@ -60,6 +60,24 @@ public sealed class MigrationConnectionTests : IDisposable
         await Assert.ThrowsAsync<AuthenticationException>(() => accepting);
     }
 
+    [Theory]
+    [InlineData("474554202F0D0A0D0A")] // HTTP
+    [InlineData("15030300020228")] // An alert
+    [InlineData("17030300020000")] // Application data
+    [InlineData("16030300040B000000")] // Another handshake message
+    [InlineData("160303000401000000")] // An empty ClientHello
+    public async Task A_client_without_a_valid_hello_is_reported_and_the_target_keeps_waiting(string bytes)
+    {
+        using var listener = new MigrationListener("127.0.0.1", TimeProvider.System);
+        using var stop = new CancellationTokenSource();
+        var accepting = listener.AcceptAsync(new(CreateKeys(new("a")), new("a")), _ => stop.Cancel(), stop.Token);
+
+        await _client.ConnectAsync(IPAddress.Loopback, listener.Port);
+        await _client.GetStream().WriteAsync(Convert.FromHexString(bytes));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => accepting.WaitAsync(Wait.Limit));
+    }
+
     /// <summary>Connects node a to itself.</summary>
     /// <param name="serverName">Null for the name that an agent sends.</param>
     private async Task<(SslStream Source, Task<MigrationConnection> Target)> ConnectAsync(
