@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Holdfast.Cli.Tests.Compatibility.StoredState;
 
-/// <summary>The archive of c1d8ed89 in <c>sandbox.sh</c>, which runs the scripts of a test class in turn.</summary>
+/// <summary>A release's archive in <c>sandbox.sh</c>, which runs the scripts of a test class in turn.</summary>
 public class ArchiveSandbox : IAsyncLifetime
 {
     private const string StatusPrefix = "script-status=";
@@ -10,20 +10,23 @@ public class ArchiveSandbox : IAsyncLifetime
     /// <summary>The exit code of <c>same</c> in <c>site.sh</c>.</summary>
     private const string DifferentData = "90";
 
-    private const string ScriptLoop = $"""
-        set +x
-        . "$inputs/site.sh"
-        install_build "$dist" "$inputs"
-        tar -xJf "$inputs/c1d8ed89.tar.xz"
-        mount_files
-        set +e
-        while IFS= read -r -d '' script; do
-          (set -ex; eval "$script") </dev/null
-          printf '\n{StatusPrefix}%s\n' $?
-        done
-        """;
-
     private TestProcess? _shell;
+
+    /// <summary>Gets the commands that unpack the archive.</summary>
+    protected virtual string Unpack => """tar -xJf "$inputs/c1d8ed89.tar.xz"; mount_files""";
+
+    private string ScriptLoop =>
+        $"""
+            set +x
+            . "$inputs/site.sh"
+            install_build "$dist" "$inputs"
+            {Unpack}
+            set +e
+            while IFS= read -r -d '' script; do
+              (set -ex; eval "$script") </dev/null
+              printf '\n{StatusPrefix}%s\n' $?
+            done
+            """;
 
     private TestProcess Shell => _shell ?? throw new InvalidOperationException(RootFactAttribute.Problem);
 

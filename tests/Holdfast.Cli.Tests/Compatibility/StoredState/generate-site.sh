@@ -6,26 +6,6 @@
 # shellcheck disable=SC2154 # The variables of site.sh.
 set -euo pipefail
 
-create_disk() { # NAME SIZE [OPTION...]
-  mkfs.ext4 -q -I 256 -b 4096 "${@:3}" "disks/$1.img" "$2"
-}
-
-# Removes the fields of a saved report that the running product computes, or that a later build may reword.
-trim() { # FILE FILTER
-  jq "$2" "$1" >/run/scratch/trimmed
-  mv /run/scratch/trimmed "$1"
-}
-
-write_tree() { # DIRECTORY
-  mkdir -p "$1"/{empty,nested}
-  echo 'first version' | tee "$1/letter" "$1/nested/grüße & spaces" >"$1/obsolete"
-  seq -f '%01000.0f' 2000 >"$1/nested/numbers"
-  ln "$1/letter" "$1/hardlink"
-  ln -s nested/numbers "$1/symlink"
-  chown 1234:5678 "$1/letter"
-  chmod 640 "$1/letter"
-}
-
 change_tree() ( # DIRECTORY
   cd "$1"
   echo 'overwritten' | dd of=large bs=1M seek=12 conv=notrunc,fsync
@@ -205,15 +185,11 @@ change_endpoints() {
   describe_endpoint synced >expected/endpoint
 }
 
-power_off() { # HOST...
-  local host
-  for host; do kill "$(init_of "$host")"; done
-  for host; do wait "$(<"/run/scratch/$host.pid")"; done
-}
-
 generate() { # DIST SCRIPTS REPORT ARCHIVE
   # shellcheck source=tests/Holdfast.Cli.Tests/Compatibility/StoredState/site.sh
   . "$2/site.sh"
+  # shellcheck source=tests/Holdfast.Cli.Tests/Compatibility/StoredState/generating.sh
+  . "$2/generating.sh"
   cp -RL "$1" /run/scratch/dist # The inventory records the source of a mount, which would be a path of this machine.
   install_build /run/scratch/dist "$2"
   mkdir -p disks expected/drill
@@ -239,10 +215,7 @@ generate() { # DIST SCRIPTS REPORT ARCHIVE
   change_endpoints
   umount files
 
-  # Preallocated WAL becomes holes. Owners are stored by name, because the ID of postgres differs between machines.
-  mkdir /run/archive
-  cp -a --sparse=always appliance database.* disks expected hosts overlay password vault /run/archive
-  tar -c -C /run/archive --sparse --sort=name . | xz -9 >"$4"
+  write_archive "$4" appliance database.* disks expected hosts overlay password vault
 }
 
 if (($# != 3)); then
