@@ -47,7 +47,7 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
         var online = RoleReadiness.Online(fleet.View);
         var nodes = await VerifyUpgradedAsync(only, wanted, tell, cancellationToken);
         online.UnionWith(RoleReadiness.Online(fleet.View));
-        if (RoleReadiness.Missing(fleet.View).Except(online).ToList() is { Count: > 0 } missing)
+        if (RoleReadiness.Missing(fleet.View).ToList() is { Count: > 0 } missing)
             await tell($"Continuing although these roles are not online: {string.Join(", ", missing)}. See 'holdfast role explain'.");
         while (true)
         {
