@@ -51,6 +51,16 @@ public sealed class EndpointListenerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_client_with_an_empty_hello_is_disconnected()
+    {
+        await using var client = await ConnectAsync();
+
+        await client.WriteAsync(Convert.FromHexString("160303000401000000"));
+
+        Assert.True(await IsClosedAsync(client));
+    }
+
+    [Fact]
     public async Task An_endpoint_refuses_a_session_with_another_certificate() =>
         await Assert.ThrowsAsync<AuthenticationException>(async () =>
             await _endpoint.ConnectAsync(await ConnectAsync(), _endpoint.Fingerprint, _stop.Token)

@@ -103,9 +103,11 @@ internal sealed class PinnedTls : IDisposable
             await authenticate(tls);
             return tls;
         }
-        catch
+        catch (Exception error)
         {
             await tls.DisposeAsync();
+            if (error is IndexOutOfRangeException) // SslStream's answer to an empty ClientHello.
+                throw new AuthenticationException("The peer's TLS hello is malformed.", error);
             throw;
         }
     }
