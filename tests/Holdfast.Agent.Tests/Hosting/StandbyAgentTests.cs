@@ -110,10 +110,7 @@ public sealed class StandbyAgentTests : IDisposable
 
     private void Join()
     {
-        var (keys, now) = (new NodeKeys(LocalNode.TrustFolder(Options)), TimeProvider.System.GetUtcNow());
-        var authority = ClusterAuthority.Create("shop", now);
-        using var certificate = authority.Sign(keys.Request(new NodeName("a")), new NodeName("a"), "127.0.0.1", now);
-        keys.Install(authority.Certificate.ExportCertificatePem(), certificate.ExportCertificatePem(), new byte[32], authority.Revoke(null, [], now).List);
+        Trust.TestKeys.Create(LocalNode.TrustFolder(Options), new("a"));
         Identity(StoreKind.Etcd).Save(_folder.Path);
     }
 }

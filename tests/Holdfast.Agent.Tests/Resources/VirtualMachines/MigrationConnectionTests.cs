@@ -103,17 +103,5 @@ public sealed class MigrationConnectionTests : IDisposable
         return (source, target.WaitAsync(Wait.Limit));
     }
 
-    private NodeKeys CreateKeys(NodeName node)
-    {
-        var (keys, now) = (new NodeKeys(_directory.Path), TimeProvider.System.GetUtcNow());
-        var authority = ClusterAuthority.Create("shop", now);
-        using var certificate = authority.Sign(keys.Request(node), node, "127.0.0.1", now);
-        keys.Install(
-            authority.Certificate.ExportCertificatePem(),
-            certificate.ExportCertificatePem(),
-            new byte[32],
-            null
-        );
-        return keys;
-    }
+    private NodeKeys CreateKeys(NodeName node) => Trust.TestKeys.Create(_directory.Path, node);
 }
