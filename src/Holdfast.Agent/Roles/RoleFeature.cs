@@ -143,7 +143,8 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         loops.AddCritical(_runner.RunAsync);
         loops.Add("live migrations", _migrations.RunAsync);
         loops.Add("device claims", _claimKeeper.RunAsync);
-        if (Environment.IsPrivilegedProcess) // A development cluster leaves the machine as it is.
+        // A development node would remove the lines of a real node on the same machine, and leave its own behind.
+        if (Environment.IsPrivilegedProcess && !_node.Options.Development)
             loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);
         if (!_node.Local.Identity.Client && !_adoptedAny) // Adopting a role has the same effect.
             loops.AddOnce(_ => _runner.WarmUpAsync());

@@ -20,6 +20,9 @@ public sealed partial class DevService : IAsyncLifetime
     /// <summary>Gets whether the first sign-in is left to the test, which then has no <see cref="Admin"/> session.</summary>
     public bool IsUntouched { get; init; }
 
+    /// <summary>Gets another way to start it on an address. <see cref="State"/> is then unused.</summary>
+    public Func<string, ProcessStartInfo>? Command { get; init; }
+
     public string OneTimePassword { get; private set; } = "";
 
     public string State => _directory.Path;
@@ -33,8 +36,9 @@ public sealed partial class DevService : IAsyncLifetime
     {
         var port = TestPorts.Reserve();
         Address = new Uri($"http://127.0.0.1:{port}/");
-        var start = new ProcessStartInfo(Path.Combine(Root(), "dist", "holdfast"));
-        foreach (var argument in (string[])["dev", "--state", State, "--listen", $"127.0.0.1:{port}"]) start.ArgumentList.Add(argument);
+        var start =
+            Command?.Invoke(Address.Authority)
+            ?? new(Path.Combine(Root(), "dist", "holdfast"), ["dev", "--state", State, "--listen", Address.Authority]);
         foreach (var (name, value) in Variables) start.Environment[name] = value;
         _process = TestProcess.Start(start);
         OneTimePassword = (await Wait.ForValueAsync(() => Task.FromResult(PasswordOf(_process)), password => password is not null, "the one-time password"))!;
