@@ -37,8 +37,8 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
             await window.LoadAsync("/");
 
             await SignInAsync(service.OneTimePassword);
-            sheet = await CreateVaultAsync(window);
-            await BackUpAndRestoreAsync(window);
+            sheet = await CreateVaultAsync(window, In(VaultName));
+            await BackUpAndRestoreAsync(window, file, In("restored"));
 
             Assert.Equal(content, await File.ReadAllBytesAsync(In("restored") + file));
             Assert.InRange(_steps, 1, MaxSteps);
@@ -58,6 +58,34 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
             Assert.Equal(content, await File.ReadAllBytesAsync(await FollowSheetAsync(sheet, program) + file));
     }
 
+    [ConsoleFact(NeedsRoot = true)]
+    public async Task An_ordinary_account_completes_the_four_steps_with_their_defaults()
+    {
+        using var account = new TrialAccount();
+        var (service, file) = (account.CreateNode(isUntouched: true), Path.Join(account.Data, "report.txt"));
+        try
+        {
+            await service.InitializeAsync();
+            await using var window = await browser.OpenAsync(service);
+            _page = window.Page;
+            await window.LoadAsync("/");
+
+            await SignInAsync(service.OneTimePassword);
+            await CreateVaultAsync(window, location: null);
+            await BackUpAndRestoreAsync(window, file, target: null);
+
+            var restored = Assert.Single(Directory.GetDirectories(account.Home, "restored-*"));
+            Assert.Equal(await File.ReadAllTextAsync(file), await File.ReadAllTextAsync(restored + file));
+            await window.GoAsync("/", "Overview");
+            await Assertions.Expect(_page.GetByRole(AriaRole.Img, new() { Name = "Done" })).ToHaveCountAsync(4);
+            Assert.Empty(window.Faults);
+        }
+        finally
+        {
+            await service.DisposeAsync();
+        }
+    }
+
     private async Task SignInAsync(string oneTimePassword)
     {
         await FillAsync(_page.Locator("input[name=username]"), "admin");
@@ -69,10 +97,12 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
         await ClickAsync(Button("Sign in"));
     }
 
-    private async Task<string> CreateVaultAsync(Window window)
+    /// <param name="location">Null to keep the default.</param>
+    private async Task<string> CreateVaultAsync(Window window, string? location)
     {
         await ClickAsync(Button("Create vault…"));
-        await FillAsync(Field("Location"), In(VaultName));
+        if (location is not null)
+            await FillAsync(Field("Location"), location);
         await window.KeepAsync("first-run-vault");
         await ClickAsync(Button("Create"));
         var download = await _page.RunAndWaitForDownloadAsync(() => ClickAsync(Button("Download")));
@@ -81,16 +111,18 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
         return await File.ReadAllTextAsync(await download.PathAsync());
     }
 
-    private async Task BackUpAndRestoreAsync(Window window)
+    /// <param name="target">Null to keep the default.</param>
+    private async Task BackUpAndRestoreAsync(Window window, string file, string? target)
     {
         await ClickAsync(Button("Create policy…"));
-        await FillAsync(Field("Path"), In("data"));
+        await FillAsync(Field("Path"), Path.GetDirectoryName(file)!);
         await ClickAsync(Button("Apply and back up now"));
         await Assertions.Expect(Button("Restore files…")).ToBeVisibleAsync();
         await window.KeepAsync("first-run-overview");
         await ClickAsync(Button("Restore files…"));
-        await ClickAsync(_page.GetByLabel("Restore report.bin"));
-        await FillAsync(Field("Target directory"), In("restored"));
+        await ClickAsync(_page.GetByLabel($"Restore {Path.GetFileName(file)}"));
+        if (target is not null)
+            await FillAsync(Field("Target directory"), target);
         await ClickAsync(Button("Preview"));
         await ClickAsync(Button("Restore"));
         await window.ResultAsync();

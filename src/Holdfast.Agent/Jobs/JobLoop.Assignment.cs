@@ -49,6 +49,9 @@ internal sealed partial class JobLoop
     /// <summary>The vaults on servers that the job's worker opens.</summary>
     private IReadOnlyList<string> ServersOf(ResourceSpec resource) => [.. JobKinds.OptionsOf(Job.Value, resource)?.Servers() ?? []];
 
+    private bool UsesCache(ResourceSpec resource) =>
+        ServersOf(resource).Count > 0 || JobKinds.OptionsOf(Job.Value, resource) is CheckJob { History: not null };
+
     private IReadOnlyList<string> SecretsOf(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is { } options ? [.. options.Servers(), .. options.SealedPasswords()] : [];
 
     private Task<ImmutableSortedDictionary<string, VaultLogin>> LoginsOfAsync(ResourceSpec resource) =>

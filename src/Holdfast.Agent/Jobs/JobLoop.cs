@@ -216,7 +216,11 @@ internal sealed partial class JobLoop
             worker.Redact = RedactorOf(resource, runAs);
             if (job.Kind == SyncJob.Kind.Name) runAs = runAs with { User = Environment.UserName }; // Every endpoint trusts it, so no lesser account may control it.
             var account = Account.Find(runAs.User) ?? throw ResourceFailure.Of("no-account", $"There is no account {runAs.User} on {_resource.Node}.");
-            var assignment = await AssignmentOfAsync(resource, ledger, row, attempt, checkpoint, await LoginsOfAsync(resource)) with { Cache = ServersOf(resource).Count > 0 ? _desk.Files.Cache(account) : null };
+            var logins = await LoginsOfAsync(resource);
+            var assignment = await AssignmentOfAsync(resource, ledger, row, attempt, checkpoint, logins) with
+            {
+                Cache = UsesCache(resource) ? _desk.Files.Cache(account) : null,
+            };
             if (await StartUnlessLeavingAsync(worker, assignment, RequestOf(job, attempt, runAs), account) is { } leaving)
             {
                 _worker = null;

@@ -85,8 +85,14 @@ internal sealed class StatusFeature(
                 Time = node.Time.GetUtcNow(),
                 ClockDoubt = node.Time.Doubt,
                 Listen = node.Options.Listen,
+                HomeDirectory = Environment.IsPrivilegedProcess ? null : FindHomeDirectory(),
             };
     }
+
+    private string FindHomeDirectory() =>
+        Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is { Length: > 1 } home
+            ? Path.TrimEndingDirectorySeparator(home)
+            : node.Options.StateDirectory;
 
     private IReadOnlyList<SharedVolumeInfo> ListSharedVolumes()
     {

@@ -35,6 +35,9 @@ public sealed record AgentInfo(string Version, string? Node, string? Cluster, st
 
     /// <summary>Gets the console's listen address on this node, or <c>none</c>. Null for the default.</summary>
     public string? Listen { get; init; }
+
+    /// <summary>Gets where an agent without root can create directories: its home directory. Null for root.</summary>
+    public string? HomeDirectory { get; init; }
 }
 
 /// <summary>POST /v1/cluster: makes this node the first of a new cluster. Answered by a stream of <see cref="ProgressLine"/>.</summary>

@@ -11,6 +11,10 @@ internal static unsafe class MetadataWriter
 {
     private static readonly bool IsRoot = LibC.geteuid() == 0;
 
+    // After chown: only root can give a file away. A user namespace answers EINVAL for an account that it lacks.
+    private static bool NeedsRoot() =>
+        !IsRoot && Marshal.GetLastPInvokeError() is Errno.NotPermitted or Errno.InvalidArgument;
+
     // A label is given by where a file is.
     private static bool IsOfTarget(ExtendedAttribute attribute) =>
         attribute.Name.StartsWith("security.selinux", StringComparison.Ordinal) || attribute.Name == UnfinishedRestore.FinishedAttribute;
@@ -39,7 +43,8 @@ internal static unsafe class MetadataWriter
         string? wrong = null;
         byte empty = 0;
         if (getsAccessList && node.Type != NodeType.SymbolicLink) RemoveAccessList();
-        if (LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) != 0 && (IsRoot || Marshal.GetLastPInvokeError() != LinuxError.NotPermitted)) Note("chown");
+        if (LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) != 0 && !NeedsRoot())
+            Note("chown");
         if (node.Type == NodeType.SymbolicLink) return wrong;
 
         var mode = NodeMode.ToLinux(node.Mode);
@@ -74,9 +79,10 @@ internal static unsafe class MetadataWriter
             foreach (var attribute in node.ExtendedAttributes)
             {
                 if (attribute.Name == UnfinishedRestore.FinishedAttribute) continue;
-                fixed (byte* name = LinuxPath.Of(attribute.Name).Terminated, value = attribute.Value)
+                var settable = AccessLists.WithoutUnknownAccounts(attribute);
+                fixed (byte* name = LinuxPath.Of(attribute.Name).Terminated, value = settable)
                 {
-                    var size = (nuint)attribute.Value.Length;
+                    var size = (nuint)settable.Length;
                     if ((path == null ? LibC.fsetxattr(fd, name, value, size, 0) : LibC.setxattr(path, name, value, size, 0)) != 0) Note("setxattr " + attribute.Name);
                 }
             }

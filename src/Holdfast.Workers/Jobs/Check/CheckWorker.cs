@@ -4,6 +4,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Checking;
 
 namespace Holdfast.Workers.Jobs;
@@ -28,7 +29,9 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
         var options = new CheckOptions
         {
             Read = part,
-            History = part is not null && job.History is { } file ? ReadHistory.Open(file, opened.Repository.Config.Id) : null,
+            History = part is not null && HistoryFileOf(job, assignment) is { } file
+                ? ReadHistory.Open(file, opened.Repository.Config.Id)
+                : null,
             Trust = time.GetUtcNow() - begun, // What this run found whole before it was interrupted, and nothing older.
         };
         return await opened.WhileLockedAsync(async () =>
@@ -43,6 +46,17 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
                 : new WorkerMessage.Result(Completed: false, $"the vault is damaged: {string.Join("; ", errors.Take(ProblemsTold).Select(error => error.ToString().TrimEnd('.')))}{(errors.Count > ProblemsTold ? $"; and {errors.Count - ProblemsTold} more" : "")}", ErrorClass.Permanent, Figures: figures);
         });
     }
+
+    /// <summary>
+    /// A policy names a file in the default state directory. Only root can write there, and a development node has no
+    /// such directory, so their jobs keep the file in their cache.
+    /// </summary>
+    private static string? HistoryFileOf(CheckJob job, WorkerAssignment assignment) =>
+        Path.GetDirectoryName(job.History) == NodePaths.DefaultState
+        && !(Environment.IsPrivilegedProcess && Directory.Exists(NodePaths.DefaultState))
+        && assignment.Cache is { } cache
+            ? Path.Join(cache, Path.GetFileName(job.History))
+            : job.History;
 
     private sealed class Stages(WorkerTalk talk) : IProgress<CheckProgress>
     {

@@ -10,6 +10,7 @@ import { OperationLink } from './ConsoleLink';
 import { Panel } from './Panel';
 import { RecoverySheetButton } from './RecoverySheet';
 import { go, Link } from './router';
+import { useHomeDirectory } from './useHomeDirectory';
 import { newVault, VaultDialog } from './VaultDialog';
 
 const pollMs = 2_000;
@@ -58,6 +59,8 @@ function Steps() {
   const restored =
     useList(snapshot ? '/operations' : null, { kind: 'restore', state: 'completed', limit: 1 }).items.length > 0;
   const [adding, setAdding] = useState(false);
+  const home = useHomeDirectory();
+  const firstVault = home ? { ...newVault, location: `${home}/holdfast-vault` } : newVault;
   const hasVault = vaults.items.length > 0;
   const unsaved = vaults.items.find((vault) => vault.sheetUnsaved);
   const restore =
@@ -108,7 +111,7 @@ function Steps() {
           )}
         </Step>
       </Stack>
-      {adding && <VaultDialog vault={newVault} suggestedName="backups" onClose={() => setAdding(false)} />}
+      {adding && <VaultDialog vault={firstVault} suggestedName="backups" onClose={() => setAdding(false)} />}
     </>
   );
 }

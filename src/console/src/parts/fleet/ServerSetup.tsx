@@ -8,6 +8,7 @@ import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
 import { told } from '../told';
 import { useCluster } from '../useCluster';
+import { useHomeDirectory } from '../useHomeDirectory';
 
 const role = 'fleet';
 
@@ -17,7 +18,12 @@ export function ServerSetup() {
   const members = cluster?.nodes.filter((node) => node.kind === 'member') ?? [];
   const [choice, setChoice] = useState<{ node?: string; path?: string; address?: string; port?: string }>({});
   const node = members.find((member) => member.name === choice.node) ?? members[0];
-  const { path = '/srv/fleet', address = node?.address ?? '', port = '7410' } = choice;
+  const home = useHomeDirectory();
+  const {
+    path = home ? `${home}/holdfast-fleet` : '/srv/fleet',
+    address = node?.address ?? '',
+    port = '7410',
+  } = choice;
   const field = (key: 'path' | 'address' | 'port', value: string) => ({
     value,
     spellCheck: false,

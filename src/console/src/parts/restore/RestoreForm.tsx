@@ -8,6 +8,7 @@ import { readInside } from '../insideOptions';
 import { ProblemNote } from '../ProblemNote';
 import { usePlace } from '../router';
 import { useCluster } from '../useCluster';
+import { useHomeDirectory } from '../useHomeDirectory';
 import {
   defaultDraft,
   defaultTarget,
@@ -56,13 +57,14 @@ function Form({ backup }: { backup: Backup }) {
   const cluster = useCluster().data;
   const nodes =
     cluster?.nodes.filter(({ kind, state }) => kind !== 'witness' && state === 'up').map(({ name }) => name) ?? [];
+  const home = useHomeDirectory();
   const [opened] = useState(Date.now);
   const [edits, setEdits] = useState(() => preselected(backup, query));
   // A shared volume is mounted on its role's present owner, which need not be the node that made the backup.
   const owner = cluster?.roles.find(({ name }) => name === backup.volumes?.[0]?.split('/')[0])?.owner;
   const node = nodes.find((name) => name === (owner ?? query.get('node') ?? backup.node)) ?? cluster?.answeredBy ?? '';
   const edited = { ...defaultDraft(backup), node, ...edits };
-  const draft = { ...edited, target: edits.target ?? defaultTarget(backup, edited, opened) };
+  const draft = { ...edited, target: edits.target ?? defaultTarget(backup, edited, opened, home) };
   const scenarios = useList(draft.method === 'volume' ? '/disaster-recovery/scenarios' : null);
   const options = scenarios.items.find(({ name }) => name === 'volume')?.options ?? [];
   const labelOf = draft.method === 'volume' ? scenarioLabels(options) : restoreLabels;

@@ -96,11 +96,16 @@ export function defaultDraft(backup: Backup): Draft {
 }
 
 /** A new path. It is not in /var/tmp, where other users can create it first and old files are deleted. */
-export function defaultTarget({ isWindows }: Backup, { method, format }: Draft, now: number): string {
+export function defaultTarget(
+  { isWindows }: Backup,
+  { method, format }: Draft,
+  now: number,
+  home: string | null,
+): string {
   if (method === 'mount') return '';
   const name = `restored-${moment(now, 'seconds').replace(/[-:]/g, '').replace(' ', '-')}`;
   const endings: Partial<Record<Method, string>> = { image: '.img', dump: '.sql', export: `.${format.split('-')[0]}` };
-  return isWindows ? `C:\\${name}` : `/srv/${name}${endings[method] ?? ''}`;
+  return isWindows ? `C:\\${name}` : `${home ?? '/srv'}/${name}${endings[method] ?? ''}`;
 }
 
 export const allowsInPlace = ({ kind }: Backup, { method }: Draft) =>
