@@ -55,21 +55,9 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
     /// <summary>Reads through a new mapping, which is shared if the kernel allows that.</summary>
     public string Map(int length)
     {
-        const int Readable = 1;
-        const int Private = 2;
-        var kind = Environment.OSVersion.Version >= new Version(6, 6) ? Shared : Private;
-        var start = (byte*)BackingHandle.Check(mmap(0, length, Readable, kind, Handle.Number, 0));
         using var copy = new BackingHandle(memfd_create("copy", 1));
         var buffer = new byte[length];
-        try
-        {
-            copy.Write(new(start, length), 0); // A system call fails where this process would get SIGBUS.
-        }
-        finally
-        {
-            BackingHandle.Check(munmap(start, length));
-        }
-
+        MappingProcess.Copy(Handle, copy, length);
         return Encoding.ASCII.GetString(buffer, 0, copy.Read(buffer, 0));
     }
 
@@ -109,10 +97,4 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial long sendfile(int to, int from, long* offset, long count);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial long mmap(nint address, long length, int protection, int flags, int file, long offset);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int munmap(byte* address, long length);
 }

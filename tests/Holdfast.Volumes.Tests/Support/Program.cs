@@ -7,7 +7,7 @@ using Holdfast.Volumes.Transport;
 
 namespace Holdfast.Volumes.Tests.Support;
 
-/// <summary>Runs a client or a server as a process, until its input ends.</summary>
+/// <summary>Runs a client, a server or a <see cref="MappingProcess"/>, until its input ends.</summary>
 internal static class Program
 {
     public static async Task Main(string[] args)
@@ -21,6 +21,10 @@ internal static class Program
             );
             using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
             await ReadLineAsync();
+        }
+        else if (args is [MappingProcess.Command])
+        {
+            MappingProcess.Serve();
         }
         else if (args is ["mount", var directory, var socket, var ownerTimeout, var silenceTimeout, .. var weight])
         {
