@@ -35,8 +35,12 @@ declare -A package_of=(
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse
   [swift-proxy-server]=swift-proxy [swift-account-server]=swift-account [swift-container-server]=swift-container [swift-object-server]=swift-object [memcached]=memcached
 )
-# What the tests of resource types run: cluster agents, a service of systemd's, name and DHCP servers, file servers and their clients, a power switch's agent.
-type_needs=(/lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2 modprobe curl nginx /lib/systemd/systemd named nsupdate dnsmasq busybox smbd smbclient ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp /usr/lib/python3/dist-packages/samba/__init__.py fence_dummy)
+# File servers and their clients.
+share_needs=(smbd smbclient /usr/lib/python3/dist-packages/samba/__init__.py)
+share_needs+=(ganesha.nfsd /usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so nfs-cp)
+# What the tests of resource types also run: cluster agents, a systemd service, name and DHCP servers, a fence agent.
+type_needs=("${share_needs[@]}" /lib/x86_64-linux-gnu/libnss_systemd.so.2 /usr/lib/ocf/resource.d/heartbeat/IPaddr2)
+type_needs+=(modprobe curl nginx /lib/systemd/systemd named nsupdate dnsmasq busybox fence_dummy)
 # What the tests of volumes run: file systems that share blocks, and what knows their free blocks.
 volume_needs=(restic mkfs.xfs mkfs.btrfs partclone.extfs fsfreeze)
 # What checks a shared volume.
@@ -45,18 +49,25 @@ shared_volume_needs=(mkfs.xfs fio stress-ng dbench sqlite3 setfacl setfattr)
 s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.
 database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
-# What instant recovery runs, and the initiators and checkers that its tests use.
-recovery_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so iscsi-test-cu iscsid fio fusermount3 sfdisk mkfs.fat mcopy objcopy setfacl setcap /usr/lib/grub/i386-pc/boot.img)
+# What creates, serves and boots disk images.
+disk_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so)
+disk_needs+=(sfdisk mkfs.fat objcopy)
+# What instant recovery also runs, and the initiators and checkers that its tests use.
+recovery_needs=("${disk_needs[@]}" /usr/share/OVMF/OVMF_CODE_4M.fd /usr/lib/grub/i386-pc/boot.img)
+recovery_needs+=(iscsi-test-cu iscsid fio fusermount3 mcopy setfacl setcap)
 # What reads the files inside images, and what the tests build those images with.
 image_needs=(guestfish qemu-system-x86_64 mkntfs hivexsh mkfs.exfat mkfs.btrfs depmod)
-# What the tests of shell completion, man pages and released state run, and what builds and boots the package's minimal Debian.
-package_needs=(xz zsh fish mandoc mmdebstrap systemd-nspawn)
+# What builds and boots a minimal Debian.
+container_needs=(mmdebstrap systemd-nspawn /lib/systemd/systemd)
+# What the tests of packages, shell completion, man pages and released state run.
+package_needs=("${container_needs[@]}" xz zsh fish mandoc)
 # What the tests of file sync run: ssh, and a file system that ignores case.
 sync_needs=(rsync git ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 # What the tests of node deployment run.
 deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server and Prometheus.
-management_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py prometheus promtool)
+mail_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
+management_needs=("${mail_needs[@]}" prometheus promtool)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM and a file server in it.
 machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.
@@ -99,6 +110,8 @@ check_network() {
   allowed unshare --net nft -f - <<<'table bridge lab { chain f { type filter hook forward priority 0; iifname "lab0" drop; }; }' ||
     fail "nftables cannot filter a bridge here (nf_tables); a container needs --privileged."
 }
+
+packages_of() { local thing; for thing; do printf '%s\n' "${package_of[$thing]:-$thing}"; done | sort -u; }
 
 # need_packages COMMAND THING…: installs what has the programs and libraries named and is not there yet.
 need_packages() {

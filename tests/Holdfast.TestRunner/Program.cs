@@ -9,6 +9,12 @@ internal static class Program
 {
     public static async Task<int> Main(string[] arguments)
     {
+        if (arguments is [ManagedStacks.Option, var process])
+        {
+            ManagedStacks.Write(int.Parse(process, CultureInfo.InvariantCulture), Console.Out);
+            return 0;
+        }
+
         if (arguments is not [var selection, var mark, var sources, var seconds, _, ..])
         {
             await Console.Error.WriteLineAsync("error: this program is started by ./test. Try './test --help'.");
@@ -49,14 +55,14 @@ internal static class Program
             return Totals.None with { Failed = invalid.Count };
         }
 
-        if (options.Selection == RunOptions.Full)
+        if (options.Areas.Count > 1)
             return await RunAreasAsync(tests, options, cancellationToken);
 
         var selected = tests.FindAll(test => RunOptions.Selects(options.Selection, test));
         if (selected.Count == 0)
             Console.WriteLine($"error: these projects have no test in '{options.Selection}'. Try --full.");
-        var isArea = Area.All.Contains(options.Selection);
-        return await new TestRun(options.Selection, options, isArea).RunAsync(selected, cancellationToken);
+        var run = new TestRun(options.Selection, options, isLong: options.Areas.Count == 1);
+        return await run.RunAsync(selected, cancellationToken);
     }
 
     private static async Task<Totals> RunAreasAsync(
@@ -69,7 +75,7 @@ internal static class Program
         var progress = FullRunProgress.Load(path, $"{options.Sources} {string.Join(' ', options.Projects)}");
         var sum = Totals.None;
         List<string> lines = [];
-        foreach (var area in Area.All.Where(area => tests.Exists(test => test.Area == area)))
+        foreach (var area in options.Areas.Where(area => tests.Exists(test => test.Area == area)))
         {
             if (progress.Passed.TryGetValue(area, out var result))
             {

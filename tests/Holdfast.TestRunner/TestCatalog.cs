@@ -11,7 +11,7 @@ internal static class TestCatalog
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     public static string AssemblyOf(string project) =>
-        Path.GetFullPath($"tests/{project}/bin/Release/net10.0/{project}.dll");
+        Path.GetFullPath($"../../../../{project}/bin/Release/net10.0/{project}.dll", AppContext.BaseDirectory);
 
     public static IEnumerable<TestMethod> Read(string project) =>
         Assembly

@@ -17,4 +17,7 @@ internal sealed record TestResult(TestMethod Method, string Name, Outcome Outcom
 {
     /// <summary>Gets the TRX files with the test's output, one for each attempt.</summary>
     public IReadOnlyList<string> Reports { get; init; } = [];
+
+    /// <summary>Gets whether the report has nothing on the test, because its host ended early.</summary>
+    public bool IsMissing { get; init; }
 }

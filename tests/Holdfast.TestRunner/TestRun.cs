@@ -95,14 +95,13 @@ internal sealed class TestRun(string name, RunOptions options, bool isLong)
     )
     {
         var clock = Stopwatch.StartNew();
-        var (results, problem) = await Host.RunAsync(batch, tests, cancellationToken);
+        var (results, problems) = await Host.RunAsync(batch, tests, cancellationToken);
         var failed = results.Count(result => result.Outcome == Outcome.Failed);
         var counts = failed == 0 ? $"{results.Count} tests" : $"{results.Count} tests, of which {failed} FAILED";
         lock (_report)
         {
             Console.WriteLine(RunReport.Timed(clock.Elapsed, $"{batch}: {counts}"));
-            if (problem is not null)
-                _report.Problems.Add(problem);
+            _report.Problems.AddRange(problems);
         }
 
         return results;

@@ -34,7 +34,10 @@ internal static class TrxReport
         $"{(string?)method.Attribute("className")}.{(string?)method.Attribute("name")}";
 
     private static TestResult Missing(TestMethod method) =>
-        new(method, method.Name, Outcome.Failed, TimeSpan.Zero, "No result: the test host crashed or was stopped.");
+        new(method, method.Name, Outcome.Failed, TimeSpan.Zero, "No result: the test host crashed or was stopped.")
+        {
+            IsMissing = true,
+        };
 
     private static TestResult Parse(TestMethod method, XElement row) =>
         new(

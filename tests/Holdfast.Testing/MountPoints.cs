@@ -11,6 +11,6 @@ internal static class MountPoints
                 .Reverse(),
         ];
 
-    private static string Unescape(string path) =>
+    public static string Unescape(string path) =>
         path.Replace(@"\040", " ").Replace(@"\011", "\t").Replace(@"\012", "\n").Replace(@"\134", @"\");
 }

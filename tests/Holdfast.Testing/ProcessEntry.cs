@@ -20,7 +20,7 @@ internal sealed record ProcessEntry(int Id, int ParentId, string StartTime, bool
         return descendants;
     }
 
-    private static ProcessEntry? Read(int id)
+    public static ProcessEntry? Read(int id)
     {
         try
         {

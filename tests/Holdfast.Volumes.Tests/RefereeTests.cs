@@ -5,6 +5,7 @@ namespace Holdfast.Volumes.Tests;
 public sealed class RefereeTests
 {
     [RootFact]
+    [Slow]
     public Task Fio_verifies_on_one_node_what_it_wrote_on_another() =>
         RefereeAsync(
             """
@@ -16,6 +17,7 @@ public sealed class RefereeTests
         );
 
     [RootFact]
+    [Slow]
     public Task The_file_system_stressors_of_stress_ng_pass() =>
         RefereeAsync(
             $$"""
@@ -33,6 +35,7 @@ public sealed class RefereeTests
         );
 
     [RootFact]
+    [Slow]
     public Task Dbench_runs_on_two_nodes_without_an_error() =>
         RefereeAsync(
             $$"""

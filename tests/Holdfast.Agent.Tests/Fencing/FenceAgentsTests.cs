@@ -14,6 +14,7 @@ public sealed class FenceAgentsTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [FenceAgentFact]
+    [Slow]
     public async Task A_real_agent_does_what_it_is_asked_for_and_says_so()
     {
         await File.WriteAllTextAsync(_file, "on");
@@ -28,6 +29,7 @@ public sealed class FenceAgentsTests : IDisposable
     }
 
     [FenceAgentFact]
+    [Slow]
     public async Task A_real_agent_that_fails_is_an_error_with_its_words()
     {
         var power = PowerSwitch.Read("fence_dummy type=fail power_timeout=1", out _)!;
@@ -48,6 +50,7 @@ public sealed class FenceAgentsTests : IDisposable
     }
 
     [FenceAgentFact]
+    [Slow]
     public async Task Fabric_agents_are_told_from_power_agents_by_their_metadata()
     {
         static Task<bool> CutsPowerAsync(string text) => FenceAgentKind.CutsPowerAsync(PowerSwitch.Read(text, out _)!, TimeProvider.System, CancellationToken.None);
@@ -59,6 +62,7 @@ public sealed class FenceAgentsTests : IDisposable
     }
 
     [FenceAgentFact]
+    [Slow]
     public async Task A_secret_option_that_the_agent_repeats_is_hidden()
     {
         var power = PowerSwitch.Read($"fence_dummy status_file={_file} token=s3cret", out _)!; // It quotes unknown options.

@@ -101,6 +101,7 @@ public sealed class OcfResourceTests
         Assert.Equal(needs, TestRole.Of($"{{ type: ocf, agent: 'ocf:heartbeat:Filesystem', parameters: {{ directory: /srv/x, device: d, {type} }}{more} }}").NeedsConfirmedEnd);
 
     [ResourceAgentsFact]
+    [Slow]
     [Tier(Tier.Integration)]
     public async Task Actions_run_in_order_with_what_the_leash_takes_back_listed_before_the_first()
     {
@@ -115,6 +116,7 @@ public sealed class OcfResourceTests
     }
 
     [ResourceAgentsFact]
+    [Slow]
     [Tier(Tier.Integration)]
     public async Task What_runs_before_its_start_is_stopped_first()
     {
@@ -126,6 +128,7 @@ public sealed class OcfResourceTests
     }
 
     [ResourceAgentsFact]
+    [Slow]
     [Tier(Tier.Integration)]
     public async Task A_failed_start_says_what_the_agent_said_and_leaves_nothing()
     {

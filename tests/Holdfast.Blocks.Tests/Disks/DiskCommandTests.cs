@@ -10,6 +10,7 @@ public sealed class DiskCommandTests
     private const string Iqn = "iqn.2026-01.test.holdfast:disks";
 
     [Fact]
+    [Slow]
     public async Task A_served_disk_is_backed_up_and_moved_and_continues_on_the_target_after_a_kill()
     {
         await using var world = await CreateAsync();

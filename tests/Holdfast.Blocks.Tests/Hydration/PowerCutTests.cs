@@ -11,6 +11,7 @@ public sealed class PowerCutTests
     private const int BlockBytes = 4096;
 
     [RootFact]
+    [Slow]
     public async Task Power_cuts_during_hydration_lose_no_flushed_change()
     {
         using var lab = await InstantLab.BackedUpAsync([.. Enumerable.Repeat(2 << 20, Files)]);

@@ -38,6 +38,7 @@ public sealed class ServeCommandTests
     }
 
     [Fact]
+    [Slow]
     public async Task Fio_verifies_random_writes_through_the_initiator_of_qemu()
     {
         using var workspace = await Workspace.CreateAsync();

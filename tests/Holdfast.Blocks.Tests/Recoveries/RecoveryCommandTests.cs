@@ -55,6 +55,7 @@ public sealed class RecoveryCommandTests
     }
 
     [RootFact]
+    [Slow]
     public async Task An_unfinished_restore_is_discarded_while_it_runs_without_the_vault_password()
     {
         using var workspace = await Workspace.CreateAsync();

@@ -64,6 +64,7 @@ public sealed class SyncSshTests
         );
 
     [RootFact]
+    [Slow]
     public Task Each_failure_to_start_the_server_is_explained() =>
         RunAsync(
             """

@@ -172,6 +172,7 @@ public sealed class VmBackupTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("""{"error": {"desc": "failed"}}""", """{"return": 0}""", SnapshotConsistency.Crash)]
     [InlineData(null, Done, SnapshotConsistency.Crash)]
     [InlineData(Done, """{"error": {"desc": "VSS timed out"}}""", SnapshotConsistency.Crash)]
+    [Slow]
     public async Task Only_a_confirmed_freeze_gives_application_consistency_and_each_is_thawed(
         string? frozen,
         string thawed,

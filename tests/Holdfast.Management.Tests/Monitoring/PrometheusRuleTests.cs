@@ -2,11 +2,10 @@ using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Monitoring;
 
-[Tier(Tier.Integration), Area(Area.Management)]
+[Tier(Tier.Integration), Area(Area.Management), Slow]
 public sealed class PrometheusRuleTests
 {
     [Fact]
-    [Slow]
     public async Task Every_shipped_rule_has_a_unit_test_that_passes()
     {
         var rules = PrometheusServer.Shipped("prometheus-rules.yml");

@@ -11,6 +11,7 @@ public sealed class RefereeTests(ITestOutputHelper output)
     private static readonly int Rounds = Tier.Rounds(inGate: 4, inArea: 60);
 
     [RootFact]
+    [Slow]
     public async Task Restic_and_we_make_keep_and_restore_the_same_whatever_is_in_the_tree()
     {
         var seed = Environment.GetEnvironmentVariable("HOLDFAST_SEED") is { Length: > 0 } given ? int.Parse(given, CultureInfo.InvariantCulture) : Tier.IsLong ? Random.Shared.Next() : 1;

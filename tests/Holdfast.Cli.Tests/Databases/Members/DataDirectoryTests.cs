@@ -8,6 +8,7 @@ namespace Holdfast.Cli.Tests.Databases.Members;
 public sealed class DataDirectoryTests
 {
     [RootFact]
+    [Slow]
     public async Task A_directory_that_is_not_this_members_is_never_changed()
     {
         await using var lab = await MemberLab.StartAsync();
