@@ -15,7 +15,7 @@ needs_of() {
     needs+=("${basics[@]}")
     case $selection in
       gate)
-        needs+=(shellcheck mandoc rclone sqlite3 iscsi-test-cu /usr/lib/grub/i386-pc/boot.img "${mail_needs[@]}")
+        needs+=(shellcheck mandoc rclone sqlite3 iscsid iscsi-test-cu /usr/lib/grub/i386-pc/boot.img "${mail_needs[@]}")
         needs+=("${console_needs[@]}" "${volume_needs[@]}" "${database_needs[@]}" "${sync_needs[@]}" "${disk_needs[@]}")
         ;;
       cluster) needs+=("${type_needs[@]}" "${clock_needs[@]}") ;;

@@ -31,6 +31,7 @@ public sealed class OcfDefaultsTests
     [InlineData("pgsql", "", 120, 120)]
     [InlineData("pgsql", "start-timeout: 7s, stop-timeout: 3m", 7, 180)]
     [InlineData("Dummy", "", 60, 30)] // It advises 20 s.
+    [Tier(Tier.Integration), Slow] // It reads the agents of the package resource-agents.
     public async Task Default_timeouts_are_raised_to_the_advice_of_the_agent(
         string agent,
         string properties,
