@@ -9,7 +9,7 @@ internal enum Isolation
     /// <summary>A PID namespace for each unit: ending its init ends everything in it, at once and for certain.</summary>
     Namespaces,
 
-    /// <summary>The same inside a user namespace, for an unprivileged leash.</summary>
+    /// <summary>The same inside a user namespace, for a leash that is root only in such a namespace.</summary>
     UserNamespaces,
 
     /// <summary>Sessions and a mark in the environment: for development where the kernel refuses namespaces. A process that hides its environment escapes.</summary>

@@ -23,6 +23,8 @@ internal static class Requirements
     public static Isolation Probe(bool unprivileged)
     {
         if (Libc.geteuid() == 0 && !unprivileged) return Isolation.Namespaces;
+        // In a user namespace, an ordinary account's jobs would see and back up all other owners and groups as nobody.
+        if (Libc.geteuid() != 0) return Isolation.Sessions;
         // A user namespace has one account only, so root would lose nobody, the default account of roles and jobs.
         if (CanChangeAccount.Value)
             return Succeeds("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--", "true") ? Isolation.Namespaces : Isolation.Sessions;

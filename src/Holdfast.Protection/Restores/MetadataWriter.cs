@@ -9,11 +9,22 @@ namespace Holdfast.Protection.Restores;
 /// <summary>Gives restored things their owner, mode, attributes and times: in this order, since each may undo an earlier one's.</summary>
 internal static unsafe class MetadataWriter
 {
+    private const uint OwnerWrite = 0b010_000_000;
+
     private static readonly bool IsRoot = LibC.geteuid() == 0;
 
     // After chown: only root can give a file away. A user namespace answers EINVAL for an account that it lacks.
     private static bool NeedsRoot() =>
         !IsRoot && Marshal.GetLastPInvokeError() is Errno.NotPermitted or Errno.InvalidArgument;
+
+    // Such as /home, when a user restores to the original location. Only its times may differ, and they need its owner.
+    private static bool IsForeignDirectoryInPlace(Descriptor thing, Node node) =>
+        !IsRoot
+        && node.Type == NodeType.Directory
+        && FileStat.Of(thing) is var stat
+        && stat.Uid != LibC.geteuid()
+        && (stat.Uid, stat.Gid) == (node.Uid, node.Gid)
+        && NodeMode.ToLinux(NodeMode.FromLinux(stat.Mode)) == NodeMode.ToLinux(node.Mode);
 
     // A label is given by where a file is.
     private static bool IsOfTarget(ExtendedAttribute attribute) =>
@@ -42,6 +53,7 @@ internal static unsafe class MetadataWriter
     {
         string? wrong = null;
         byte empty = 0;
+        if (existed && IsForeignDirectoryInPlace(thing, node)) return null;
         if (getsAccessList && node.Type != NodeType.SymbolicLink) RemoveAccessList();
         if (LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) != 0 && !NeedsRoot())
             Note("chown");
@@ -50,8 +62,11 @@ internal static unsafe class MetadataWriter
         var mode = NodeMode.ToLinux(node.Mode);
         if (!isPathOnly)
         {
-            if (LibC.fchmod(thing.Number, mode) != 0) Note("chmod");
+            // Without root, user attributes need the permission to write.
+            var meanwhile = IsRoot || (!existed && node.ExtendedAttributes.Count == 0) ? mode : mode | OwnerWrite;
+            if (LibC.fchmod(thing.Number, meanwhile) != 0) Note("chmod");
             SetAttributes(thing.Number, null);
+            if (meanwhile != mode && LibC.fchmod(thing.Number, mode) != 0) Note("chmod");
             SetTimes(thing.Number, null);
             return wrong;
         }
@@ -76,13 +91,14 @@ internal static unsafe class MetadataWriter
         void SetAttributes(int fd, byte* path)
         {
             if (existed && path == null) RemoveOthers(fd);
-            foreach (var attribute in node.ExtendedAttributes)
+            if (node.ExtendedAttributes.Count == 0) return;
+            // An ACL can take away the permission to write, which the others need.
+            foreach (var attribute in node.ExtendedAttributes.OrderBy(one => one.Name == "system.posix_acl_access"))
             {
                 if (attribute.Name == UnfinishedRestore.FinishedAttribute) continue;
-                var settable = AccessLists.WithoutUnknownAccounts(attribute);
-                fixed (byte* name = LinuxPath.Of(attribute.Name).Terminated, value = settable)
+                fixed (byte* name = LinuxPath.Of(attribute.Name).Terminated, value = attribute.Value)
                 {
-                    var size = (nuint)settable.Length;
+                    var size = (nuint)attribute.Value.Length;
                     if ((path == null ? LibC.fsetxattr(fd, name, value, size, 0) : LibC.setxattr(path, name, value, size, 0)) != 0) Note("setxattr " + attribute.Name);
                 }
             }

@@ -240,6 +240,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         lock (file)
         {
             if (file.IsStarted) return target.Open(file.Path, LibC.ReadWrite);
+            if (file.Existed) target.GrantOwner(file.Path, UnixFileMode.UserWrite); // Finish sets the mode.
             var open = target.Open(file.Path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
             file.IsStarted = true;
             if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;

@@ -133,9 +133,24 @@ internal sealed unsafe class TargetRoot : IDisposable
 
         if (MountOf(path) != mount) throw new LinuxError(LinuxError.OtherMount, "remove", $"'{ByteText.ToPrintable(path.Text)}' is a mount point, so nothing in it was deleted");
         var removed = 1L;
+        GrantOwner(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         foreach (var entry in List(path)) removed += RemoveAll(path, entry, mount);
         Remove(directory, name, LibC.AtRemoveDirectory);
         return removed;
+    }
+
+    /// <summary>Adds permissions to this account's own file or directory, unless it is root and needs none.</summary>
+    public void GrantOwner(LinuxPath path, UnixFileMode permissions)
+    {
+        if (Environment.IsPrivilegedProcess) return;
+        using var found = Open(path, LibC.PathOnly);
+        var (stat, wanted) = (FileStat.Of(found), (uint)permissions);
+        if (stat.Uid != LibC.geteuid() || stat.Type == NodeType.SymbolicLink || (stat.Mode & wanted) == wanted) return;
+        fixed (byte* name = LinuxPath.Of($"/proc/self/fd/{found.Number}").Terminated)
+        {
+            var mode = (stat.Mode & 0xFFFu) | wanted;
+            if (LibC.fchmodat(LibC.AtCurrentDirectory, name, mode, 0) != 0) throw LinuxError.Last("chmod");
+        }
     }
 
     /// <summary>The names in a directory.</summary>

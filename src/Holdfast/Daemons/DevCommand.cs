@@ -88,8 +88,7 @@ internal static class DevCommand
         var option = run.Get(GlobalOptions.RunDirectory) is null && AgentSocket.Find(null, run.Surroundings.Environment) == socket ? "" : $" --run-dir {socket.RunDirectory}";
         report.Line($"Cluster {agent.Cluster} runs on node {agent.Node}; its state is in {socket.RunDirectory}. Press Ctrl-C to stop.");
         report.Line(Environment.IsPrivilegedProcess ? "Roles and jobs run as nobody unless they set a user, as in a real cluster." : "Roles and jobs run as your user.");
-        if (!Environment.IsPrivilegedProcess)
-            report.Line("Without root, backups may record other owners as nobody, and restored files belong to you.");
+        if (!Environment.IsPrivilegedProcess) report.Line("Restored files belong to you, whoever owned the originals.");
         report.Line();
         if (listen != AgentOptions.NotListening)
         {

@@ -6,13 +6,13 @@ namespace Holdfast.Management.Tests.Service;
 /// An ordinary account with a home directory, which exists only in the mount namespace of its programs. It needs root.
 /// </summary>
 /// <remarks>
-/// <c>nobody</c> is no substitute: in a job's user namespace, every other account appears as <c>nobody</c> too.
+/// <c>nobody</c> is no substitute: it has no home, and a user namespace shows every other account as it.
 /// </remarks>
 internal sealed class TrialAccount : IDisposable
 {
     private const string Id = "4242";
 
-    // The ACL names an account that a job's user namespace lacks, as libvirt's does on many home directories.
+    // The home directory has an ACL, as libvirt adds one. The account is also in the group 4711.
     private const string Create = $"""
         chmod 755 .
         mkdir -p dist home/trial/data
@@ -21,7 +21,7 @@ internal sealed class TrialAccount : IDisposable
         chmod 750 home/trial
         setfacl -m user:4711:x home/trial
         (cat /etc/passwd; echo "trial:x:{Id}:{Id}::$PWD/home/trial:/bin/sh") >passwd
-        (cat /etc/group; echo 'trial:x:{Id}:') >group
+        (cat /etc/group; echo 'trial:x:{Id}:'; echo 'project:x:4711:trial') >group
         chmod 644 passwd group
         """;
 
