@@ -7,9 +7,10 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 [Tier(Tier.Lab), Area(Area.Upgrade), Slow]
 public sealed class ReleasedLogTests : IAsyncLifetime
 {
+    private const string LastWithoutLogQueries = "c1d8ed89";
     private const int Current = 2;
 
-    private readonly ReleasedCluster _lab = new(Repository.Releases.Last());
+    private readonly ReleasedCluster _lab = new(LastWithoutLogQueries);
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 
