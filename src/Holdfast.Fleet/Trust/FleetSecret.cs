@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Holdfast.Fleet.Trust;
 
-/// <summary>The master key, from which the passwords of the vaults and of the CA key derive (ADR 126).</summary>
+/// <summary>The master key, from which the passwords of the vaults and of the CA key derive (ADR 125).</summary>
 internal sealed class FleetSecret(string secret)
 {
     public string AuthorityPassword => Derive("authority");
