@@ -20,7 +20,7 @@ public sealed class ArchitectureTests
         Assert.Empty(TypesUsedBy(assembly, "System.CommandLine", "Spectre", "System.Console"));
 
     [Theory]
-    [InlineData("Holdfast.Workers", "DiskInspector")]
+    [InlineData("Holdfast.Workers", "DiskInspector RecoveryPaths")]
     [InlineData(
         "Holdfast.DisasterRecovery",
         "DeclarationReader DiskEncryption DiskInspector MachineGauge RecoveryKey ReplacementToken"

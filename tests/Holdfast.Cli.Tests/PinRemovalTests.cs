@@ -1,4 +1,4 @@
-using Holdfast.Cli.Recoveries;
+using Holdfast.Workers.Recoveries;
 
 namespace Holdfast.Cli.Tests;
 

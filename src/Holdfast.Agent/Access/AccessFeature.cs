@@ -3,7 +3,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Access;
 

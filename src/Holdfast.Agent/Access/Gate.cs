@@ -12,6 +12,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Trust;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Linux.Accounts;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;

@@ -3,7 +3,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Backup;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Backups;
 

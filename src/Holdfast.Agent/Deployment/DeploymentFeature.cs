@@ -3,7 +3,7 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Contracts.Deployment;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Deployment;

@@ -6,7 +6,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.DisasterRecovery;
 

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Security;
 using Holdfast.Agent.Local;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Tracing;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

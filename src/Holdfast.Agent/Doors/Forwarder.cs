@@ -8,6 +8,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Tracing;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Doors;

@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 using Progress = System.Collections.Generic.IAsyncEnumerable<Holdfast.Contracts.Nodes.ProgressLine>;
 
 namespace Holdfast.Agent.Features;

@@ -1,6 +1,6 @@
 using Holdfast.Cluster.Naming;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Features;
 

@@ -11,7 +11,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Http;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Holdfast.Store;
 using Microsoft.AspNetCore.Http;
 

@@ -5,7 +5,7 @@ using Holdfast.Agent.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.History;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.History;
 

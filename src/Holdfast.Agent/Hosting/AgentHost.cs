@@ -13,7 +13,7 @@ using Holdfast.Agent.Membership;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Tracing;
+using Holdfast.Hosting;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using Microsoft.AspNetCore.Builder;

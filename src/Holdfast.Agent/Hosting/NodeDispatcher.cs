@@ -1,7 +1,7 @@
 using Holdfast.Agent.Features;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -9,7 +9,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Logs;
 using Holdfast.Leash.Protocol;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.LogQueries;
 

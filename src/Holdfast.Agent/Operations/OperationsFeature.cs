@@ -6,7 +6,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Operations;
 

@@ -6,8 +6,8 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Status;
 using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Recoveries;

@@ -6,9 +6,9 @@ using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Recoveries;

@@ -8,7 +8,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Postgres;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Recovery;
 

@@ -8,7 +8,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Rehearsals;
 

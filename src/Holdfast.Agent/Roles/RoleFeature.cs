@@ -22,7 +22,7 @@ using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Vaults;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Roles;
 

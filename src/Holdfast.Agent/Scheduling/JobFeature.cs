@@ -12,7 +12,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Scheduling;
 

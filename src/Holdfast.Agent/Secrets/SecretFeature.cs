@@ -8,7 +8,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Secrets;
 using Holdfast.Store.Registry;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Secrets;
 

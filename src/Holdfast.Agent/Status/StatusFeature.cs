@@ -12,7 +12,7 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Status;
 

@@ -6,8 +6,8 @@ using System.Text.Json.Nodes;
 using Holdfast.Agent.LogQueries;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Logs;
+using Holdfast.Hosting;
 
 namespace Holdfast.Agent.Support;
 

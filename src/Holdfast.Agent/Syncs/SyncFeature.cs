@@ -9,8 +9,8 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Syncs;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Syncs;
+using Holdfast.Hosting;
 using Holdfast.Leash.Protocol;
 using Microsoft.AspNetCore.Http;
 

@@ -5,7 +5,7 @@ using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Helpers.Syncs;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Syncs;

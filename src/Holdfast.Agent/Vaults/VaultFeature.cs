@@ -8,7 +8,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Vaults;
 

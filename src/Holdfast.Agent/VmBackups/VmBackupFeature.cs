@@ -12,7 +12,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.VirtualMachines;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -95,7 +95,7 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
     public async Task<WebSocket> OpenWebSocketAsync(Contract<Stream> contract, CancellationToken cancellationToken)
     {
         var request = contract.ToRequest();
-        Http.WebSocketProxy.AddHandshake(request);
+        Http.WebSocketHandshake.AddTo(request);
         var response = await SendAsync(request, cancellationToken);
         return WebSocket.CreateFromStream(await response.Content.ReadAsStreamAsync(cancellationToken), new WebSocketCreationOptions());
     }

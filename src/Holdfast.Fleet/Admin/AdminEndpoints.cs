@@ -1,16 +1,17 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Fleet.Browsing;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
+using Holdfast.Fleet.Scripts;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Fleet.Admin;
 

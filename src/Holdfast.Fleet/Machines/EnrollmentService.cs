@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Jobs;
+using Holdfast.Fleet.Scripts;
 using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet.Machines;

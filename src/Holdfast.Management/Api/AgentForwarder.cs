@@ -1,5 +1,6 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.History;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 
 namespace Holdfast.Management.Api;
 

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Approvals;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Settings;
+using Holdfast.Hosting;
 using Holdfast.Management.Approvals;
 using Holdfast.Management.People;
 using static Holdfast.Management.Api.ListQueries;

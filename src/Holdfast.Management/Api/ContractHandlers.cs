@@ -1,6 +1,6 @@
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 

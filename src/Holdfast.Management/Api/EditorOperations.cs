@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Machines;
 using Holdfast.Management.People;

@@ -1,7 +1,7 @@
 using Holdfast.Cluster;
 using Holdfast.Contracts.History;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Hosting;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;

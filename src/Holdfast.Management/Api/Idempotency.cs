@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;

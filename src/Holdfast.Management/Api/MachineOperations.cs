@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Status;
+using Holdfast.Hosting;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Machines;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 

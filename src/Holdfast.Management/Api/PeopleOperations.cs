@@ -1,7 +1,7 @@
 using Holdfast.Cluster;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 

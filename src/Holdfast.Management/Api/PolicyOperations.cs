@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Policies;
+using Holdfast.Hosting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Policies;
 using static Holdfast.Management.Api.ListQueries;

@@ -1,6 +1,6 @@
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Hosting;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Vaults;
 

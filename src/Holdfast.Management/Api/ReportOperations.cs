@@ -1,9 +1,9 @@
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Reports;
+using Holdfast.Hosting;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.People;
 using Holdfast.Management.Recoveries;

@@ -4,8 +4,8 @@ using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Policies;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Api;

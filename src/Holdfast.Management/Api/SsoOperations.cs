@@ -2,7 +2,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
 using Holdfast.Management.People;
 using Holdfast.Management.People.Sso;
-using static Holdfast.Contracts.Http.NodeApi;
+using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Management.Api;
 

@@ -1,9 +1,9 @@
 using System.Net.Http.Headers;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Hosting;
 using Holdfast.Management.People;
 using Holdfast.Management.Vaults;
 using Microsoft.AspNetCore.Http;

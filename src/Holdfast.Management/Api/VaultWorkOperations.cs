@@ -1,7 +1,7 @@
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Hosting;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Api;

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 

@@ -1,8 +1,7 @@
 using Holdfast.Cluster;
-using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Status;
-using Holdfast.Contracts.Tracing;
+using Holdfast.Hosting;
 using Holdfast.Management.Api;
 using Holdfast.Management.Link;
 using Microsoft.AspNetCore.Builder;

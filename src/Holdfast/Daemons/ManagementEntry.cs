@@ -3,7 +3,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Cli.Tracing;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Hosting;
 using Holdfast.Workers.Jobs;

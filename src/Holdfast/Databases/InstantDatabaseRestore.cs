@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Holdfast.Blocks.Hydration;
-using Holdfast.Cli.Client;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Recoveries;
@@ -14,8 +12,7 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Trees;
-using Holdfast.Workers.Databases;
+using Holdfast.Workers.Recoveries.InstantRestores;
 
 namespace Holdfast.Cli.Databases;
 
@@ -29,9 +26,6 @@ internal sealed class InstantDatabaseRestore(
     Func<VaultRepository, CancellationToken, Task<(DatabaseRestoreRequest, IReadOnlyList<string>)>> readRequest
 )
 {
-    private Planned? _planned;
-    private DatabaseRestoreInfo? _written;
-
     public required string Name { get; init; }
 
     public required string Target { get; init; }
@@ -46,6 +40,8 @@ internal sealed class InstantDatabaseRestore(
     private Dictionary<string, string> AbsoluteTablespaces =>
         Tablespaces.ToDictionary(pair => pair.Key, pair => RestoreKeys.FullPath(pair.Value));
 
+    private InstantDatabaseBuilder Builder => field ??= new(Options, readRequest, run.Report.WarnAll);
+
     private PostgresOptions Options =>
         new()
         {
@@ -58,18 +54,18 @@ internal sealed class InstantDatabaseRestore(
     public Task<int> RunAsync(CancellationToken cancellationToken)
     {
         var mapping = AbsoluteTablespaces.Select(pair => $"--tablespace {pair.Key}={pair.Value}");
-        var request = new InstantRestoreRequest(Target, access)
+        var request = new InstantRestoreRequest(Target, access.ForRecovery(run))
         {
             Identity = string.Join(
                 ' ',
                 ["database", Name, .. point.AsTyped(run), .. Flags, .. mapping.Order(StringComparer.Ordinal)]
             ),
             WantsLatest = !point.HasEnd(run),
-            ChooseAsync = ChooseAsync,
-            BuildAsync = BuildAsync,
-            PrintReady = PrintReady,
+            ChooseAsync = Builder.ChooseAsync,
+            BuildAsync = Builder.BuildAsync,
+            OnReady = PrintReady,
         };
-        return InstantRestore.RunAsync(run, instant.Apply(run, request), cancellationToken);
+        return InstantRestoreCommand.RunAsync(run, instant.Apply(run, request), cancellationToken);
     }
 
     /// <summary>Validates the restore with a dry run, and resolves the newest backup and the time.</summary>
@@ -77,7 +73,10 @@ internal sealed class InstantDatabaseRestore(
     {
         var keys = await RestoreKeys.CreateAsync(run, access, instant, Target, cancellationToken);
         await using var vault = await access.OpenAsync(run, cancellationToken);
-        var (request, _) = await ReadRequestAsync(await vault.LockedAsync(cancellationToken), cancellationToken);
+        var (request, _) = await Builder.ReadRequestAsync(
+            await vault.LockedAsync(cancellationToken),
+            cancellationToken
+        );
         var restored = await new PostgresEngine(Options).RestoreAsync(
             request with
             {
@@ -112,57 +111,17 @@ internal sealed class InstantDatabaseRestore(
         return keys.ToRestore() with { Server = server, OtherTargets = [.. AbsoluteTablespaces.Values] };
     }
 
-    private async Task<(DatabaseRestoreRequest Request, IReadOnlyList<string> Unreadable)> ReadRequestAsync(
-        VaultRepository vault,
-        CancellationToken cancellationToken
-    )
-    {
-        var (request, unreadable) = await readRequest(vault, cancellationToken);
-        return request.Chain[0].Facts.Engine == PostgresEngine.EngineName
-            ? (request, unreadable)
-            : throw new HoldfastException(
-                ErrorKind.Invalid,
-                "database.instant-unsupported",
-                $"'{Name}' is a {request.Chain[0].Facts.Engine} database, and --instant supports only PostgreSQL.",
-                "Restore it without --instant."
-            );
-    }
-
-    private async Task<Planned> PlanAsync(VaultRepository vault, Snapshot? pinned, CancellationToken cancellationToken)
-    {
-        var (request, unreadable) = await ReadRequestAsync(vault, cancellationToken);
-        request = request with { Base = pinned?.Id ?? request.Base };
-        return new(await PostgresInstantRestore.PlanAsync(Options, request, cancellationToken), request, unreadable);
-    }
-
-    private async Task<IReadOnlyList<Snapshot>> ChooseAsync(VaultRepository vault, CancellationToken cancellationToken)
-    {
-        _planned = await PlanAsync(vault, pinned: null, cancellationToken);
-        return _planned.Restore.Snapshots;
-    }
-
-    private async Task BuildAsync(RecoverySession session, Skeleton skeleton, CancellationToken cancellationToken)
-    {
-        // There is no plan if an earlier attempt was killed before its first mount. Its base is still the pinned one.
-        var plan = _planned ?? await PlanAsync(session.Source.Vault, session.Snapshots[0], cancellationToken);
-        var restored = await plan.Restore.WriteAsync(new SkeletonFiles(skeleton), session.Source, cancellationToken);
-        run.Report.WarnAll(restored.Warnings);
-        skeleton.RecordDatabase(Name, restored.StartCommand);
-        _written = DatabaseTexts.Info(Name, plan.Request, restored, plan.Unreadable);
-        _planned = null; // The chain can be large, and this process runs for long.
-    }
-
     private void PrintReady(RecoveryStatus status)
     {
         var report = run.Report;
         if (report.Json)
         {
             var line = JsonSerializer.SerializeToNode(status, RecoveryJson.Default.RecoveryStatus)!;
-            if (_written is not null)
-                line["restore"] = JsonSerializer.SerializeToNode(_written, DatabasesJson.Default.DatabaseRestoreInfo);
+            if (Builder.Written is { } written)
+                line["restore"] = JsonSerializer.SerializeToNode(written, DatabasesJson.Default.DatabaseRestoreInfo);
             report.JsonText(line.ToJsonString());
         }
-        else if (_written is not { } done)
+        else if (Builder.Written is not { } done)
         {
             var outcome = status.Progress is { IsComplete: true }
                 ? "Its earlier restore is complete, so nothing was restored or mounted."
@@ -186,20 +145,5 @@ internal sealed class InstantDatabaseRestore(
         }
 
         report.Out.Flush();
-    }
-
-    private sealed record Planned(
-        PostgresInstantRestore Restore,
-        DatabaseRestoreRequest Request,
-        IReadOnlyList<string> Unreadable
-    );
-
-    private sealed class SkeletonFiles(Skeleton skeleton) : IDeferredFiles
-    {
-        public string Root => skeleton.Root;
-
-        public string AddTarget(string target) => skeleton.AddTarget(target);
-
-        public void Defer(string path, Node node) => skeleton.Defer(path, node);
     }
 }

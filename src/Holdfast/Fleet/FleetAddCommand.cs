@@ -4,6 +4,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Fleet.Scripts;
 
 namespace Holdfast.Cli.Fleet;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Workers.Recoveries.InstantRestores;
 
 namespace Holdfast.Cli.InstantRestores;
 

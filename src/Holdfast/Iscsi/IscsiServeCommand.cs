@@ -1,12 +1,11 @@
 using System.CommandLine;
-using Holdfast.Blocks.Devices;
-using Holdfast.Blocks.Iscsi;
 using Holdfast.Blocks.Scsi;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Workers.Recoveries;
 
 namespace Holdfast.Cli.Iscsi;
 
@@ -58,38 +57,15 @@ internal sealed class IscsiServeCommand
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
-        var (options, time) = (_access.Read(run), run.Surroundings.Time);
-        await using var session = await RecoverySession.OpenAsync(run, ReadRequest(run), cancellationToken);
+        var options = _access.Read(run);
+        await using var session = await RecoverySession.OpenAsync(
+            run.ForRecovery(),
+            ReadRequest(run),
+            cancellationToken
+        );
         List<string> paths = [.. run.Get(_images).Select(path => Path.GetFullPath(path))];
-        List<IBlockDevice> images = [];
-        try
-        {
-            foreach (var path in paths)
-                images.Add(FileBlockDevice.Open(path, session.Problems, time));
-            ImageList.Ensure(session.State.DataPath, paths);
-            await using var disks = await RecoveryDisks.OpenAsync(run, session, _format.Read(run), cancellationToken);
-            var target = new ScsiTarget(
-                [.. disks.Disks, .. images],
-                new(session.State.Record!.Id, session.State.DataPath, session.Problems)
-                {
-                    WriteThrough = run.Get(_writeThrough),
-                }
-            );
-            await using (var server = new IscsiServer(target, options, time, run.Report.Warn))
-            {
-                var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
-                var status = session.Serve(one => Describe(disks.Describe(one), url, paths), disks.HandleAsync);
-                ReportReady(run, status, disks.Disks.Count + images.Count);
-                await disks.WaitAsync(session.Stopping);
-            }
-
-            await FlushAsync(images);
-        }
-        finally
-        {
-            foreach (var image in images)
-                await image.DisposeAsync();
-        }
+        var target = new IscsiRecovery(session, options, paths, run.Get(_writeThrough));
+        await target.ServeAsync(_format.Read(run), status => ReportReady(run, status), cancellationToken);
     }
 
     private RecoveryRequest ReadRequest(Invocation run)
@@ -115,21 +91,15 @@ internal sealed class IscsiServeCommand
         return new(RecoveryKind.Iscsi, run.Get(_state))
         {
             Name = run.Get(_name),
-            Access = snapshots.Length > 0 ? _vault : null,
+            Access = snapshots.Length > 0 ? _vault.ForRecovery(run) : null,
             SnapshotNames = snapshots,
             Filter = _filter.Read(run),
         };
     }
 
-    private static RecoveryStatus Describe(RecoveryStatus status, string url, List<string> images)
+    private static void ReportReady(Invocation run, RecoveryStatus status)
     {
-        var first = status.Snapshots.Count;
-        var disks = images.Select((path, index) => new RecoveryDiskStatus(first + index, path, HasOverlay: false));
-        return status with { Location = url, Disks = [.. status.Disks!, .. disks] };
-    }
-
-    private static void ReportReady(Invocation run, RecoveryStatus status, int luns)
-    {
+        var luns = status.Disks!.Count;
         var range = luns == 1 ? "LUN 0" : $"LUNs 0 to {luns - 1}";
         var sources = string.Join(", ", status.Snapshots.Select(id => $"snapshot {id[..8]}"));
         if (run.Json)
@@ -137,18 +107,5 @@ internal sealed class IscsiServeCommand
         else
             run.Report.Line($"Serving {range}{(sources.Length > 0 ? $" ({sources})" : "")} at {status.Location}");
         run.Report.Out.Flush();
-    }
-
-    private static async Task FlushAsync(List<IBlockDevice> images)
-    {
-        try
-        {
-            await Task.WhenAll(images.Select(image => image.FlushAsync(default).AsTask()));
-        }
-        catch (BlockDeviceException error)
-        {
-            const string Hint = "Writes since the last successful flush may be lost. Check the image's disk.";
-            throw new HoldfastException(ErrorKind.Unavailable, "image.io-error", error.Message, Hint, error);
-        }
     }
 }

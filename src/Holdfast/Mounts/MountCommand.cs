@@ -1,8 +1,13 @@
 using System.CommandLine;
+using System.Text.Json.Serialization;
 using Holdfast.Blocks.Mounts;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Fuse;
+using Holdfast.Vault.Backends;
+using Holdfast.Workers.Recoveries;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Mounts;
@@ -56,15 +61,23 @@ internal static class MountCommand
                 throw new UsageException("invalid", "--state cannot be empty.", "Name a directory.");
             Utf8Values.RequireUtf8(run.Get(directory), "DIR");
 
-            var mount = new MountRun(run, access, filter)
+            var mount = new MountServer(run.ForRecovery(), access.ForRecovery(run), () => filter.Read(run))
             {
                 AllowOther = run.Get(allowOther),
                 Image = inside.Format.Read(run),
+                OnVaultMounted = (vault, path) =>
+                    run.Report.Result(new(RecoveryKind.Mount, vault, path), MountJson.Default.VaultMountLine, _ =>
+                        PrintMounted(run, "the vault", path)
+                    ),
+                OnSnapshotMounted = status =>
+                    run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
+                        PrintMounted(run, $"snapshot {status.Snapshots[0][..8]}", status.Location!)
+                    ),
             };
             var insideImage = inside.Read(run);
             try
             {
-                var path = await mount.PrepareAsync(run.Get(directory), run.Get(state), cancellationToken);
+                var path = await PrepareAsync(run, access, run.Get(directory), run.Get(state), cancellationToken);
                 if (run.Get(snapshot) is { } chosen)
                     await mount.ServeSnapshotAsync(
                         path,
@@ -85,4 +98,30 @@ internal static class MountCommand
             }
         }
     }
+
+    private static async Task<string> PrepareAsync(
+        Invocation run,
+        VaultAccess access,
+        string directory,
+        string? state,
+        CancellationToken cancellationToken
+    )
+    {
+        List<(string, string)> needed = [];
+        if (VaultUrl.Parse((await access.SelectAsync(run, cancellationToken)).Location) is VaultUrl.Directory vault)
+            needed.Add((vault.Path, "the vault"));
+        if (state is not null)
+            needed.Add((state, "the state directory"));
+        return await MountPoint.PrepareAsync(directory, needed, run.Report.Warn);
+    }
+
+    private static void PrintMounted(Invocation run, string what, string path) =>
+        run.Report.Info($"Mounted {what} on {run.Report.Name(path)}. Press Ctrl-C to unmount it.");
 }
+
+/// <summary>The ready line of a mounted vault, which is no recovery and has no status.</summary>
+internal sealed record VaultMountLine(RecoveryKind Kind, string Vault, string Location);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(VaultMountLine))]
+internal sealed partial class MountJson : JsonSerializerContext;

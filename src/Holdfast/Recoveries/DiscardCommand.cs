@@ -8,6 +8,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Vault.Locks;
+using Holdfast.Workers.Recoveries;
 
 namespace Holdfast.Cli.Recoveries;
 
@@ -109,9 +110,8 @@ internal sealed class DiscardCommand
         var deleteChanges = recovery.Status?.ChangedBytes != 0 || run.Get(_yes);
         try
         {
-            var reply = await RecoveryLocations
-                .Control(run)
-                .SendAsync(
+            var reply = await run.Recoveries()
+                .Control.SendAsync(
                     recovery.Id,
                     new RecoveryCommand.Discard(deleteChanges, run.Get(_keepPin)),
                     cancellationToken
@@ -195,7 +195,7 @@ internal sealed class DiscardCommand
         {
             var result = stopped.Delete();
             if (record.Kind == "instant-restore")
-                RecoveryLocations.DeleteLog(run, record.Id);
+                run.Recoveries().DeleteLog(record.Id);
             return result;
         }
     }

@@ -46,7 +46,7 @@ internal sealed class RecoveryClient
     public async Task<RecoveryList> ListAsync(Invocation run, CancellationToken cancellationToken)
     {
         // The agent is asked last, so that it also lists a recovery that has just started.
-        var survey = await RecoveryLocations.Control(run).SurveyAsync(run.Surroundings.Time, cancellationToken);
+        var survey = await run.Recoveries().Control.SurveyAsync(run.Surroundings.Time, cancellationToken);
         _runningHere = survey.Running;
         _seenHere.UnionWith(survey.Running.Select(status => status.Id));
         var cluster = await ListClusterAsync(run, cancellationToken);
@@ -124,8 +124,7 @@ internal sealed class RecoveryClient
     ) =>
         IsDirect(recovery)
             ? new(
-                (await RecoveryLocations.Control(run).SendAsync(recovery.Id, command, cancellationToken)).Message
-                    ?? "Done."
+                (await run.Recoveries().Control.SendAsync(recovery.Id, command, cancellationToken)).Message ?? "Done."
             )
             : await run.Agent.CallAsync(request.Contract.At(recovery.Id), request.Body, cancellationToken);
 

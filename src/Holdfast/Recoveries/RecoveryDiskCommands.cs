@@ -123,7 +123,7 @@ internal static class RecoveryDiskCommands
     )
     {
         var started = run.Surroundings.Time.GetUtcNow();
-        var control = RecoveryLocations.Control(run);
+        var control = run.Recoveries().Control;
         var command = new RecoveryCommand.Backup(request.Disk, request.ContinueChain);
         var reply = await control.SendAsync(recovery.Id, command, cancellationToken);
         var message = reply.Message ?? $"Saved snapshot {reply.Snapshot}.";

@@ -108,7 +108,7 @@ internal static class RecoveryScreenCommands
         CancellationToken cancellationToken
     )
     {
-        var control = RecoveryLocations.Control(run);
+        var control = run.Recoveries().Control;
         return (await control.SendAsync(recovery.Id, new RecoveryCommand.Screenshot(), cancellationToken)).Png!;
     }
 

@@ -5,6 +5,7 @@ using Holdfast.Cli.DryRuns;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Workers.Recoveries;
 
 namespace Holdfast.Cli.Recoveries;
 
@@ -105,9 +106,8 @@ internal static class RecoveryStopCommands
     {
         try
         {
-            var reply = await RecoveryLocations
-                .Control(run)
-                .SendAsync(recovery.Id, new RecoveryCommand.Shutdown(), cancellationToken);
+            var reply = await run.Recoveries()
+                .Control.SendAsync(recovery.Id, new RecoveryCommand.Shutdown(), cancellationToken);
             foreach (
                 var problem in reply.Status?.Problems.Where(one => one.Code == InstantServer.ForeignFilesCode) ?? []
             )

@@ -7,6 +7,7 @@ using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
+using Holdfast.Workers.Syncs;
 
 namespace Holdfast.Cli.Syncs;
 

@@ -1,9 +1,8 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Sync.Locking;
-using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
-using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
+using Holdfast.Workers.Syncs;
 
 namespace Holdfast.Cli.Syncs;
 

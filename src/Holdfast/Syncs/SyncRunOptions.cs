@@ -6,6 +6,7 @@ using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Selecting;
+using Holdfast.Workers.Syncs;
 
 namespace Holdfast.Cli.Syncs;
 

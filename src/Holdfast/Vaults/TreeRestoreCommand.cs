@@ -59,8 +59,8 @@ internal static class TreeRestoreCommand
 
                 if (instant.IsChosen(run))
                 {
-                    var request = InstantTreeRestore.Request(run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
-                    return await InstantRestore.RunAsync(run, instant.Apply(run, request), cancellationToken);
+                    var request = InstantTreeOptions.Request(run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
+                    return await InstantRestoreCommand.RunAsync(run, instant.Apply(run, request), cancellationToken);
                 }
 
                 await using var opened = await access.OpenAsync(run, cancellationToken);

@@ -7,10 +7,10 @@ using Holdfast.Cli.Disks;
 using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Recoveries;
-using Holdfast.Linux.Qemu;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
 using Holdfast.Protection.VirtualMachines;
+using Holdfast.Workers.Recoveries;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.VirtualMachines;
@@ -66,30 +66,8 @@ internal sealed class VmStartCommand
             .Does(command.RunAsync);
     }
 
-    private static async Task<RecoveryReply?> HandleAsync(
-        VirtualMachine vm,
-        RecoveryDisks disks,
-        RecoveryCommand command,
-        CancellationToken cancellationToken
-    )
-    {
-        switch (command)
-        {
-            case RecoveryCommand.Screenshot:
-                return new() { Png = (await vm.Console.CaptureAsync(cancellationToken)).ToPng() };
-            case RecoveryCommand.SendKeys send:
-                await vm.Console.SendAsync(Keystrokes.Parse(send.Text ?? "", send.Keys ?? []), cancellationToken);
-                return new() { Message = "The keys were sent." };
-            default:
-                return await disks.HandleAsync(command, cancellationToken);
-        }
-    }
-
     private static string NewStateDirectory(Invocation run) =>
-        Path.Join(
-            RecoveryLocations.DefaultStateParent(run),
-            $"vm-{RandomNumberGenerator.GetHexString(8, lowercase: true)}"
-        );
+        Path.Join(run.Recoveries().DefaultStateParent, $"vm-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
 
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
@@ -107,12 +85,12 @@ internal sealed class VmStartCommand
         var request = new RecoveryRequest(RecoveryKind.Vm, run.Get(_state) ?? NewStateDirectory(run))
         {
             Name = run.Get(_name),
-            Access = _access,
+            Access = _access.ForRecovery(run),
             SnapshotNames = _vm.ReadSnapshots(run),
             Filter = _choice.Read(run),
         };
 
-        await using var session = await RecoverySession.OpenAsync(run, request, cancellationToken);
+        await using var session = await RecoverySession.OpenAsync(run.ForRecovery(), request, cancellationToken);
         if (run.Get(_base) is { } prepared)
         {
             if (!session.Snapshots[0].Facts.IsMachine)
@@ -121,23 +99,11 @@ internal sealed class VmStartCommand
         }
 
         bool isChanged;
-        await using (var disks = await RecoveryDisks.OpenAsync(run, session, _format.Read(run), cancellationToken))
+        await using (var disks = await RecoveryDisks.OpenAsync(session, _format.Read(run), cancellationToken))
         {
-            var definition = new VmDefinition(
-                session.State.Record!.Id,
-                hardware,
-                [.. disks.Disks.Select(disk => disk.NbdSocket)],
-                Path.Join(session.State.DataPath, "uefi-variables.fd")
-            )
-            {
-                VncPassword = vncPassword,
-                SectorSizes = [.. disks.Disks.Select(disk => disk.SectorSize)],
-            };
-            if (definition.EffectiveDiskBus != hardware.DiskBus)
-                run.Report.Warn(
-                    "A disk has sectors of 4096 bytes, which qemu's SATA controller lacks, so the disks are NVMe."
-                );
-            await RunGuestAsync(run, session, disks, definition);
+            var guest = new VmRecovery(session, disks, run.Get(_shutdownTimeout));
+            if (await guest.RunAsync(hardware, vncPassword, (vm, status) => ReportReady(run, session, vm, status)))
+                run.Report.Line("The guest has powered off.");
             isChanged = disks.Disks.Any(disk => disk.ChangedBytes > 0);
         }
 
@@ -180,49 +146,16 @@ internal sealed class VmStartCommand
                     : [option.Name]
             );
 
-    private async Task RunGuestAsync(
-        Invocation run,
-        RecoverySession session,
-        RecoveryDisks disks,
-        VmDefinition definition
-    )
+    private static void ReportReady(Invocation run, RecoverySession session, VirtualMachine vm, RecoveryStatus status)
     {
-        var time = run.Surroundings.Time;
-        var unclean = new UncleanShutdownMarker(session.State.Path);
-        unclean.Set();
-        await using var vm = await VirtualMachine.StartAsync(definition, disks.Disks[0], time, session.Stopping);
-        VmTexts.WarnOfEmulation(vm, run.Report.Warn);
-        var location = definition.Hardware.Vnc is { } vnc ? $"vnc://{vnc}" : null;
-        var status = session.Serve(
-            status => disks.Describe(status) with { Location = location },
-            (command, token) => HandleAsync(vm, disks, command, token)
-        );
         run.Report.Result(status, RecoveryJson.Default.RecoveryStatus, _ =>
             run.Report.Line(
                 $"VM {session.Name} is running ({VmTexts.Describe(vm)}) "
                     + $"from {string.Join(", ", session.Snapshots.Select(one => $"snapshot {NameText.ForPeople(VmSnapshot.NameOf(one))}"))}. "
                     + $"State: {session.State.Path}. "
-                    + $"Screen: {location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"
+                    + $"Screen: {status.Location ?? $"holdfast recovery screenshot {session.Name} -o FILE"}"
             )
         );
-        await run.Report.Out.FlushAsync(CancellationToken.None);
-
-        // Throws if a disk dies.
-        await await Task.WhenAny(vm.Stopped, disks.WaitAsync(session.Stopping));
-        var timeout = run.Get(_shutdownTimeout);
-        if (!vm.Stopped.IsCompleted && timeout > TimeSpan.Zero)
-        {
-            await vm.PressPowerButtonAsync(CancellationToken.None);
-            await Task.WhenAny(vm.Stopped, Task.Delay(timeout, time, CancellationToken.None));
-        }
-
-        if (!await vm.IsPoweredOffAsync(CancellationToken.None))
-        {
-            run.Report.Warn($"The guest did not shut down within {Durations.Format(timeout)}, so its power was cut.");
-            return;
-        }
-
-        unclean.Clear();
-        run.Report.Line("The guest has powered off.");
+        run.Report.Out.Flush();
     }
 }

@@ -7,6 +7,7 @@ using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Workers.Recoveries;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.VirtualMachines;
@@ -95,7 +96,7 @@ internal sealed class VmVerifyCommand
             SnapshotNames = names,
             Filter = _choice.Read(run),
         };
-        var snapshots = await RecoverySnapshots.ChooseAsync(run, vault, choice, cancellationToken);
+        var snapshots = await RecoverySnapshots.ChooseAsync(run.ForRecovery(), vault, choice, cancellationToken);
         var result = await new BootVerifier(vault, run.Surroundings.Time).RunAsync(
             new(snapshots, hardware, scratch, expected, run.Get(_timeout))
             {

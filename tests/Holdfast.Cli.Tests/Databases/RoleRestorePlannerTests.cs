@@ -1,8 +1,8 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Workers.Recoveries.InstantRestores;
 
 namespace Holdfast.Cli.Tests.Databases;
 

@@ -1,6 +1,6 @@
 using Holdfast.Cli.Fleet;
 using Holdfast.Cli.Fleet.Machines;
-using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Scripts;
 
 namespace Holdfast.Cli.Tests.Fleet;
 

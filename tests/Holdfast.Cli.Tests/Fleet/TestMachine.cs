@@ -4,6 +4,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Scripts;
 
 namespace Holdfast.Cli.Tests.Fleet;
 

@@ -29,7 +29,7 @@ public sealed class WebSocketAccessTests(DevService dev)
     private static async Task<string?> HandshakeAsync(ApiClient client, string console, string protocols)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"api/v1/roles/management/vm/{console}");
-        WebSocketProxy.AddHandshake(request);
+        WebSocketHandshake.AddTo(request);
         request.Headers.Add("Sec-WebSocket-Protocol", protocols);
         using var answer = await client.Http.SendAsync(request);
         return (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("code").GetString();

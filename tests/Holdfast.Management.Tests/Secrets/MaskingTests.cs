@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Secrets;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 
 namespace Holdfast.Management.Tests.Secrets;
 

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Net.Sockets;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Linux.Network;
 
 namespace Holdfast.Agent.Resources.VirtualMachines;

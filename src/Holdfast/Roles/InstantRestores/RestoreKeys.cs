@@ -6,6 +6,8 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Recoveries;
+using Holdfast.Workers.Recoveries.InstantRestores;
 
 namespace Holdfast.Cli.Roles.InstantRestores;
 
@@ -89,7 +91,7 @@ internal sealed class RestoreKeys
             SnapshotNames = [snapshot],
             Filter = filter,
         };
-        var chosen = (await RecoverySnapshots.ChooseAsync(_run, vault, request, cancellationToken))[0];
+        var chosen = (await RecoverySnapshots.ChooseAsync(_run.ForRecovery(), vault, request, cancellationToken))[0];
         var directory = SnapshotChoice.Parse(snapshot).Path;
         await InstantTreeRestore.FindTreeAsync(vault, chosen, directory, cancellationToken);
         Set("snapshot", directory.Length > 0 ? $"{chosen.Id}:{directory}" : chosen.Id);

@@ -8,6 +8,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Workers.Recoveries.InstantRestores;
 
 namespace Holdfast.Cli.Roles.InstantRestores;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Holdfast.Contracts.Helpers.VirtualMachines;
-using Holdfast.Contracts.Http;
+using Holdfast.Hosting;
 using Holdfast.Linux.Network;
 
 namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
