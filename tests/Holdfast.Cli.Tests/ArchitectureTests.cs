@@ -1,7 +1,10 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Text.RegularExpressions;
+using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Daemons;
+using Holdfast.Cli.Tests.Reference;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.DisasterRecovery;
@@ -34,6 +37,35 @@ public sealed class ArchitectureTests
             type.IsAssignableTo(typeof(IWorker)) || type.IsAssignableTo(typeof(IDisasterScenario))
         );
 
+    [Theory]
+    [InlineData(@"^System\.Net\.Sockets\.\w+\.(Listen|Accept)|^System\.Net\.HttpListener|^Microsoft\.AspNetCore\.")]
+    [InlineData(@"^System\.Net\.Http\.(HttpClient|HttpMessageInvoker|SocketsHttpHandler)\.")]
+    [InlineData(@"\.(InstantServer|IscsiServer|NbdServer|VaultMounts|FuseMount|PinKeeper)\.")]
+    [InlineData(@"\.(OverlayDisk\.OpenAsync|VirtualMachine\.StartAsync)$")]
+    public void Listeners_HTTP_clients_and_recovery_servers_are_in_the_workers_and_not_in_the_command_line(
+        string pattern
+    )
+    {
+        Assert.Empty(MembersUsedBy("holdfast", pattern));
+        Assert.NotEmpty(MembersUsedBy("Holdfast.Workers", pattern));
+    }
+
+    [Fact]
+    public void Only_the_entry_point_runs_the_command_line() =>
+        Assert.Single(ProductSource.Files, source =>
+            source.Contains(
+                $"{nameof(HoldfastCommandLine)}.{nameof(HoldfastCommandLine.RunAsync)}",
+                StringComparison.Ordinal
+            )
+        );
+
+    [Fact]
+    public void The_contracts_hold_no_middleware_and_no_scripts()
+    {
+        Assert.Empty(TypesUsedBy("Holdfast.Contracts", "Microsoft.AspNetCore"));
+        Assert.Empty(typeof(HelperHandler).Assembly.GetManifestResourceNames());
+    }
+
     [Fact]
     public void Every_helper_call_has_its_serializers_and_one_handler()
     {
@@ -53,6 +85,21 @@ public sealed class ArchitectureTests
             calls.Select(call => (string)call.Name).Distinct().Order(),
             HelperCommand.Handlers.Select(handler => handler.Name).Order()
         );
+    }
+
+    private static List<string> MembersUsedBy(string assembly, string pattern)
+    {
+        using var image = new PEReader(File.OpenRead(Path.Join(AppContext.BaseDirectory, $"{assembly}.dll")));
+        var metadata = image.GetMetadataReader();
+        return
+        [
+            .. from member in metadata.MemberReferences.Select(metadata.GetMemberReference)
+            where member.Parent.Kind == HandleKind.TypeReference
+            let type = metadata.GetTypeReference((TypeReferenceHandle)member.Parent)
+            let name = string.Join('.', new[] { type.Namespace, type.Name, member.Name }.Select(metadata.GetString))
+            where Regex.IsMatch(name, pattern)
+            select name,
+        ];
     }
 
     private static List<string> TypesUsedBy(string assembly, params string[] prefixes)

@@ -1,4 +1,3 @@
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Postgres.Archiving;
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Protection.Databases.Postgres;

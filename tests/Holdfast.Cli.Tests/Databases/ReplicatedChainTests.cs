@@ -1,5 +1,4 @@
 using Holdfast.Agent.Resources.Postgres.Archiving;
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Linux.Files;

@@ -6,6 +6,7 @@ using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Tests;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Store.Registry;
@@ -233,10 +234,7 @@ public sealed class RecoverySelectionTests : IAsyncLifetime
         SnapshotConsistency consistency
     )
     {
-        var machine = MachineChangesTests.Encrypted with
-        {
-            Node = new("b", $"name-{cluster}", cluster, "127.0.0.1", port),
-        };
+        var machine = SampleMachines.Encrypted with { Node = new("b", $"name-{cluster}", cluster, "127.0.0.1", port) };
         using var content = new MemoryStream(machine.ToJson());
         var backup = new TreeBackup(_vault, _vault, new Chunker(_vault.Config.ChunkerPolynomial), TimeProvider.System);
         var request = new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc };

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cli.Tests.Files;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
 

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
-using Holdfast.Cli.Tests.Workers;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.VirtualMachines;

@@ -1,0 +1,86 @@
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.DisasterRecovery.Storage;
+
+namespace Holdfast.DisasterRecovery.Tests.Steps;
+
+[Tier(Tier.Quick), Area(Area.Disaster)]
+public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVault>
+{
+    [Fact]
+    public Task After_any_crash_the_repaired_disk_has_every_write_and_the_appliance_is_clean() =>
+        StepHarness.ForEachCrashAsync(vault, ArrangeAsync, harness =>
+        {
+            var (cluster, standIn) = (harness.Cluster, harness.Plans.StandIn);
+            cluster.AssertRunsOn(FakeCluster.Device);
+            Assert.Equal(new DiskDeclaration(FakeCluster.Device), cluster.Declared);
+            Assert.Equal(FakeCluster.BackupJob, Assert.Single(cluster.ActiveJobs));
+            Assert.Empty(cluster.Secrets);
+            Assert.DoesNotContain(cluster.Roles.All, role => role.Name.Value == standIn.Name);
+            Assert.False(Directory.Exists(standIn.Directory));
+            Assert.False(cluster.Repaired.IsAttached);
+        });
+
+    [Fact]
+    public async Task A_mirror_that_fails_during_the_switch_keeps_the_original_guarded_and_is_repeated()
+    {
+        using var harness = new StepHarness(vault);
+        var plan = await ArrangeAsync(harness);
+        var served = harness.Cluster.Declared;
+        harness.Cluster.Recoveries.FailsToFinishMirror = true;
+
+        await harness.AssertFailsAsync(plan, "mirror.failed");
+        Assert.Equal(served, harness.Cluster.Declared);
+        harness.Cluster.Recoveries.FailsToFinishMirror = false;
+        harness.Cluster.Roles.Start("db");
+        await harness.RunAsync(plan);
+
+        harness.Cluster.AssertRunsOn(FakeCluster.Device);
+    }
+
+    [Fact]
+    public async Task A_mirror_to_another_disk_is_not_taken_for_the_copy()
+    {
+        using var harness = new StepHarness(vault);
+        var plan = await ArrangeAsync(harness);
+        harness.Cluster.Recoveries.MirrorTarget = "/dev/other";
+
+        await harness.AssertFailsAsync(plan, "overlay.busy");
+
+        harness.Cluster.AssertRunsOn(harness.Plans.StandIn.Url);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_disk_that_was_taken_since_the_plan_is_not_written(bool hasData, bool isReserved)
+    {
+        using var harness = new StepHarness(vault);
+        var plan = await ArrangeAsync(harness);
+        var repaired = harness.Cluster.Repaired;
+        repaired.Disk = repaired.Disk with { IsBlank = !hasData };
+        repaired.HasForeignReservation = isReserved;
+
+        await harness.AssertFailsAsync(plan, "recover.target-refused");
+
+        Assert.Null(harness.Cluster.Recoveries.MirrorTarget);
+    }
+
+    [Fact]
+    public async Task A_cancel_before_the_switch_ends_the_mirror_and_resumes_the_backups()
+    {
+        using var harness = new StepHarness(vault);
+        await harness.CrashAfterAsync(await ArrangeAsync(harness), "copy:db/data");
+
+        await harness.CancelAsync();
+
+        harness.Cluster.AssertRunsOn(harness.Plans.StandIn.Url);
+        Assert.Null(harness.Cluster.Recoveries.MirrorTarget);
+        Assert.Equal(harness.Plans.StandIn.BackupJob, Assert.Single(harness.Cluster.ActiveJobs));
+    }
+
+    private static async Task<RecoveryPlan> ArrangeAsync(StepHarness harness)
+    {
+        await harness.RunAsync(harness.Plans.ForStorage());
+        return harness.Plans.ForFailback(harness.Cluster.Repaired.Disk);
+    }
+}

@@ -1,0 +1,206 @@
+using System.Net;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Serving;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Fleet.Tests;
+
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
+public sealed class OffsiteTests : FleetServerTest
+{
+    private const string Copies = "offsite/site/fleet/pc";
+    private static readonly ScryptParameters Cheap = new(1024, 8, 1);
+    private string _password = "first";
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 3)]
+    public async Task Copies_on_a_vault_server_expire_unless_it_is_append_only(bool isAppendOnly, int kept)
+    {
+        await using var server = await StartAsync(isAppendOnly);
+        var machine = await EnrollAsync();
+        var snapshots = await BackUpAsync(machine, days: 3);
+
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.Empty((await StatusAsync()).Errors);
+        Assert.Equal(snapshots[^kept..], await CopiedAsync());
+        Assert.Equal(2 * kept, Packs().Length);
+        await File.WriteAllTextAsync(Folder["password"], _password);
+        var dump = await machine.ResticAsync("-r", Folder[Copies], "-p", Folder["password"], "dump", "latest", "/file");
+        Assert.Equal("day 2", dump.Succeeded());
+    }
+
+    [Fact]
+    public async Task The_copy_of_an_incomplete_backup_is_marked()
+    {
+        await using var server = await StartAsync();
+        var machine = await EnrollAsync();
+        var run = await machine.StartRunAsync();
+        await machine.ReportAsync(run, 3, TestMachine.Summary(await machine.UploadSnapshotAsync("part")));
+
+        await Server.Maintenance.CopyAsync(default);
+
+        await using var vault = await OpenAsync(Copies);
+        Assert.True(Assert.Single(await SnapshotFiles.ListAsync(vault, null, default)).Facts.IsIncomplete);
+    }
+
+    [Fact]
+    public async Task Only_an_administrator_can_hold_a_copy()
+    {
+        await using var server = await StartAsync();
+        var snapshots = await BackUpAsync(await EnrollAsync(), days: 3);
+        await using var vault = await OpenAsync(Copies);
+        var copy = (await SnapshotFiles.ListAsync(vault, null, default))[0];
+        Assert.Matches("^hf:fleet=[0-9a-f]+/Completed/files$", string.Join(' ', copy.Tags));
+
+        await SnapshotFiles.ReplaceAsync(vault, copy, copy with { Tags = [.. copy.Tags, ReservedTags.Hold] }, default);
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.Equal([snapshots[0], snapshots[2]], await CopiedAsync());
+    }
+
+    [Fact]
+    public async Task A_damaged_vault_is_reported_and_nothing_is_removed_from_it()
+    {
+        await using var server = await StartAsync();
+        var snapshots = await BackUpAsync(await EnrollAsync(), days: 2);
+        File.Delete(Packs()[0]);
+
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.StartsWith(
+            "Off-site vault: ",
+            Assert.Single((await StatusAsync()).VaultErrors!),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(snapshots, await CopiedAsync());
+    }
+
+    [Fact]
+    public async Task The_copies_of_a_deleted_machine_outlive_a_new_one_of_its_name()
+    {
+        await using var server = await StartAsync();
+        var old = await BackUpAsync(await EnrollAsync(), days: 2);
+        await Admin.CallAsync(FleetApi.Revoke.At("pc"), default);
+        await Admin.CallAsync(FleetApi.Delete.At("pc"), default);
+        var current = await BackUpAsync(await EnrollAsync(), days: 2);
+
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.Equal([.. old, current[1]], await CopiedAsync());
+    }
+
+    [Fact]
+    public async Task Copies_follow_a_rotation_of_the_password()
+    {
+        await using var server = await StartAsync();
+        var snapshots = await BackUpAsync(await EnrollAsync(), days: 1);
+        await using var registered = await OpenAsync("offsite/site");
+
+        _password = "second";
+        using var password = new VaultPassword(_password);
+        await registered.Keys.ChangePasswordAsync(password, Cheap, default);
+        await DeclareAsync(server);
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.Equal(snapshots, await CopiedAsync());
+        Assert.Single(Directory.GetFiles(Folder[$"{Copies}/keys"]));
+    }
+
+    [Fact]
+    public async Task Copies_keep_their_keys_when_the_registered_vault_is_created_again()
+    {
+        await using var server = await StartAsync();
+        var machine = await EnrollAsync();
+        await BackUpAsync(machine, days: 1);
+
+        File.Delete(Folder["offsite/site/config"]);
+        Directory.Delete(Folder["offsite/site/keys"], recursive: true);
+        await CreateAsync();
+        await BackUpAsync(machine, days: 1);
+
+        Assert.Equal(2, (await CopiedAsync()).Count);
+    }
+
+    private async Task<VaultServer> StartAsync(bool isAppendOnly = false)
+    {
+        var directory = Folder.CreateSubdirectory("offsite").FullName;
+        await CreateAsync();
+        await File.WriteAllTextAsync(Folder["users"], VaultUsers.Line("site", "login"));
+        var server = await VaultServer.StartAsync(
+            new()
+            {
+                Listen = [new(IPAddress.Loopback, 0)],
+                DataDirectory = directory,
+                UsersFile = Folder["users"],
+                AppendOnly = isAppendOnly,
+            },
+            default
+        );
+        await DeclareAsync(server);
+        return server;
+    }
+
+    private async Task CreateAsync()
+    {
+        using var password = new VaultPassword(_password);
+        var backend = new DirectoryBackend(Folder["offsite/site"]);
+        await using var vault = await VaultRepository.InitAsync(
+            backend,
+            password,
+            new() { KeyDerivation = Cheap },
+            default
+        );
+    }
+
+    private async Task DeclareAsync(VaultServer server)
+    {
+        var (location, reference) = ($"rest:{server.Addresses[0]}site/", SealedPassword.NewReference());
+        await PutJobsAsync(Job("every 1d", ("daily", "1")) with { Copies = [new(location, reference)] });
+        Dictionary<string, VaultLogin> logins = new()
+        {
+            [location] = new("site", "login"),
+            [reference] = new("", _password),
+        };
+        Server.Services.Jobs.Accept(new([], logins));
+        Advance(days: 0.01);
+    }
+
+    private async Task<List<string>> BackUpAsync(TestMachine machine, int days)
+    {
+        List<string> snapshots = [];
+        for (var day = 0; day < days; day++)
+        {
+            snapshots.Add(await machine.BackUpAsync($"day {day}"));
+            Advance(days: 1);
+        }
+
+        await Server.Maintenance.CopyAsync(default);
+        Assert.Empty((await StatusAsync()).Errors);
+        return snapshots;
+    }
+
+    private async Task<VaultRepository> OpenAsync(string directory)
+    {
+        using var password = new VaultPassword(_password);
+        return await VaultRepository.OpenAsync(new DirectoryBackend(Folder[directory]), password, default);
+    }
+
+    private async Task<List<string>> CopiedAsync()
+    {
+        await using var vault = await OpenAsync(Copies);
+        return [.. (await SnapshotFiles.ListAsync(vault, null, default)).Select(copy => copy.LastingId)];
+    }
+
+    private string[] Packs() => Directory.GetFiles(Folder[$"{Copies}/data"], "*", SearchOption.AllDirectories);
+}
