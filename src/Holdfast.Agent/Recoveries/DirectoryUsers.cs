@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Linux.Mounts;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Recoveries;
 
@@ -18,10 +19,14 @@ internal static class DirectoryUsers
         {
             if (!int.TryParse(Path.GetFileName(process), CultureInfo.InvariantCulture, out var id))
                 continue;
-            var used = PathsOf(process)
+            var used = PathsOf(id)
                 .SelectMany(path => directories.Where(directory => RoleDisks.IsWithin(path, directory)))
                 .FirstOrDefault();
-            if (used is not null && !BelongsTo(id, exemptUnits) && Read($"{process}/comm") is { Length: > 0 } name)
+            if (
+                used is not null
+                && !BelongsTo(id, exemptUnits)
+                && ProcessFiles.Read($"{id}", "comm") is { Length: > 0 } name
+            )
                 users.Add(new(id, name.TrimEnd(), used));
         }
 
@@ -37,22 +42,14 @@ internal static class DirectoryUsers
         return [.. users, .. elsewhere];
     }
 
-    private static IEnumerable<string> PathsOf(string process)
+    private static IEnumerable<string> PathsOf(int id)
     {
-        // Listing fd itself would call stat on every open file.
-        var descriptors = Try(() => Directory.GetFiles($"{process}/fdinfo")) ?? [];
         var mapped =
-            from line in Read($"{process}/maps").Split('\n')
+            from line in ProcessFiles.Read($"{id}", "maps").Split('\n')
             let start = line.IndexOf('/', StringComparison.Ordinal)
             where start >= 0
             select line[start..];
-        return descriptors
-            .Select(info => $"fd/{Path.GetFileName(info)}")
-            .Concat(["cwd", "root"])
-            .Select(link => Try(() => new FileInfo($"{process}/{link}").LinkTarget))
-            .OfType<string>()
-            .Where(Path.IsPathRooted)
-            .Concat(mapped);
+        return ProcessFiles.LinkTargetsOf(id).Where(Path.IsPathRooted).Concat(mapped);
     }
 
     /// <param name="cgroups">The content of <c>/proc/PID/cgroup</c>.</param>
@@ -62,11 +59,11 @@ internal static class DirectoryUsers
     // Ancestors count, because a server such as PostgreSQL overwrites its environment with its title.
     private static bool BelongsTo(int id, IReadOnlyList<string> units)
     {
-        if (IsInService(Read($"/proc/{id}/cgroup"), units))
+        if (IsInService(ProcessFiles.Read($"{id}", "cgroup"), units))
             return true;
         for (; id > 0; id = ParentOf(id))
         {
-            var environment = Read($"/proc/{id}/environ").Split('\0');
+            var environment = ProcessFiles.Read($"{id}", "environ").Split('\0');
             if (units.Any(unit => environment.Contains(UnitVariable + unit)))
                 return true;
         }
@@ -76,24 +73,9 @@ internal static class DirectoryUsers
 
     // The format is "PID (NAME) STATE PPID ...", and NAME may contain anything.
     private static int ParentOf(int id) =>
-        Read($"/proc/{id}/stat").Split(')')[^1].Split(' ') is [_, _, var parent, ..]
+        ProcessFiles.Read($"{id}", "stat").Split(')')[^1].Split(' ') is [_, _, var parent, ..]
             ? int.Parse(parent, CultureInfo.InvariantCulture)
             : 0;
-
-    private static string Read(string path) => Try(() => File.ReadAllText(path)) ?? "";
-
-    private static T? Try<T>(Func<T?> read)
-        where T : class
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null; // The process has exited, or has closed the file.
-        }
-    }
 }
 
 /// <param name="ProcessId">0 for a bind mount, which <paramref name="Program"/> then describes.</param>

@@ -8,7 +8,6 @@ namespace Holdfast.Contracts.Tracing;
 public sealed class TracedHandler(HttpMessageHandler inner, string name) : DelegatingHandler(inner)
 {
     public const string ParentHeader = "traceparent";
-    public const string StateHeader = "tracestate";
 
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -95,7 +95,6 @@ internal static unsafe partial class Libc
     [LibraryImport("libc")] public static partial int getppid();
     [LibraryImport("libc", SetLastError = true)] public static partial int waitid(int kind, int id, void* info, int options, void* usage);
     [LibraryImport("libc", SetLastError = true)] public static partial uint geteuid();
-    [LibraryImport("libc", SetLastError = true)] public static partial uint umask(uint mask);
     [LibraryImport("libc", SetLastError = true)] public static partial int mlockall(int flags);
     [LibraryImport("libc", SetLastError = true)] public static partial int sched_setscheduler(int pid, int policy, int* priority);
     [LibraryImport("libc", SetLastError = true)] public static partial int setpriority(int kind, int id, int nice);

@@ -17,7 +17,6 @@ public static class Errno
     public const int Busy = 16;
     public const int Exists = 17;
     public const int CrossDevice = 18;
-    public const int NoSuchDevice = 19;
     public const int NotAFolder = 20;
     public const int IsAFolder = 21;
     public const int InvalidArgument = 22;

@@ -58,8 +58,12 @@ public static class ProcessFiles
     internal static string? MountNamespaceOf(string process) =>
         Try(() => new FileInfo($"/proc/{process}/ns/mnt").LinkTarget);
 
-    internal static string Read(string process, string file) =>
+    public static string Read(string process, string file) =>
         Try(() => File.ReadAllText($"/proc/{process}/{file}")) ?? "";
+
+    /// <summary>Lists the names of a process's open files, working directory and root.</summary>
+    public static IEnumerable<string> LinkTargetsOf(int process) =>
+        LinksOf(process).Select(link => Try(() => new FileInfo(link).LinkTarget)).OfType<string>();
 
     // Listing fd itself would call stat on every open file.
     private static IEnumerable<string> LinksOf(int process) =>

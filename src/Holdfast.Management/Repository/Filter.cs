@@ -10,9 +10,6 @@ internal readonly record struct Filter(string Name, object? Value, string Sql, b
     /// <summary>A column that has an index with the order of the list.</summary>
     public static Filter Indexed(string column, string? value) => new(column, value, $"{column} = @{column}", true);
 
-    /// <summary>A column that has none.</summary>
-    public static Filter Plain(string column, string? value) => new(column, value, $"{column} = @{column}", false);
-
     /// <summary>A part of a text, in whatever case; ASCII letters alone, as both databases do.</summary>
     public static Filter Contains(string column, string? part) =>
         new($"{column}Part", part is null ? null : $"%{Escape(Lower(part))}%", $"lower({column}) LIKE @{column}Part ESCAPE '!'", false);

@@ -16,9 +16,6 @@ internal sealed class DatabaseTest(TimeProvider time)
 
     /// <summary>Tries one.</summary>
     /// <exception cref="HoldfastException">Code <c>store.address-invalid</c>.</exception>
-    public Task<DatabaseReport> TryAsync(string text, CancellationToken cancellationToken) => TryAsync(new RepositoryOptions { Address = text }, cancellationToken);
-
-    /// <inheritdoc cref="TryAsync(string, CancellationToken)"/>
     public async Task<DatabaseReport> TryAsync(RepositoryOptions options, CancellationToken cancellationToken)
     {
         if (options.Problem is var (role, reason)) return No($"Cannot connect to database role {role}: {reason}", "See 'holdfast history status'.");

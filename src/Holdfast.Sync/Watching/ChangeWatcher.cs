@@ -3,8 +3,9 @@ using Holdfast.Linux.Notify;
 
 namespace Holdfast.Sync.Watching;
 
-/// <summary>Watches a tree with fanotify, inotify or polling. See the README.</summary>
-public sealed class ChangeWatcher : IChangeWatcher
+/// <summary>Watches a tree with fanotify, inotify or polling. Each change is returned once. Thread-safe.</summary>
+/// <remarks>The first result is a rescan. A call that returns a rescan may first walk all directories.</remarks>
+public sealed class ChangeWatcher : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -26,6 +27,7 @@ public sealed class ChangeWatcher : IChangeWatcher
         _thread.Start();
     }
 
+    /// <summary>Gets how the root is watched. It is final only after the first result.</summary>
     // A copy, because the lock is held while all directories are walked.
     public WatchMethod Method => _method;
 
@@ -35,11 +37,14 @@ public sealed class ChangeWatcher : IChangeWatcher
     public static ChangeWatcher Start(string root, WatcherOptions? options = null) =>
         new(Path.GetFullPath(root), options ?? new());
 
+    /// <summary>Waits until <see cref="Take"/> has something to return.</summary>
     public Task WaitAsync(CancellationToken cancellationToken) =>
         Volatile.Read(ref _due).Task.WaitAsync(cancellationToken);
 
+    /// <summary>Returns the changes that are due. A file that is still being written is held back.</summary>
     public ChangeSet Take() => Collect(drain: false);
 
+    /// <summary>Returns every change that was made before the call, and every polled subtree.</summary>
     public ChangeSet Drain() => Collect(drain: true);
 
     public void Dispose()
