@@ -59,7 +59,8 @@ internal static class TreeRestoreCommand
 
                 if (instant.IsChosen(run))
                 {
-                    var request = InstantTreeOptions.Request(run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
+                    var request = InstantTreeOptions.Request(
+                        run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
                     return await InstantRestoreCommand.RunAsync(run, instant.Apply(run, request), cancellationToken);
                 }
 

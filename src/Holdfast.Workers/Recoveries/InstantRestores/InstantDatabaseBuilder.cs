@@ -32,7 +32,8 @@ internal sealed class InstantDatabaseBuilder(
             : throw new HoldfastException(
                 ErrorKind.Invalid,
                 "database.instant-unsupported",
-                $"'{options.Name}' is a {request.Chain[0].Facts.Engine} database, and --instant supports only PostgreSQL.",
+                $"'{options.Name}' is a {request.Chain[0].Facts.Engine} database, "
+                    + "and --instant supports only PostgreSQL.",
                 "Restore it without --instant."
             );
     }
