@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Holdfast.Cluster;
 using Holdfast.Store.Etcd.Grpc;
@@ -16,6 +17,8 @@ namespace Holdfast.Store.Etcd;
 /// </remarks>
 public sealed class EtcdCluster(EtcdOptions options) : IDisposable
 {
+    private const int SnapshotHashBytes = 32;
+
     // etcd makes a member's id from its address and the time in whole seconds, and no removed id may come back: who adds again
     // what was removed within the same second is told "member not found".
     private const int SameSecondAttempts = 15;
@@ -107,12 +110,64 @@ public sealed class EtcdCluster(EtcdOptions options) : IDisposable
         new AlarmRequest { Action = AlarmRequest.Types.Action.Deactivate, MemberId = alarm.MemberId, Alarm = (AlarmType)alarm.Kind },
         cancellationToken);
 
+    /// <summary>
+    /// Saves one member's database in the form that etcd restores from. The file appears under its name only when it is
+    /// whole, verified and on the disk.
+    /// </summary>
+    public async Task SaveSnapshotAsync(Uri endpoint, string path, CancellationToken cancellationToken)
+    {
+        var partial = path + ".partial";
+        try
+        {
+            await using var stream = ChannelOf(endpoint).OpenDuplex(EtcdMethods.Snapshot, requireLeader: false);
+            using var cancelling = cancellationToken.Register(stream.Cancel);
+            await stream.SendAsync(new SnapshotRequest(), cancellationToken);
+            stream.EndRequest();
+            await using (var file = new FileStream(partial, FileMode.Create, FileAccess.Write, FileShare.None))
+            {
+                await CopySnapshotAsync(stream, file, cancellationToken);
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(partial, path, overwrite: true);
+        }
+        catch (GrpcException e)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw ToAnswer(e);
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
+    }
+
     /// <summary>Closes the connections.</summary>
     public void Dispose()
     {
         foreach (var channel in _channels)
         {
             channel.Dispose();
+        }
+    }
+
+    // etcd ends a snapshot with the SHA-256 of all that came before.
+    private static async Task CopySnapshotAsync(GrpcDuplex<SnapshotRequest, SnapshotResponse> stream, FileStream file, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var tail = ReadOnlyMemory<byte>.Empty; // Hashed only once it is known not to be the hash itself.
+        while (await stream.ReadOrEndAsync() is { } part)
+        {
+            await file.WriteAsync(part.Blob.Memory, cancellationToken);
+            ReadOnlyMemory<byte> known = tail.IsEmpty ? part.Blob.Memory : (byte[])[.. tail.Span, .. part.Blob.Span];
+            var body = Math.Max(0, known.Length - SnapshotHashBytes);
+            hash.AppendData(known.Span[..body]);
+            tail = known[body..];
+        }
+
+        if (!hash.GetHashAndReset().AsSpan().SequenceEqual(tail.Span))
+        {
+            throw new HoldfastException(ErrorKind.Unavailable, "store.etcd", "The snapshot that etcd sent is incomplete or damaged.", "Try again, or take it from another member.");
         }
     }
 

@@ -93,6 +93,26 @@ public sealed class EtcdClusterTests
     }
 
     [Fact]
+    public async Task A_snapshot_is_whole_and_appears_only_when_it_is()
+    {
+        await using var cluster = await EtcdTestCluster.StartAsync(1, tls: true);
+        await using var store = new EtcdClusterStore(cluster.Patient);
+        using var etcd = new EtcdCluster(cluster.Options);
+        using var folder = new TempDirectory();
+        var path = Path.Combine(folder.Path, "snapshot.db");
+        await store.MustCommitAsync(new StoreTransaction([], [new("a", new byte[1_000_000])]));
+
+        await etcd.SaveSnapshotAsync(cluster.Clients[0], path, None);
+
+        Assert.True(new FileInfo(path).Length > 1_000_000);
+        Assert.Equal([path], Directory.GetFiles(folder.Path));
+        using var cancelled = new CancellationTokenSource();
+        await cancelled.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => etcd.SaveSnapshotAsync(cluster.Clients[0], Path.Combine(folder.Path, "other.db"), cancelled.Token));
+        Assert.Equal([path], Directory.GetFiles(folder.Path));
+    }
+
+    [Fact]
     public async Task A_full_database_raises_an_alarm_that_can_be_disarmed()
     {
         await using var cluster = await EtcdTestCluster.StartAsync(1, tls: false, "--quota-backend-bytes", "8000000");

@@ -34,6 +34,9 @@ internal sealed class GrpcDuplex<TRequest, TResponse>(
         }
     }
 
+    /// <summary>Says that no more messages will be sent.</summary>
+    public void EndRequest() => content.Complete();
+
     /// <summary>Ends the stream; a read that is under way fails.</summary>
     public void Cancel() => cancellation.Cancel();
 
