@@ -26,7 +26,8 @@ public enum ErrorKind
 }
 
 /// <summary>An error that is an answer, not a bug: a stable code, what happened to which thing, and what to do next.</summary>
-public class HoldfastException(ErrorKind kind, string code, string message, string? hint = null, Exception? inner = null) : Exception(message, inner)
+public class HoldfastException(ErrorKind kind, string code, string message, string? hint = null, Exception? inner = null,
+    ErrorDetails? details = null) : Exception(message, inner)
 {
     /// <summary>Gets the kind of answer.</summary>
     public ErrorKind Kind { get; } = kind;
@@ -36,4 +37,8 @@ public class HoldfastException(ErrorKind kind, string code, string message, stri
 
     /// <summary>Gets what to do next, one sentence.</summary>
     public string? Hint { get; } = hint;
+
+    /// <summary>Gets the facts for programs. An error that wraps one with the same code keeps them.</summary>
+    public ErrorDetails? Details { get; } =
+        details ?? (inner is HoldfastException cause && cause.Code == code ? cause.Details : null);
 }

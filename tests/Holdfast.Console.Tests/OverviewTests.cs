@@ -41,7 +41,7 @@ public sealed class OverviewTests(Browser browser) : IAsyncLifetime
         await Expect(verdicts.Nth(0)).ToHaveTextAsync("No");
         await Expect(page.Locator(".needs a[href='/roles/shop']").First).ToBeVisibleAsync();
         await _dev.Admin.SetAsync(HttpMethod.Post, "cluster/maintenance", new { seconds = 600 });
-        await window.SeesAsync("To end it: use Manage cluster > Topology");
+        await window.SeesAsync("Open the topology to end maintenance");
         await window.CheckPageAsync("overview-failed");
         await window.GoAsync("/cluster", "Topology");
         await window.PressAsync("End maintenance");

@@ -5,16 +5,17 @@ namespace Holdfast.Console.Tests;
 /// <summary>Checks the open page at 390 and 1280 pixels: axe-core, its width, its wording and the keyboard.</summary>
 internal static class PageAudit
 {
-    // Logs, configuration and commands to copy are not the console's own words.
+    // Logs, configuration and commands to copy are not the console's own words. The server's messages may name CLI
+    // flags, so wording.test.ts checks for those in the console's sources.
     private const string FindWording = """
         () => {
-          const banned = /(?<![\w/-])--[a-z]|(^|\s)(things?|acts|bring-back)([\s,:]|\.?$)/i;
+          const banned = /(^|\s)(things?|acts|bring-back)([\s,:]|\.?$)/i;
           const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
           const found = [];
           while (texts.nextNode()) {
             const { data, parentElement } = texts.currentNode;
             if (banned.test(data) && !parentElement.closest('pre, style, textarea, .editor'))
-              found.push(`has a CLI flag or a retired term: ${data}`);
+              found.push(`has a retired term: ${data}`);
           }
           return found;
         }

@@ -118,7 +118,7 @@ public sealed partial class PageTests(Browser browser)
             () => {
               const add = (tag, textContent) =>
                 document.querySelector('main').appendChild(Object.assign(document.createElement(tag), { textContent }));
-              add('div', 'Use --force').style.cssText = 'cursor: pointer; width: 500px';
+              add('div', 'Protected things').style.cssText = 'cursor: pointer; width: 500px';
               add('button', '').style.cssText = 'outline: none; width: 20px';
               add('button', 'Trap').onkeydown = event => event.preventDefault();
               add('button', 'Beyond');
@@ -128,7 +128,7 @@ public sealed partial class PageTests(Browser browser)
 
         var faults = string.Join('\n', await window.AuditAsync("faulty"));
 
-        string[] expected = ["CLI flag", "needs a mouse", "wider", "button-name", "shows no focus", "does not reach"];
+        string[] expected = ["retired", "needs a mouse", "wider", "button-name", "shows no focus", "does not reach"];
         Assert.All(expected, fault => Assert.Contains(fault, faults));
     }
 

@@ -60,7 +60,8 @@ internal sealed class DatabaseService(ClusterOperations cluster, Declaring decla
                 ErrorKind.Conflict,
                 "role.not-online",
                 $"Database {name} is stopped.",
-                $"Start it with 'holdfast role start {name}'."
+                $"Start it with 'holdfast role start {name}'.",
+                details: new(SuggestedAction.Start($"role:{name}"))
             );
         }
 

@@ -95,6 +95,7 @@ internal sealed class HistoryDatabases(Func<ClusterView> currentView, DatabaseSe
             ErrorKind.Unavailable,
             "history.database-not-ready",
             $"Database role {role} has no primary yet.",
-            $"See 'holdfast role explain {role}'."
+            $"See 'holdfast role explain {role}'.",
+            details: new(SuggestedAction.Show($"role:{role}"))
         );
 }

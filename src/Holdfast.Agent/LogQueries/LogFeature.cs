@@ -137,7 +137,8 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
                 ErrorKind.NotFound,
                 "job.not-found",
                 $"There is no job {name}.",
-                "See 'holdfast job list'."
+                "See 'holdfast job list'.",
+                details: new(SuggestedAction.Show("job"))
             );
 
     private NodeName RequireNode(NodeName name) =>

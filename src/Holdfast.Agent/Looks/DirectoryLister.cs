@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
 using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Looks;
@@ -30,6 +32,7 @@ internal static class DirectoryLister
         string[] entries = [path + "/", "-mindepth", "1", "-maxdepth", "1"];
         string[] arguments = [.. entries, "-type", "d", "-printf", @"%f\0"];
         var spec = new ProcessSpec("find", arguments) { WorkingDirectory = "/", User = UserOf(user) };
+        spec = spec with { Environment = new Dictionary<string, string?> { ["LC_ALL"] = "C" } };
         var buffer = new byte[(DirectoryListing.Limit + 1) * MaxNameBytes];
         var length = 0;
         var options = new RunOptions
@@ -70,9 +73,16 @@ internal static class DirectoryLister
                 ErrorKind.Conflict,
                 "directory.unreadable",
                 $"{path} cannot be listed as {user ?? Environment.UserName}: {cause}.",
-                "Choose another directory or account, or type the path."
+                "Choose another directory or account, or type the path.",
+                details: ErrnoOf(cause) is { } errno ? new(Errno: errno) : null
             );
     }
+
+    // find reports an errno only as libc's text.
+    private static int? ErrnoOf(string cause) =>
+        cause == Marshal.GetPInvokeErrorMessage(Errno.NoSuchFile) ? Errno.NoSuchFile
+        : cause == Marshal.GetPInvokeErrorMessage(Errno.NotAFolder) ? Errno.NotAFolder
+        : null;
 
     private static ProcessUser? UserOf(string? name) =>
         name is null || name == Environment.UserName ? null

@@ -74,7 +74,7 @@ internal static class OwnCommand
         try
         {
             if (text.Split('\n', StringSplitOptions.RemoveEmptyEntries) is [.., var last] && JsonSerializer.Deserialize(last, ApiJson.Default.ApiProblem) is { Code: not null } problem)
-                return new HoldfastException(ApiProblems.KindOf(problem.Status), problem.Code, problem.Detail, problem.Hint);
+                return ApiProblems.ToException(problem);
         }
         catch (JsonException)
         {

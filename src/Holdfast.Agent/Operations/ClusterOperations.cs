@@ -80,7 +80,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     public async Task<string> StartAsync(RoleName role, CancellationToken cancellationToken)
     {
         if (ClusterStop.Covers(Situation().View, role))
-            throw new HoldfastException(ErrorKind.Conflict, "cluster.stopped", $"Role {role} cannot start while the cluster is stopped.", "Run 'holdfast cluster start' first.");
+            throw new HoldfastException(ErrorKind.Conflict, "cluster.stopped", $"Role {role} cannot start while the cluster is stopped.", "Run 'holdfast cluster start' first.",
+                details: new(SuggestedAction.Start("cluster")));
         await UpdateRoleAsync(role, spec => spec.WriteBack is null ? spec with { Desired = DesiredState.Online } : throw WriteBackRules.Held(spec), cancellationToken, byHand: true);
         await RetryFailedAsync(role, cancellationToken);
         journal.Add("role.start-asked", $"Role {role} is set to online.", role.Value);

@@ -50,7 +50,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             if (present is { Value.Deleting: true })
                 throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Role {role.Name} is being deleted.", "Wait until it is gone ('holdfast role list'), then apply again.");
             if (present is { } other && other.Value.Mode != role.Mode && view.Placements.Values.Any(placement => placement.Value.Role.Role == role.Name && !placement.Value.IsFree))
-                throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait");
+                throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait",
+                    details: new(SuggestedAction.Stop($"role:{role.Name}")));
             if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
             roles.Add((present?.Value, declared.Over(present?.Value, role), present?.Revision ?? 0));
         }

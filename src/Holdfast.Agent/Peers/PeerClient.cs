@@ -331,7 +331,7 @@ internal sealed class PeerClient : IPeers, IDisposable
         try
         {
             if (await response.Content.ReadFromJsonAsync(ApiJson.Default.ApiProblem, cancellationToken) is { } problem)
-                return new HoldfastException(ApiProblems.KindOf(problem.Status), problem.Code, problem.Detail, problem.Hint);
+                return ApiProblems.ToException(problem);
         }
         catch (JsonException)
         {

@@ -178,5 +178,6 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
 
     private static (JobSpec Job, ResourceSpec Resource) Require(ClusterView view, RoleName name) =>
         view.Roles.TryGetValue(name, out var role) && JobReading.Find(role.Value) is { } found ? found
-        : throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no job {name}.", "See 'holdfast job list'.");
+        : throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no job {name}.", "See 'holdfast job list'.",
+            details: new(SuggestedAction.Show("job")));
 }

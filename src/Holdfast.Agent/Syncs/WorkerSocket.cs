@@ -89,14 +89,7 @@ internal sealed class WorkerSocket : IDisposable
         try
         {
             var reply = await answer.Task.WaitAsync(cancellationToken);
-            return reply?.Problem is { } problem
-                ? throw new HoldfastException(
-                    ApiProblems.KindOf(problem.Status),
-                    problem.Code,
-                    problem.Detail,
-                    problem.Hint
-                )
-                : reply;
+            return reply?.Problem is { } problem ? throw ApiProblems.ToException(problem) : reply;
         }
         finally
         {

@@ -22,7 +22,8 @@ internal sealed class GuestConsoles
                 ErrorKind.Conflict,
                 "vm.console-busy",
                 $"The serial console of {guest.Role} is in use.",
-                $"'holdfast events --role {guest.Role}' shows who opened it."
+                $"'holdfast events --role {guest.Role}' shows who opened it.",
+                details: new(SuggestedAction.Show($"role:{guest.Role}"))
             );
         try
         {

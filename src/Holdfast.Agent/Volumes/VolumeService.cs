@@ -54,7 +54,8 @@ internal sealed class VolumeService(ClusterOperations cluster, Declaring declari
                 ErrorKind.Conflict,
                 "role.not-online",
                 $"Shared volume {name} is not attached to a node. Nothing was changed.",
-                $"'holdfast role explain {name}' shows why."
+                $"'holdfast role explain {name}' shows why.",
+                details: new(SuggestedAction.Show($"role:{name}"))
             );
         }
 

@@ -36,7 +36,8 @@ internal static class RoleRequests
             ? candidates.Single(c => c.Node == node)
             : candidates.FirstOrDefault(c => c.Eligible && c.Node != owner)
                 ?? throw new HoldfastException(ErrorKind.Conflict, "role.nowhere-to-go",
-                    $"No other node can run {name}: {string.Join("; ", candidates.Where(c => c.Node != owner))}.", $"'holdfast role explain {name}' shows why.");
+                    $"No other node can run {name}: {string.Join("; ", candidates.Where(c => c.Node != owner))}.", $"'holdfast role explain {name}' shows why.",
+                    details: new(SuggestedAction.Show($"role:{name}")));
         if (chosen.Node == owner) throw NotEligible(name, $"{chosen.Node} already owns {name}.");
         if (!chosen.Eligible) throw NotEligible(name, $"{chosen.Node} cannot run {name}: it {chosen.WhyNot}.");
         if (chosen.Unreached > view.PingResultOf(owner, name)?.Unreached.Length)
@@ -58,7 +59,8 @@ internal static class RoleRequests
         var candidates = Candidates(view, seen, role, judgement).Where(c => better.Contains(c.Node)).ToList();
         var chosen = candidates.Where(c => c.Eligible).MinBy(c => CandidateRanking.PreferenceOf(role.Spec, c.Node))
             ?? throw new HoldfastException(ErrorKind.Conflict, "role.nowhere-better",
-                better.Count == 0 ? $"{name} has no preferred owner that ranks above {owner}." : $"No preferred owner of {name} that ranks above {owner} is eligible: {string.Join("; ", candidates)}.", $"'holdfast role explain {name}' shows why.");
+                better.Count == 0 ? $"{name} has no preferred owner that ranks above {owner}." : $"No preferred owner of {name} that ranks above {owner} is eligible: {string.Join("; ", candidates)}.", $"'holdfast role explain {name}' shows why.",
+                details: new(SuggestedAction.Show($"role:{name}")));
 
         var because = Because.Of("failback", $"A failback of {name} from {owner} to {chosen.Node} was requested.", $"{chosen}");
         return new(role.MovingTo(chosen, ChangeKind.Failback).Remembering(because, seen.Wall), role.Placement.Revision, LostOwner: null, because);
@@ -79,7 +81,8 @@ internal static class RoleRequests
         RequireNoMaintenance(view, role.Spec, wall);
         if (role.Placement.Value.Phase != PlacementPhase.Failed)
         {
-            throw new HoldfastException(ErrorKind.Conflict, "role.not-failed", $"{name} has not failed.", $"'holdfast role explain {name}' shows its status.");
+            throw new HoldfastException(ErrorKind.Conflict, "role.not-failed", $"{name} has not failed.", $"'holdfast role explain {name}' shows its status.",
+                details: new(SuggestedAction.Show($"role:{name}")));
         }
 
         var because = Because.Of("start-again", $"A start of {name} was requested after it exceeded its failover limit.");
@@ -92,7 +95,8 @@ internal static class RoleRequests
     public static void RequireNoMaintenance(ClusterView view, RoleSpec role, DateTimeOffset now)
     {
         if (MaintenanceMode.Of(view, role, now) is { } mode)
-            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"{role.Name} {mode.Phrase}, so it cannot be started, stopped or moved.", $"End maintenance first: {mode.HowToEnd(role)}");
+            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"{role.Name} {mode.Phrase}, so it cannot be started, stopped or moved.", $"End maintenance first: {mode.HowToEnd(role)}",
+            details: new(SuggestedAction.EndMaintenance(mode.OfCluster ? "cluster" : $"role:{role.Name.Role}")));
     }
 
     private static NodeName RequireMovable(RoleState role, LeaseJudgement judgement)
@@ -102,11 +106,13 @@ internal static class RoleRequests
         if (role is { IsInstance: true, Spec.Volume: not null })
             throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name} is a mount of a shared volume and cannot be moved.", $"To move the attachment: holdfast volume move {role.Name.Role}");
         if (role.Spec.Volume is { InMaintenance: true })
-            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"Shared volume {role.Name} is in maintenance mode, so it cannot be moved.", $"End maintenance first: holdfast volume maintenance {role.Name} --end");
+            throw new HoldfastException(ErrorKind.Conflict, "role.in-maintenance", $"Shared volume {role.Name} is in maintenance mode, so it cannot be moved.", $"End maintenance first: holdfast volume maintenance {role.Name} --end",
+                details: new(SuggestedAction.EndMaintenance($"shared-volume:{role.Name}")));
         if (role.IsInstance)
             throw new HoldfastException(ErrorKind.Conflict, "role.everywhere", $"{role.Name} is a member of a replicated database and cannot be moved.", $"To move the primary: holdfast role move {role.Name.Role}");
         var placement = role.Placement.Value;
-        if (!role.IsWantedOnline) throw NotOnline(role, "is set to offline", $"Start it first: holdfast role start {role.Name}");
+        if (!role.IsWantedOnline) throw NotOnline(role, "is set to offline",
+            $"Start it first: holdfast role start {role.Name}", new(SuggestedAction.Start($"role:{role.Name}")));
         return placement switch
         {
             { Phase: PlacementPhase.Failed } => throw NotOnline(role, "exceeded its failover limit", $"Fix the cause, then: holdfast role start {role.Name}"),
@@ -119,9 +125,10 @@ internal static class RoleRequests
         };
     }
 
-    private static HoldfastException NotOnline(RoleState role, string why, string hint) =>
-        new(ErrorKind.Conflict, "role.not-online", $"{role.Name} cannot be moved: it {why}.", hint);
+    private static HoldfastException NotOnline(RoleState role, string why, string hint, ErrorDetails? details = null) =>
+        new(ErrorKind.Conflict, "role.not-online", $"{role.Name} cannot be moved: it {why}.", hint, details: details);
 
     private static HoldfastException NotEligible(RoleName role, string message) =>
-        new(ErrorKind.Conflict, "node.not-eligible", message, $"'holdfast role standby {role}' shows the eligible nodes.");
+        new(ErrorKind.Conflict, "node.not-eligible", message, $"'holdfast role standby {role}' shows the eligible nodes.",
+            details: new(SuggestedAction.Show($"role:{role}")));
 }

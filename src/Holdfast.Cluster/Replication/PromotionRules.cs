@@ -160,7 +160,8 @@ public static class PromotionRules
                 ErrorKind.Conflict,
                 "database.no-copy",
                 $"{node} has no running copy of {role} to promote. Nothing was changed.",
-                $"'holdfast role explain {role}' shows the state of each member."
+                $"'holdfast role explain {role}' shows the state of each member.",
+                details: new(SuggestedAction.Show($"role:{role}"))
             );
         }
 

@@ -13,7 +13,8 @@ public static partial class WriteBackRules
                 ErrorKind.Conflict,
                 "recover.superseded",
                 $"Role {role.Name} has been recovered since this plan was made. Nothing was changed.",
-                $"See 'holdfast events --role {role.Name}'."
+                $"See 'holdfast events --role {role.Name}'.",
+                details: new(SuggestedAction.Show($"role:{role.Name}"))
             );
 
         var present = role.WriteBack ?? new(recovery.Disks[0].Order, RestartRole: role.Desired == DesiredState.Online);

@@ -93,7 +93,8 @@ public static partial class WriteBackRules
             ErrorKind.Conflict,
             "recover.superseded",
             $"Role {role} is no longer held for this recovery: it was completed, released or replaced elsewhere.",
-            $"See 'holdfast events --role {role}'."
+            $"See 'holdfast events --role {role}'.",
+            details: new(SuggestedAction.Show($"role:{role}"))
         );
 
     /// <summary>The refusal of a request that a held role cannot accept.</summary>

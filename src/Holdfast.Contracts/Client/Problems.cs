@@ -22,5 +22,6 @@ public static class Problems
         ? new HoldfastException(ErrorKind.NotFound, "agent.too-old", $"The agent on {socketPath} does not support this request.", "Restart the agent if Holdfast was upgraded. 'holdfast --version' shows this command's version.")
         : ToException(new ApiProblem("about:blank", "", (int)status, $"The agent on {socketPath} returned HTTP {(int)status}.", $"agent.http-{(int)status}", null));
 
-    private static HoldfastException Known(ApiProblem problem, ErrorKind kind) => new(kind, problem.Code, problem.Detail, problem.Hint);
+    private static HoldfastException Known(ApiProblem problem, ErrorKind kind) =>
+        new(kind, problem.Code, problem.Detail, problem.Hint, details: problem.Details);
 }

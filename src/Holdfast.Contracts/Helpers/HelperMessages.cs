@@ -30,7 +30,13 @@ public enum HelperWarningKind
 
 public sealed record HelperWarning(HelperWarningKind Kind, string Message);
 
-public sealed record HelperError(ErrorKind Kind, string Code, string Message, string? Hint)
+public sealed record HelperError(
+    ErrorKind Kind,
+    string Code,
+    string Message,
+    string? Hint,
+    ErrorDetails? Details = null
+)
 {
     /// <summary>The code of an exception that is a bug.</summary>
     public const string Unexpected = "unexpected";
@@ -42,11 +48,12 @@ public sealed record HelperError(ErrorKind Kind, string Code, string Message, st
             known?.Kind ?? ErrorKind.Unavailable,
             known?.Code ?? Unexpected,
             known?.Message ?? $"{exception.GetType().Name}: {exception.Message}",
-            known is null ? "This is a bug; please report it." : known.Hint
+            known is null ? "This is a bug; please report it." : known.Hint,
+            known?.Details
         );
     }
 
-    public HoldfastException ToException() => new(Kind, Code, Message, Hint);
+    public HoldfastException ToException() => new(Kind, Code, Message, Hint, details: Details);
 }
 
 /// <summary>The request or result of a call that needs none.</summary>

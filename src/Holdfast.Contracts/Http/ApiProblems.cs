@@ -33,5 +33,9 @@ public static class ApiProblems
 
     /// <summary>An error as a problem.</summary>
     public static ApiProblem From(HoldfastException error) =>
-        new($"urn:holdfast:error:{error.Code}", error.Kind.ToString(), StatusOf(error.Kind), error.Message, error.Code, error.Hint);
+        new($"urn:holdfast:error:{error.Code}", error.Kind.ToString(), StatusOf(error.Kind), error.Message,
+            error.Code, error.Hint, error.Details);
+
+    public static HoldfastException ToException(ApiProblem problem) =>
+        new(KindOf(problem.Status), problem.Code, problem.Detail, problem.Hint, details: problem.Details);
 }

@@ -17,7 +17,8 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Detail">What happened, to which thing.</param>
 /// <param name="Code">The stable code.</param>
 /// <param name="Hint">What to do next.</param>
-public sealed record ApiProblem(string Type, string Title, int Status, string Detail, string Code, string? Hint);
+public sealed record ApiProblem(string Type, string Title, int Status, string Detail, string Code, string? Hint,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ErrorDetails? Details = null);
 
 /// <summary>GET /v1/agent</summary>
 /// <param name="Version">Product version.</param>
@@ -102,6 +103,10 @@ public sealed record ClusterStatus
 
     /// <summary>Gets what needs somebody's attention, one sentence each, with what to do.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
+
+    /// <summary>Gets <see cref="Warnings"/> with their suggested actions; null from an older build.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ClusterWarning>? WarningDetails { get; init; }
 }
 
 /// <summary>One node, as the answering node sees it.</summary>

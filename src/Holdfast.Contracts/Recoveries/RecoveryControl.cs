@@ -58,12 +58,7 @@ public sealed record RecoveryControl(string SocketDirectory)
                 $"The recovery {id} is not running.",
                 "List the recoveries: holdfast recovery list"
             ),
-            { Problem: { } problem } => throw new HoldfastException(
-                ApiProblems.KindOf(problem.Status),
-                problem.Code,
-                problem.Detail,
-                problem.Hint
-            ),
+            { Problem: { } problem } => throw ApiProblems.ToException(problem),
             var reply => reply,
         };
 

@@ -60,7 +60,8 @@ public sealed record RecoveryList(
 }
 
 /// <param name="Node">The node whose recoveries are not all known; null if no agent was asked.</param>
-public sealed record RecoveryWarning(string? Node, string Message)
+/// <param name="Recovery">The ID of the recovery that does not respond.</param>
+public sealed record RecoveryWarning(string? Node, string Message, string? Recovery = null)
 {
     private const string OfRecovery = "The recovery ";
 
@@ -68,8 +69,8 @@ public sealed record RecoveryWarning(string? Node, string Message)
         new(node, $"Node {node} does not respond, so the state of its recoveries is unknown.");
 
     public static RecoveryWarning Unresponsive(string id, string? node) =>
-        new(node, $"{OfRecovery}{id}{(node is null ? "" : $" on {node}")} does not respond.");
+        new(node, $"{OfRecovery}{id}{(node is null ? "" : $" on {node}")} does not respond.", id);
 
     /// <summary>Tells <see cref="Unresponsive"/> from the others. Older nodes send only the text.</summary>
-    internal bool IsOfRecovery() => Message.StartsWith(OfRecovery, StringComparison.Ordinal);
+    public bool IsOfRecovery() => Recovery is not null || Message.StartsWith(OfRecovery, StringComparison.Ordinal);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.Coverage;
 
 namespace Holdfast.Contracts.Status;
@@ -34,4 +35,7 @@ public sealed record DatabaseLight(string State, string Reason, string Kind, boo
 /// <summary>Something that needs somebody.</summary>
 /// <param name="Severity">critical, warning or info.</param>
 /// <param name="Link">The page of the console to look at.</param>
-public sealed record Need(string Severity, string Sentence, string? Hint, string? Link);
+/// <param name="Because">The cause, where the sentence does not state it.</param>
+public sealed record Need(string Severity, string Sentence, string? Hint, string? Link,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Because = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] SuggestedAction? Action = null);

@@ -104,7 +104,10 @@ public sealed record SnapshotDone(string Message, string? Id);
 /// <param name="Changes">Of a dry run: what would be done, at most a thousand entries of it.</param>
 /// <param name="Figures">Of a dry run: how much.</param>
 /// <param name="Server">Of a dry run for PostgreSQL, if the node has its programs: how a role would run the restored server.</param>
-public sealed record RestoreAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<RestoreStep>? Changes = null, IReadOnlyDictionary<string, long>? Figures = null, Helpers.Vaults.DatabaseServerProcess? Server = null);
+/// <param name="ReusedTimelines">Of a database's dry run; null if the node is too old to report them.</param>
+public sealed record RestoreAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<RestoreStep>? Changes = null, IReadOnlyDictionary<string, long>? Figures = null, Helpers.Vaults.DatabaseServerProcess? Server = null,
+    IReadOnlyList<string>? Notes = null, IReadOnlyList<string>? Warnings = null, string? StartCommand = null,
+    IReadOnlyList<ReusedTimeline>? ReusedTimelines = null);
 
 /// <summary>One thing that a restore would do.</summary>
 /// <param name="Action">create, change, delete …</param>

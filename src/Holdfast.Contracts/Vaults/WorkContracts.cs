@@ -70,7 +70,9 @@ public sealed record RepairAsked(string Part, IReadOnlyList<string>? Packs = nul
 /// <param name="Snapshots">Of a dry run that forgets: every snapshot, and whether it stays.</param>
 /// <param name="Found">Of a dry run that repairs: what is wrong; of a seed: what is missing.</param>
 /// <param name="Figures">Of a dry run: how much.</param>
-public sealed record VaultWorkAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<JudgedSnapshot>? Snapshots = null, IReadOnlyList<string>? Found = null, IReadOnlyDictionary<string, long>? Figures = null);
+/// <param name="DamagedSnapshots">IDs, from a dry run that repairs snapshots; null from an older node.</param>
+public sealed record VaultWorkAnswer(string? Operation, string? Job, string Reason, IReadOnlyList<JudgedSnapshot>? Snapshots = null, IReadOnlyList<string>? Found = null, IReadOnlyDictionary<string, long>? Figures = null,
+    IReadOnlyList<string>? DamagedSnapshots = null);
 
 /// <summary>A snapshot as rules judge it.</summary>
 /// <param name="Stays">Whether it stays.</param>

@@ -126,7 +126,8 @@ internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, Clu
 
     private static void Require(ImmutableArray<PolicyProblem> problems, string code)
     {
-        if (!problems.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, code, string.Join('\n', problems.Select(problem => problem.ToString())), "Nothing was changed.");
+        if (!problems.IsEmpty) throw new HoldfastException(ErrorKind.Invalid, code, string.Join('\n', problems.Select(problem => problem.ToString())), "Nothing was changed.",
+            details: new(InvalidKeys: [.. problems.Select(one => new InvalidKey(one.Field, one.Message))]));
     }
 
     internal static HoldfastException Missing(string kind, string name) => new(ErrorKind.NotFound, $"{kind}.not-found", $"The {kind.Replace('-', ' ')} {name} does not exist.", "Check the name against the current list; another user may have deleted it.");

@@ -50,7 +50,8 @@ internal sealed class CoverageOperations(
                 ErrorKind.NotFound,
                 "coverage.item-not-found",
                 $"There is no item {wanted}.",
-                "List the items with 'holdfast coverage'."
+                "List the items with 'holdfast coverage'.",
+                details: new(SuggestedAction.Show("coverage"))
             );
 
     private async Task<Done> AcceptAsync(AcceptGapRequest request, Person by, CancellationToken cancellationToken)
@@ -94,7 +95,8 @@ internal sealed class CoverageOperations(
                 ErrorKind.NotFound,
                 "coverage.not-accepted",
                 $"{request.Item} has no accepted gap.",
-                "See 'holdfast coverage'."
+                "See 'holdfast coverage'.",
+                details: new(SuggestedAction.Show("coverage"))
             );
         await acceptances.RemoveAsync(id, by.Did($"withdrew the acceptance for {id}"), cancellationToken);
         return new($"The gaps of {id} are no longer accepted.");

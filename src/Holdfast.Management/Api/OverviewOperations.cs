@@ -49,7 +49,7 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
             counts,
             new Dictionary<string, int> { ["open"] = Open.Count(), ["critical"] = Open.Count(alert => alert.Severity == AlertSeverity.Critical), ["acknowledged"] = alerts.State.Alerts.Values.Count(alert => alert.Status == AlertStatus.Acknowledged) },
             JobAttention.Count(jobs, time.GetUtcNow()),
-            [.. Open.Where(alert => covered is null || alert.Source != CoverageSignals.Source).OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject))), .. CoverageNeeds(covered), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
+            [.. Open.Where(alert => covered is null || alert.Source != CoverageSignals.Source).OrderByDescending(alert => alert.Severity).Select(alert => new Need(alert.Severity.ToString().ToLowerInvariant(), alert.Signal.Sentence, alert.Signal.Hint, PageOf(alert.Signal.Subject), alert.Signal.Because)), .. CoverageNeeds(covered), .. forMe.Select(approval => new Need("warning", $"{approval.AskedBy} requests approval: {approval.What}.", "Review the request, then approve or reject it.", "/approvals")), .. NeedsOf(cluster), .. JobAttention.Needs(jobs), .. DeliveryProblems(), .. stored.Available ? stored.Warnings : []],
             new Dictionary<string, int> { ["waiting"] = waiting.Count, ["forMe"] = forMe.Count },
             covered,
             fleet.Latest?.Summarize());
@@ -71,7 +71,15 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
 
     // What the cluster says by itself and no alert is about: questions, maintenance, roles that wait; and what alerts have not looked at yet.
     private IEnumerable<Need> NeedsOf(ClusterStatus cluster) =>
-        from warning in cluster.Warnings
-        where !alerts.State.Alerts.Values.Any(alert => alert.Status is AlertStatus.Open or AlertStatus.Acknowledged && alert.Signal.Subject.Split(':') is [var kind, var name] && warning.StartsWith($"{kind} {name} ", StringComparison.OrdinalIgnoreCase))
-        select new Need("warning", warning, null, warning.Split(' ', 3) is ["Role", var role, _] && cluster.Roles.Any(known => known.Name == role) ? $"/roles/{role}" : "/cluster");
+        from warning in cluster.WarningDetails ?? cluster.Warnings.Select(text => new ClusterWarning(text))
+        where !HasAlert(warning.Action)
+        let role = cluster.Roles.FirstOrDefault(known => warning.Action?.Subject == $"role:{known.Name}")
+        select new Need("warning", warning.Message, null, role is null ? "/cluster" : $"/roles/{role.Name}",
+            Action: warning.Action);
+
+    // No alert asks for a failback, so none can stand in for that question.
+    private bool HasAlert(SuggestedAction? action) =>
+        action?.Subject.Split(':') is ["role" or "node", _] && action != SuggestedAction.FailBack(action.Subject)
+        && alerts.State.Alerts.Values.Any(alert =>
+            alert.Status is AlertStatus.Open or AlertStatus.Acknowledged && alert.Signal.Subject == action.Subject);
 }

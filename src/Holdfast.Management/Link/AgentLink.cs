@@ -81,7 +81,7 @@ internal sealed class AgentLink : IDisposable
         using (answer)
         {
             var problem = await ProblemAsync(answer, cancellationToken);
-            throw new HoldfastException(ApiProblems.KindOf(problem.Status), problem.Code, problem.Detail, problem.Hint);
+            throw ApiProblems.ToException(problem);
         }
     }
 

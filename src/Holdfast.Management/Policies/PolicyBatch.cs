@@ -29,7 +29,10 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     public void ThrowIfInvalid(bool named)
     {
         var mistakes = Policies.Zip(Previews).SelectMany(policy => policy.Second.Problems.Select(problem => named ? $"policies.{policy.First.Name}: {PolicyText.AsWritten(problem)}" : problem.ToString())).ToList();
-        if (mistakes.Count > 0) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", string.Join('\n', mistakes), "Nothing was changed.");
+        var keys = Policies.Zip(Previews).SelectMany(policy => policy.Second.Problems.Select(one =>
+            new InvalidKey(named ? $"policies.{policy.First.Name}.{one.Field}".TrimEnd('.') : one.Field, one.Message)));
+        if (mistakes.Count > 0) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", string.Join('\n', mistakes), "Nothing was changed.",
+            details: new(InvalidKeys: [.. keys]));
     }
 
     /// <summary>Refuses the batch when somebody else changed a policy of it since it was read.</summary>

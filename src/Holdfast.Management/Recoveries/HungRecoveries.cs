@@ -22,14 +22,14 @@ internal sealed class HungRecoveries
     {
         var resources = list
             .Recoveries.Where(one => one is { State: RecoveryState.Unknown, Node: not null })
-            .Where(one => !list.Warnings.Contains(RecoveryWarning.SilentNode(one.Node!)))
+            .Where(one => !list.Warnings.Any(warning => warning.Node == one.Node && !warning.IsOfRecovery()))
             .ToList();
         foreach (var one in resources)
             yield return SignalOf(RecoverySignals.SubjectOf(one), $"The recovery {one.Name}", one.Node!, one.Role);
 
         // A process that does not reply has no known name. Those beyond the node's silent resources are outside a role.
         var nodes = list
-            .Warnings.Where(one => one.Node is not null && one != RecoveryWarning.SilentNode(one.Node))
+            .Warnings.Where(one => one.Node is not null && one.IsOfRecovery())
             .GroupBy(one => one.Node!)
             .Where(warnings => warnings.Count() > resources.Count(one => one.Node == warnings.Key));
         foreach (var node in nodes.Select(warnings => warnings.Key))

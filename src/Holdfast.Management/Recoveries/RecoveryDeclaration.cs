@@ -67,8 +67,8 @@ internal static class RecoveryDeclaration
             throw Invalid($"{field}: must be an absolute path other than /.");
     }
 
-    public static HoldfastException Invalid(string message) =>
-        new(ErrorKind.Invalid, "recovery.invalid", message, "Nothing was changed.");
+    public static HoldfastException Invalid(string message, ErrorDetails? details = null) =>
+        new(ErrorKind.Invalid, "recovery.invalid", message, "Nothing was changed.", details: details);
 
     /// <param name="request">A valid request. For iSCSI, it has an address and a port.</param>
     public static string Write(string role, StartRecoveryRequest request, JobVault vault, RecoveryDirectories defaults)

@@ -24,20 +24,24 @@ internal static partial class RecoveryErrors
         ["network"] = "vm.network",
     };
 
-    /// <param name="error">A heading, then one problem on each line.</param>
     public static HoldfastException Translate(HoldfastException error)
     {
-        var problems = string.Join(' ', error.Message.Split('\n', StringSplitOptions.TrimEntries).Skip(1));
-        return problems.Length == 0 ? error : RecoveryDeclaration.Invalid(Key().Replace(problems, RequestKeyOf));
+        if (error.Details?.InvalidKeys?.Select(Translate).ToList() is not { } keys)
+            return RecoveryDeclaration.Invalid(error.Message);
+        var message = string.Join(' ', keys.Select(one => $"{one.Key}: {one.Message}"));
+        return RecoveryDeclaration.Invalid(message, new(InvalidKeys: keys));
     }
+
+    private static InvalidKey Translate(InvalidKey problem) =>
+        new(ResourceKey().Replace(problem.Key, RequestKeyOf), MentionedKey().Replace(problem.Message, RequestKeyOf));
 
     private static string RequestKeyOf(Match match) =>
         RequestKeys.GetValueOrDefault(match.Groups["key"].Value, match.Groups["key"].Value);
 
-    // A key with its position and path, or one that a sentence mentions.
-    [GeneratedRegex(
-        @"(declaration[:0-9]* )?roles\.\S+\.resources\.[a-z]+\.(?<key>[a-z-]+)"
-            + @"|(?<= )(?<key>chap-user|chap-secret-file|no-auth: yes)\b"
-    )]
-    private static partial Regex Key();
+    [GeneratedRegex(@"^roles\.\S+\.resources\.[a-z]+\.(?<key>[a-z-]+)")]
+    private static partial Regex ResourceKey();
+
+    // Only respells released keys for the reader. Nothing depends on a match.
+    [GeneratedRegex(@"(?<= )(?<key>chap-user|chap-secret-file|no-auth: yes)\b")]
+    private static partial Regex MentionedKey();
 }

@@ -125,29 +125,25 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     {
         var told = await vaults.LookAsync(vault, asked.Node, JobOf(vault, asked).ToPreview(), cancellationToken);
         if (asked.Database is { Only: null })
-        {
-            var plan = LookOutput.Read(PreviewHelpers.PreviewDatabaseRestore, told);
-            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", plan.Bytes)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs }, plan.Server);
-        }
-
+            return DatabasePreview.Of(asked, LookOutput.Read(PreviewHelpers.PreviewDatabaseRestore, told));
         if (asked.Database is not null)
-        {
-            var plan = LookOutput.Read(PreviewHelpers.PreviewDatabaseDump, told);
-            return new RestoreAnswer(null, null, DatabasePreviewText.Describe(asked.Database, plan), [new RestoreStep(asked.Target, "create", null)], new Dictionary<string, long> { ["bytes"] = plan.Bytes, ["logs"] = plan.Logs });
-        }
+            return DatabasePreview.Of(asked, LookOutput.Read(PreviewHelpers.PreviewDatabaseDump, told));
 
         var (actions, _, summary) = LookOutput.Read(PreviewHelpers.PreviewRestore, told);
         if (summary.RelativeSources is { } relative) RefuseRelativeSources(asked.Paths ?? [], relative);
         // Overwrites come first, so that the limit cannot hide them.
         var steps = actions.OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path, line.Action, line.Bytes)).ToList();
         var missing = (asked.Paths ?? []).Where(path => summary.Unmatched?.Contains(PatternOf(path)) == true).ToList();
-        var warning = summary is { Incomplete: true } ? "The snapshot is incomplete: its backup missed some data. " : "";
-        return new RestoreAnswer(null, null, warning + (missing.Count > 0 ? $"Not in the snapshot: {string.Join(", ", missing)}. " : "") + "Nothing was changed.", [.. steps.Take(MostChanges)],
+        List<string> warnings = [];
+        if (summary is { Incomplete: true }) warnings.Add("The snapshot is incomplete: its backup missed some data.");
+        if (missing.Count > 0) warnings.Add($"Not in the snapshot: {string.Join(", ", missing)}.");
+        var reason = string.Join(' ', warnings.Append("Nothing was changed."));
+        return new RestoreAnswer(null, null, reason, [.. steps.Take(MostChanges)],
             new Dictionary<string, long>
             {
                 ["files"] = summary.FilesRestored, ["bytes"] = summary.BytesRestored, ["deleted"] = summary.Deleted,
                 ["overwritten"] = steps.Count(step => step.Action == "update"),
-            });
+            }, Notes: [], Warnings: warnings);
     }
 
     /// <summary>A source that was backed up as <c>data</c> would land in <c>/data</c>, not in its original location.</summary>

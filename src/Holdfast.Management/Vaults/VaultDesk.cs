@@ -158,7 +158,8 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
     /// <summary>A vault by its name, or by where it is.</summary>
     /// <exception cref="HoldfastException">Code <c>vault.not-found</c>.</exception>
     public VaultRecord Require(string name) => All.FirstOrDefault(vault => vault.Name == name || vault.Location == name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"Vault {name} is not registered.", "List vaults with 'holdfast vault list', or register one with 'holdfast vault set NAME location=… passwordFile=…'.");
+        ?? throw new HoldfastException(ErrorKind.NotFound, "vault.not-found", $"Vault {name} is not registered.", "List vaults with 'holdfast vault list', or register one with 'holdfast vault set NAME location=… passwordFile=…'.",
+            details: new(SuggestedAction.Show("vault")));
 
     /// <summary>Where the vault of a name is; the name itself when there is none of it, for it may be a place.</summary>
     public string LocationOf(string name) => All.FirstOrDefault(vault => vault.Name == name)?.Location ?? name;
@@ -209,5 +210,7 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
 
     private void TellChanged() => Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
 
-    private static HoldfastException Invalid(string field, string message) => new(ErrorKind.Invalid, "vault.invalid", $"{field}: {message}", "Nothing was changed.");
+    private static HoldfastException Invalid(string field, string message) =>
+        new(ErrorKind.Invalid, "vault.invalid", $"{field}: {message}", "Nothing was changed.",
+            details: new(InvalidKeys: [new(field, message)]));
 }

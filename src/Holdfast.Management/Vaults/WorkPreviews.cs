@@ -30,5 +30,6 @@ internal static class WorkPreviews
 
     public static VaultWorkAnswer Of(RepairLine plan) =>
         new(null, null, plan.Found.Count + plan.Snapshots.Count == 0 ? "There is nothing to repair." : Nothing, Found: [.. plan.Found, .. plan.Snapshots.Select(snapshot => $"snapshot {snapshot.Before[..8]} would be rewritten")],
-            Figures: new Dictionary<string, long> { ["found"] = plan.Found.Count, ["snapshots"] = plan.Snapshots.Count });
+            Figures: new Dictionary<string, long> { ["found"] = plan.Found.Count, ["snapshots"] = plan.Snapshots.Count },
+            DamagedSnapshots: plan.UnreadableSnapshots?.Concat(plan.Snapshots.Select(one => one.Before)).ToList());
 }

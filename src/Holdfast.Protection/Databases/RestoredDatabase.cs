@@ -18,6 +18,8 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     /// <summary>Gets what was left out or changed.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    public IReadOnlyList<ReusedTimeline> ReusedTimelines { get; init; } = [];
+
     /// <summary>Gets the shell command that starts the server.</summary>
     public string? StartCommand { get; init; }
 

@@ -35,6 +35,12 @@ internal static unsafe class VolumeCalls
             Errno.Busy => ErrorKind.Conflict,
             _ => ErrorKind.Unavailable,
         };
-        return new(kind, code, $"{what}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno}).", hint);
+        return new(
+            kind,
+            code,
+            $"{what}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno}).",
+            hint,
+            details: new(Errno: errno)
+        );
     }
 }

@@ -58,7 +58,7 @@ public sealed class Freeze : IAsyncDisposable
         {
             Apply(mount, LibC.FITHAW, $"'{mount}' cannot be thawed");
         }
-        catch (HoldfastException notFrozen) when (notFrozen.Message.Contains($"errno {Errno.InvalidArgument}", StringComparison.Ordinal))
+        catch (HoldfastException notFrozen) when (notFrozen.Details?.Errno == Errno.InvalidArgument)
         {
         }
     }

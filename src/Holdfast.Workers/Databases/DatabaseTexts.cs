@@ -28,10 +28,12 @@ internal static class DatabaseTexts
     public static DatabaseRestoreInfo Info(string name, DatabaseRestoreRequest request, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
         new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
             request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand,
-            restored.Launch is { } launch ? new(launch.User, launch.Command(restored.Folder, []), launch.ReadinessCommand()) : null);
+            restored.Launch is { } launch ? new(launch.User, launch.Command(restored.Folder, []), launch.ReadinessCommand()) : null,
+            restored.ReusedTimelines);
 
     public static DatabaseDumpInfo Info(string database, string file, bool dryRun, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
-        new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings]);
+        new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings],
+            restored.ReusedTimelines);
 
     public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
         [.. result.Warnings, .. result.ArchiveProblem is { } problem ? (string[])[problem] : [], .. result.ClosedGaps.Select(gap => gap.Message)];

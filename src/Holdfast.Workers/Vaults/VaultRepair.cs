@@ -170,7 +170,8 @@ internal sealed class VaultRepair(
                 "Damaged snapshot files remain.",
                 "Restore them from a copy of the vault, or forget them by ID."
             );
-        return new(new(apply, found, changes, DataLost: changes.Count > 0), damageRemains, failure);
+        var unreadable = inventory.Damaged.Select(file => file.Name).ToList();
+        return new(new(apply, found, changes, DataLost: changes.Count > 0, unreadable), damageRemains, failure);
     }
 
     private HoldfastException Warn(string code, string message, string hint)

@@ -16,13 +16,15 @@ internal static class ErrorReport
         var hint = known is null ? "This is a bug; please report it with the command that you ran." : known.Hint;
         if (json)
         {
-            error.WriteLine(JsonSerializer.Serialize(new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception), string.Join('\n', lines), code, hint), ClientJson.ForPrinting<ApiProblem>()));
+            var problem = new ApiProblem($"urn:holdfast:error:{code}", TitleOf(known), StatusOf(exception),
+                string.Join('\n', lines), code, hint, known?.Details);
+            error.WriteLine(JsonSerializer.Serialize(problem, ClientJson.ForPrinting<ApiProblem>()));
             return;
         }
         // One error is one line; only a list of several mistakes (a declaration's) keeps a line for each.
         var listed = lines.Length > 2 ? lines[1..] : [];
         var first = string.Join(' ', lines[..^listed.Length].Append(hint).Where(part => !string.IsNullOrEmpty(part)).Select(Sentence));
-        error.WriteLine($"error: {first} [{code}]");
+        error.WriteLine(new ErrorLine(first, code).ToString());
         foreach (var line in listed) error.WriteLine("  " + line);
     }
 

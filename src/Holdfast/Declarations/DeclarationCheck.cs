@@ -51,5 +51,6 @@ internal static class DeclarationCheck
     }
 
     public static HoldfastException Refusal(CheckResult result) => new(ErrorKind.Invalid, "declaration.invalid",
-        result.Problems is [var only] ? only.ToString() : $"{result.File} has {result.Problems.Count} errors.\n{string.Join('\n', result.Problems)}");
+        result.Problems is [var only] ? only.ToString() : $"{result.File} has {result.Problems.Count} errors.\n{string.Join('\n', result.Problems)}",
+        details: DeclarationErrors.Of(result.Problems).Details);
 }

@@ -56,7 +56,7 @@ internal sealed class RecoveryClient
             .ToList();
         _direct.UnionWith(direct.Select(one => one.Id));
         var silent = survey
-            .Unresponsive.Where(id => !cluster.Warnings.Any(one => one.Message.Contains(id, StringComparison.Ordinal)))
+            .Unresponsive.Where(id => !cluster.Warnings.Any(one => one.Recovery == id))
             .Select(id => RecoveryWarning.Unresponsive(id, node: null));
         return cluster with
         {

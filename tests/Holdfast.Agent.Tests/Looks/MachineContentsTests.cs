@@ -39,6 +39,18 @@ public sealed class MachineContentsTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("missing", 2)]
+    [InlineData("file", 20)]
+    public async Task A_path_that_is_no_directory_is_refused_with_its_errno(string name, int errno)
+    {
+        await File.WriteAllTextAsync(_root["file"], "");
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => ListAsync(_root[name], null));
+
+        Assert.Equal(errno, error.Details?.Errno);
+    }
+
     [Fact]
     public void Each_database_server_outside_roles_and_containers_is_found_once()
     {

@@ -44,6 +44,8 @@ public sealed class ReleasedChainTests(DatabaseLab lab) : IClassFixture<Database
 
         Assert.Equal(TimelineSelector.Diverged, refused.Code);
         Assert.Contains($"--until-snapshot {before}", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Assert.Single(refused.Details!.ReusedTimelines!).UntilSnapshot);
+        Assert.Equal(refused.Details.ReusedTimelines, later.ReusedTimelines);
         Assert.Equal("second", lab.StartOn(later).Ask("select what from orders"));
         Assert.Equal("first\nagain", lab.StartOn(earlier).Ask("select what from orders order by id"));
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
@@ -14,6 +15,9 @@ internal sealed class RecoveryLog(string path)
 
     /// <summary>Returns the command's last error, with its code; null if it printed none.</summary>
     public string? LastError() => Last("error: ");
+
+    public string? LastErrorCode() =>
+        ReadTail().Split('\n').Select(ErrorLine.Parse).LastOrDefault(error => error is not null)?.Code;
 
     public string? LastWarning() => Last("warning: ");
 

@@ -20,7 +20,6 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
-    private static readonly string[] TransientCodes = ["[vault.unreachable]", "[lock.held]"];
 
     private readonly string _tag = ResourceDigest.Of(type, context.Resource);
     private readonly string _logFile = ProgramLog.Of(context.LogDirectory, context.Role.Name, context.Resource.Name);
@@ -49,7 +48,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
                 return;
 
             var error = log.LastError() ?? $"its process exited before it was ready; its output is in {log.Path}";
-            if (!TransientCodes.Any(code => error.EndsWith(code, StringComparison.Ordinal)))
+            if (log.LastErrorCode() is not ("vault.unreachable" or "lock.held"))
                 throw ResourceFailure.Of("start-failed", error);
             context.ReportWaiting(error);
             await StopAsync(cancellationToken);

@@ -59,7 +59,9 @@ public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, 
 public sealed record UnlockLine(int Removed);
 
 /// <summary>What a repair did or would do.</summary>
-public sealed record RepairLine(bool Applied, IReadOnlyList<string> Found, IReadOnlyList<SnapshotChange> Snapshots, bool DataLost = false);
+/// <param name="UnreadableSnapshots">IDs, from a repair of snapshots; null from an older node.</param>
+public sealed record RepairLine(bool Applied, IReadOnlyList<string> Found, IReadOnlyList<SnapshotChange> Snapshots,
+    bool DataLost = false, IReadOnlyList<string>? UnreadableSnapshots = null);
 
 /// <summary>What a copy did.</summary>
 public sealed record CopyLine(string Source, string Copy, bool WasThere, long Blobs, long AddedBytes);

@@ -22,7 +22,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
 
     public async Task<RestoredDatabase> RunAsync(PostgresChain chain, PostgresRestorePlan plan, CancellationToken cancellationToken)
     {
-        CheckReusedTimelines(chain, plan);
+        var reused = CheckReusedTimelines(chain, plan);
         var next = Math.Max(TimelineReservation.NextTimeline(request.Chain), CheckSpool(chain, plan) + 1);
         var layout = new RestoreLayout(request, plan.Snapshot, _folder, _warnings);
         var bytes = await layout.PlanAsync(cancellationToken)
@@ -40,6 +40,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
             {
                 Timeline = plan.Timeline.Timeline,
                 Warnings = _warnings,
+                ReusedTimelines = reused,
             },
             programs, layout.Owner, configuration, request.ReplaceSource);
         if (request.DryRun) return restored;
@@ -64,14 +65,19 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
     }
 
-    private void CheckReusedTimelines(PostgresChain chain, PostgresRestorePlan plan)
+    private List<ReusedTimeline> CheckReusedTimelines(PostgresChain chain, PostgresRestorePlan plan)
     {
+        List<ReusedTimeline> reused = [];
         foreach (var reuse in chain.Reused.Where(reuse => reuse.Time >= plan.Base.StopTime && plan.Timeline.Covers(reuse.Timeline, default)))
         {
             if (request.FetchCommand is not null)
-                throw new HoldfastException(ErrorKind.Conflict, TimelineSelector.Diverged, reuse.Description, "Restore without --on-demand.");
+                throw new HoldfastException(ErrorKind.Conflict, TimelineSelector.Diverged, reuse.Description, "Restore without --on-demand.",
+                    details: new(ReusedTimelines: [reuse.Summary]));
             _warnings.Add(reuse.Description);
+            reused.Add(reuse.Summary);
         }
+
+        return reused;
     }
 
     /// <summary>Warns of WAL on this machine that the vault lacks.</summary>

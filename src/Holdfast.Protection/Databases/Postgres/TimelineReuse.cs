@@ -6,6 +6,8 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// <param name="SnapshotBefore">The last snapshot before that.</param>
 public sealed record TimelineReuse(uint Timeline, DateTimeOffset Time, string SnapshotBefore)
 {
+    public ReusedTimeline Summary => new(Timeline, SnapshotBefore);
+
     public string Description =>
         $"Two servers wrote timeline {Timeline}. --timeline {Timeline} follows the later one; "
         + $"add --until-snapshot {SnapshotBefore} for the earlier one.";

@@ -57,7 +57,8 @@ internal sealed class TimelineSelector
             Diverged,
             $"The timelines of this database have diverged: {string.Join("; ", candidates.Select(Describe))}."
                 + string.Concat(reused.Select(reuse => " " + reuse.Description)),
-            "Choose one with --timeline. Production is usually the one that was written last."
+            "Choose one with --timeline. Production is usually the one that was written last.",
+            details: new(ReusedTimelines: [.. reused.Select(reuse => reuse.Summary)])
         );
 
         // A timeline that no base leads to and that ended before the oldest base is only a leftover of retention.

@@ -65,9 +65,11 @@ internal sealed partial class CommandWorker(TimeProvider time) : Worker<CommandJ
     internal static WorkerMessage.Result ResultOf(int exitCode, string result, string problem)
     {
         if (exitCode == 0) return new(Completed: true, result.Length == 0 ? "done" : Sentence(result));
+        var error = ErrorLine.Parse(problem);
         // A vault that others are at work in, or that does not answer, may be free or back the next time.
-        var isTransient = exitCode is (int)ExitCode.Unavailable or (int)ExitCode.TimedOut or > 128 || problem.EndsWith("[lock.held]", StringComparison.Ordinal);
-        var said = problem.StartsWith("error: ", StringComparison.Ordinal) ? problem["error: ".Length..] : result;
+        var isTransient = exitCode is (int)ExitCode.Unavailable or (int)ExitCode.TimedOut or > 128
+            || error?.Code == "lock.held";
+        var said = error?.TextWithCode ?? result;
         return new(Completed: false, said.Length == 0 ? $"holdfast exited with {exitCode}" : Sentence(said), isTransient ? ErrorClass.Transient : ErrorClass.Permanent);
     }
 

@@ -1,3 +1,4 @@
+import type { ErrorDetails } from '../../generated/api';
 import type { ApiProblem } from './management';
 
 /** What the service answered instead of what was asked: problem+json with a stable code. */
@@ -8,6 +9,7 @@ export class Problem extends Error {
     readonly title: string,
     detail: string,
     readonly hint: string | null = null,
+    readonly details: ErrorDetails = {},
   ) {
     super(detail || title);
     this.name = 'Problem';
@@ -37,7 +39,8 @@ export async function problemOf(response: Response): Promise<Problem> {
   }
   const title = text(body.title) ?? (response.statusText || `Status ${response.status}`);
   const detail = text(body.detail) ?? title;
-  return new Problem(response.status, text(body.code) ?? `http.${response.status}`, title, detail, text(body.hint));
+  const code = text(body.code) ?? `http.${response.status}`;
+  return new Problem(response.status, code, title, detail, text(body.hint), body.details ?? {});
 }
 
 /** A sentence for whatever was thrown. */

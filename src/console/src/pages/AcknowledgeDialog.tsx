@@ -3,7 +3,6 @@ import { useState } from 'react';
 import { useChange } from '../api/hooks';
 import type { AlertRow } from '../api/management';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
-import { Message } from '../parts/ServerText';
 import { tell } from '../parts/toasts';
 
 /** Says that somebody takes care of it: nobody further is told. */
@@ -16,7 +15,7 @@ export function AcknowledgeDialog({ alert, onClose }: { alert: AlertRow; onClose
   };
   return (
     <ConfirmDialog title="Acknowledge" verb="Acknowledge" onConfirm={acknowledge} onClose={onClose}>
-      <Text size="sm"><Message text={alert.sentence} /> Acknowledging the alert stops its escalation.</Text>
+      <Text size="sm">{alert.sentence} Acknowledging the alert stops its escalation.</Text>
       <TextInput label="Comment" value={comment} onChange={event => setComment(event.currentTarget.value)} data-autofocus />
     </ConfirmDialog>
   );

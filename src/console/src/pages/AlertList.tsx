@@ -8,11 +8,11 @@ import { DataTable } from '../parts/DataTable';
 import { Details } from '../parts/Details';
 import { Filters, useFilters } from '../parts/Filters';
 import { moment } from '../parts/format';
+import { ActionControl } from '../parts/Hint';
 import { LastOutputOf } from '../parts/logs/LastOutput';
 import { When } from '../parts/When';
 import { AcknowledgeDialog } from './AcknowledgeDialog';
 import { MuteDialog } from './Mutes';
-import { Hint, Message } from '../parts/ServerText';
 
 const filters = [{ name: 'state', label: 'State', choices: ['open', 'acknowledged', 'closed'], otherwise: 'not closed' }];
 const search = {
@@ -34,7 +34,8 @@ export function AlertList() {
         <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} {...(query.state === 'closed' ? { more: alerts.more, loadingMore: alerts.loadingMore } : search)} rowKey={row => row.id} empty={query.state ? `No ${query.state} alerts.` : 'No active alerts.'} columns={[
           { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
           { title: 'Subject', cell: row => row.subject },
-          { title: 'Message', look: 'wide', cell: row => <><Message text={row.sentence} />{row.hint && <Text size="xs" c="dimmed"><Hint text={row.hint} /></Text>}</> },
+          { title: 'Message', look: 'wide', cell: row => <>{row.sentence}<Text size="xs" c="dimmed">
+            {row.hint} <ActionControl action={{ verb: 'show', subject: row.subject }} /></Text></> },
           { title: 'State', cell: row => <Group gap={4}><State of={row.state} tone={row.state === 'open' ? 'warn' : 'calm'} />{row.flapping && <State of="flapping" tone="warn" plain />}</Group>, look: 'tight' },
           { title: 'Since', cell: row => <When at={row.opened} />, look: 'tight' },
           { title: 'Count', cell: row => row.count, look: 'right' },
@@ -43,7 +44,7 @@ export function AlertList() {
               {row.state === 'open' && can('POST /alerts/{id}/acknowledge') && <Button size="compact-xs" variant="default" aria-label={`Acknowledge ${row.subject}`} onClick={() => setAcknowledging(row)}>Acknowledge</Button>}
               {row.state !== 'closed' && can('POST /mutes') && <Button size="compact-xs" variant="default" aria-label={`Mute ${row.subject}`} onClick={() => setMuting(row.subject)}>Mute</Button>}
               <Details label={`Alert about ${row.subject}`} facts={[
-                ['Message', <Message key="m" text={row.sentence} />], ['Reason', row.because && <Message text={row.because} />], ['Recommended action', row.hint && <Hint text={row.hint} />], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
+                ['Message', row.sentence], ['Reason', row.because], ['Recommended action', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
                 ['Acknowledged by', row.acknowledgedBy], ['Comment', row.comment], ['ID', row.id], ['Closed', moment(row.closed, true)],
               ]}>{row.state !== 'closed' && <LastOutputOf subject={row.subject} />}</Details>
             </Group>

@@ -14,7 +14,7 @@ import { toneOf } from '../parts/tone';
 import { useCluster } from '../parts/useCluster';
 import { WhatIf } from '../parts/WhatIf';
 import { Doctor } from '../parts/Doctor';
-import { Message } from '../parts/ServerText';
+import { ActionControl } from '../parts/Hint';
 
 /** Who owns what, as it is now. */
 export function Cluster() {
@@ -23,12 +23,16 @@ export function Cluster() {
   const [most, setMost] = useState(cards);
   if (!data) return <PageFrame title="Topology"><ProblemNote error={error} /></PageFrame>;
   const nodes = data.nodes.length <= cards ? data.nodes : [...data.nodes].sort((a, b) => trouble(b) - trouble(a));
+  // The cluster's own buttons are on this page.
+  const actions = data.warningDetails?.map(({ action }) => (action?.subject === 'cluster' ? undefined : action));
   const jobs = data.roles.filter(isJob).length;
   const nowhere = data.roles.filter(role => !role.owner && !role.instances?.length);
   return (
     <PageFrame title="Topology" actions={<ClusterActions cluster={data} />} badge={<State of={data.store} text={data.store === 'ok' ? 'Store healthy' : `Store: ${data.store}`} />} lead={`${count(data.nodes.length, 'node')}, ${count(data.roles.length - jobs, 'role')}${jobs > 0 ? `, ${count(jobs, 'job')}` : ''}; timing profile ${data.profile}; reported by ${data.answeredBy}.`}>
       {data.warnings.length > 0 && (
-        <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map(warning => <List.Item key={warning}><Message text={warning} /></List.Item>)}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
+        <div className="note tone-warn" role="note" aria-label="Warnings"><List size="sm">{data.warnings.slice(0, room).map((warning, i) => (
+          <List.Item key={warning}><Text size="sm">{warning} <ActionControl action={actions?.[i]} /></Text></List.Item>
+        ))}</List>{data.warnings.length > room && <Text size="sm" mt={4}><Link to="/roles?state=failed">{data.warnings.length - room} more</Link></Text>}</div>
       )}
       <div className="map">{nodes.slice(0, most).map(node => <NodeCard key={node.name} node={node} roles={rolesOn(data, node.name)} />)}</div>
       {nodes.length > most && <Group justify="center"><Button variant="default" onClick={() => setMost(most + 3 * cards)}>Show more nodes ({nodes.length - most})</Button><Link to="/nodes">View as list</Link></Group>}

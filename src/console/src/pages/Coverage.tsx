@@ -18,7 +18,6 @@ import { sorted } from '../parts/rows';
 import { tell } from '../parts/toasts';
 import { When } from '../parts/When';
 import { GapRemedy } from '../parts/GapRemedy';
-import { Message } from '../parts/ServerText';
 
 const touches = ['/coverage', '/overview', '/alerts'];
 const tones = { gap: 'bad', accepted: 'warn', protected: 'ok' } as const;
@@ -65,7 +64,7 @@ export function Coverage() {
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning} color="yellow" variant="outline">
-          <Message text={warning} />
+          {warning}
         </Alert>
       ))}
       {data?.notices.map((notice) => (
@@ -134,7 +133,7 @@ function Item({ of }: { of: CoverageItem }) {
       {of.gaps.map((gap) => (
         <div key={gap.kind}>
           <Text size="xs" c="dimmed">
-            <Message text={gap.reason} />
+            {gap.reason}
           </Text>
           {gap.accepted ? (
             <Text size="xs">

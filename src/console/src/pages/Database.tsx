@@ -15,7 +15,6 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { When } from '../parts/When';
-import { Message } from '../parts/ServerText';
 
 const trail = [{ to: '/databases', text: 'Databases' }];
 
@@ -112,9 +111,7 @@ function Notes({ title, lines }: { title: string; lines: string[] }) {
     <Panel title={title}>
       <List size="sm">
         {lines.map((line) => (
-          <List.Item key={line}>
-            <Message text={line} />
-          </List.Item>
+          <List.Item key={line}>{line}</List.Item>
         ))}
       </List>
     </Panel>

@@ -14,7 +14,6 @@ import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
 import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
-import { Message } from '../parts/ServerText';
 
 const streaming = (row: ReplicatedDatabase) => row.members.filter((member) => member.isStreaming);
 const lagOf = (row: ReplicatedDatabase) =>
@@ -36,7 +35,7 @@ const columns: Column<ReplicatedDatabase>[] = [
     look: 'right',
   },
   { title: 'Largest lag', cell: (row) => bytes(lagOf(row)), look: 'right' },
-  { title: 'Problems', cell: (row) => <Message text={row.problems.join(' ') || '–'} />, look: 'wide' },
+  { title: 'Problems', cell: (row) => row.problems.join(' ') || '–', look: 'wide' },
 ];
 
 export function Databases() {

@@ -20,7 +20,6 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { ProgressBar } from '../parts/ProgressBar';
 import { setQuery, usePlace } from '../parts/router';
 import { Calendar } from '../parts/Calendar';
-import { Message } from '../parts/ServerText';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -37,8 +36,8 @@ export function Job({ job: name }: { job: string }) {
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Status">
           <Facts of={[
-            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> <Message text={job.reason} /></span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
-            [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> <Message text={job.last.reason} /></span> : null],
+            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
+            [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />
           {data.progress && job.present && <div style={{ marginTop: 12 }}><ProgressBar of={data.progress} label={`Progress of ${name}`} /></div>}
           <LastOutput key={name} job={name} />
@@ -52,7 +51,7 @@ export function Job({ job: name }: { job: string }) {
           { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
           { title: 'Duration', cell: row => duration(row.durationSeconds), look: 'right' },
           { title: 'Attempts', cell: row => `${row.attempts}${row.resumed ? `, resumed ${row.resumed}` : ''}${row.retried ? `, retried ${row.retried}` : ''}`, look: 'right' },
-          { title: 'Result', cell: row => <Message text={row.reason} /> },
+          { title: 'Result', cell: row => row.reason },
           { title: '', cell: row => <Details key={run} label={`Run of ${moment(row.due)}`} facts={runFacts(row)}>{row.node && <LastOutput job={name} run={row.id} />}</Details> },
         ]} />
       </Panel>

@@ -17,7 +17,6 @@ import { JobProgress } from '../parts/JobProgress';
 import { setQuery, usePlace } from '../parts/router';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
-import { Message } from '../parts/ServerText';
 
 const filters = [
   { name: 'job', label: 'Job' },
@@ -55,7 +54,7 @@ function JobTable() {
       choices={[{ name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
       { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
       { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },
-      { title: 'Details', look: 'wide', cell: row => <><Message text={(row.status === 'scheduled' || row.status === 'idle') && row.last && row.last.status !== 'completed' ? `Last run: ${row.last.reason}` : row.reason} />{row.state === 'running' && <JobProgress job={row.name} />}</> },
+      { title: 'Details', look: 'wide', cell: row => <>{(row.status === 'scheduled' || row.status === 'idle') && row.last && row.last.status !== 'completed' ? `Last run: ${row.last.reason}` : row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
       { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
       { title: 'Next run', sort: row => row.next, cell: row => <When at={row.status === 'paused' ? null : row.next} />, look: 'tight' },
       { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.status} /><Text size="xs" c="dimmed"><When at={row.last.ended ?? row.last.due} /></Text></span> : '–') },

@@ -12,7 +12,6 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { sorted } from '../parts/rows';
-import { Message } from '../parts/ServerText';
 import { SnapshotTable } from '../parts/SnapshotTable';
 import { When } from '../parts/When';
 
@@ -25,7 +24,7 @@ export function Machine({ machine: name }: { machine: string }) {
   const lead = [data.kind, data.address, data.inventoryAt ? `inventory updated ${moment(data.inventoryAt)}` : null].filter(Boolean).join(' · ');
   return (
     <PageFrame title={name} trail={trail} badge={<State of={data.state} />} lead={lead}>
-      {data.problem && <Text size="sm" c="var(--bad)"><Message text={data.problem} /></Text>}
+      {data.problem && <Text size="sm" c="var(--bad)">{data.problem}</Text>}
       <Panel title="Volumes" flush><Volumes of={(data.volumes ?? []) as VolumeRow[]} /></Panel>
       <Panel title="Shared volumes" flush><SharedVolumes of={(data.sharedVolumes ?? []) as SharedVolumeRow[]} /></Panel>
       {can('GET /snapshots') && <Panel title="Snapshots" flush><SnapshotTable query={{ node: name }} /></Panel>}

@@ -12,7 +12,6 @@ import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { JobProgress } from '../parts/JobProgress';
 import { CancelRun } from '../parts/CancelRun';
-import { Message } from '../parts/ServerText';
 import { runFacts } from './Job';
 import { termFor } from '../parts/terms';
 
@@ -25,7 +24,7 @@ export function OperationPage({ id }: { id: string }) {
   const isAwaited = !error || (error instanceof Problem && error.code === 'operation.not-found' && errorUpdateCount < 2);
   if (!data) return <PageFrame title="Run" trail={trail}>{isAwaited ? <Skeleton height={120} /> : <ProblemNote error={error} />}</PageFrame>;
   return (
-    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={<Message text={data.reason} />} actions={!data.ended && job?.name === data.job && job.present?.id === data.run && <CancelRun job={job} />}>
+    <PageFrame title={`${data.job}, ${moment(data.due)}`} trail={trail} badge={<State of={data.status} />} lead={data.reason} actions={!data.ended && job?.name === data.job && job.present?.id === data.run && <CancelRun job={job} />}>
       <Panel title="Run">
         {data.state === 'running' && <div style={{ marginBottom: 12 }}><JobProgress job={data.job} /></div>}
         <Facts of={[

@@ -18,7 +18,6 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
-import { Message } from '../parts/ServerText';
 import { termFor } from '../parts/terms';
 import { When } from '../parts/When';
 
@@ -75,7 +74,7 @@ export function Overview() {
                   <span key="d">
                     <State of={historyState(data.database)} /> {data.database.kind}
                     {data.database.reason && ': '}
-                    <Message text={data.database.reason} />
+                    {data.database.reason}
                   </span>,
                 ],
               ]}

@@ -24,7 +24,6 @@ import { policyFieldLabel } from './policyFields';
 import { PolicyForm } from './PolicyForm';
 import { PolicyYaml } from './PolicyYaml';
 import { termFor } from '../parts/terms';
-import { Message } from '../parts/ServerText';
 
 const touches = ['/policies', '/policy-status', '/jobs', '/things', '/schedulers', '/overview'];
 
@@ -123,8 +122,8 @@ function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) =
     <Panel title="Preview" actions={busy && <Loader size={14} role="status" aria-label="Loading preview" />}>
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
-        {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <b>{labelOf(problem.field) ?? problem.field}</b> <Message text={problem.message} /></List.Item>)}</List>}
-        {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <b>{labelOf(problem.field) ?? problem.field}</b> <Message text={problem.message} /></List.Item>)}</List>}
+        {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
+        {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
         {answer && answer.jobs.length > 0 && (
           <div className="panel">
             <DataTable label="Policy jobs" rows={answer.jobs} rowKey={row => row.name} columns={[

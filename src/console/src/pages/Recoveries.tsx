@@ -10,7 +10,6 @@ import { kindNames } from '../parts/recoveries';
 import { RecoveryActions } from '../parts/RecoveryActions';
 import { changesOf, RecoveryActivity, RecoveryLocation, RecoveryState } from '../parts/RecoveryStatus';
 import { Link } from '../parts/router';
-import { Message } from '../parts/ServerText';
 
 const columns: Column<Recovery>[] = [
   { title: 'State', cell: (row) => <RecoveryState of={row} />, look: 'tight' },
@@ -50,7 +49,7 @@ export function Recoveries() {
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning.message} color="yellow" variant="outline">
-          <Message text={warning.message} />
+          {warning.message}
         </Alert>
       ))}
       <Panel title="Active recoveries" flush>

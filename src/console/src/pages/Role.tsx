@@ -19,7 +19,6 @@ import { Rehearse } from '../parts/Rehearse';
 import { ResourceTable } from '../parts/ResourceTable';
 import { RoleActions } from '../parts/RoleActions';
 import { Link, setQuery, usePlace } from '../parts/router';
-import { Message } from '../parts/ServerText';
 import { useCluster } from '../parts/useCluster';
 import { GuestPanel } from '../parts/vm/GuestPanel';
 import { When } from '../parts/When';
@@ -36,13 +35,13 @@ export function Role({ role: name }: { role: string }) {
   if (!role) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (
     <PageFrame title={name} trail={trail} badge={<State of={role.state} />} actions={<RoleActions role={role} />}>
-      {data?.summary.lastOutput && <Panel title="Failure"><Text size="sm" style={{ overflowWrap: 'anywhere' }}><Message text={role.reason} /></Text><LastOutput key={name} role={name} /></Panel>}
+      {data?.summary.lastOutput && <Panel title="Failure"><Text size="sm" style={{ overflowWrap: 'anywhere' }}>{role.reason}</Text><LastOutput key={name} role={name} /></Panel>}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Placement">
           <Facts of={[
             ['Owner', role.instances?.length ? role.instances.map(item => `${item.node}: ${item.state}`).join(', ') : <NodeLink key="o" name={role.owner} />],
-            ...(role.because && role.because !== role.reason ? [['Reason', <Message key="r" text={role.because} />] satisfies [string, ReactNode]] : []),
-            ['State', <span key="s"><State of={role.state} /> {!data?.summary.lastOutput && <Message text={role.reason} />}</span>],
+            ...(role.because && role.because !== role.reason ? [['Reason', role.because] satisfies [string, ReactNode]] : []),
+            ['State', <span key="s"><State of={role.state} /> {!data?.summary.lastOutput && role.reason}</span>],
             ...(role.health ? [['Database', <Link key="d" to={path`/databases/${name}`}>{words(role.health)}: show members</Link>] satisfies [string, ReactNode]] : []),
             ...(role.writeBack ? [['To start it', <Link key="w" to="/disaster-recovery">Complete a volume recovery</Link>] satisfies [string, ReactNode]] : []),
             ['Desired state', role.desired],
@@ -83,7 +82,7 @@ function StandbyPanel({ role }: { role: RoleSummary }) {
         { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
         { title: 'Next owner', cell: row => <State of={row.wouldWin ? 'yes' : 'none'} text={row.wouldWin ? 'Yes' : 'No'} />, look: 'tight' },
         { title: 'Failover time', cell: row => (row.expectedTakeoverMs ? `≈ ${milliseconds(row.expectedTakeoverMs)}` : '–'), look: 'right' },
-        { title: 'Reason', cell: row => <Message text={row.reason} /> },
+        { title: 'Reason', cell: row => row.reason },
       ]} />
     </Panel>
   );
@@ -94,15 +93,15 @@ function Explain({ name }: { name: string }) {
   if (!data) return <div className="inside"><ProblemNote error={error} /></div>;
   return (
     <Stack gap="sm" p="sm">
-      <Text size="sm" fw={550}><Message text={data.why} /></Text>
-      {data.evidence.length > 0 && <div><Text size="sm" c="dimmed">Evidence</Text><List size="sm">{data.evidence.map(line => <List.Item key={line}><Message text={line} /></List.Item>)}</List></div>}
-      {data.whatWouldChangeIt.length > 0 && <div><Text size="sm" c="dimmed">What would change the placement</Text><List size="sm">{data.whatWouldChangeIt.map(line => <List.Item key={line}><Message text={line} /></List.Item>)}</List></div>}
+      <Text size="sm" fw={550}>{data.why}</Text>
+      {data.evidence.length > 0 && <div><Text size="sm" c="dimmed">Evidence</Text><List size="sm">{data.evidence.map(line => <List.Item key={line}>{line}</List.Item>)}</List></div>}
+      {data.whatWouldChangeIt.length > 0 && <div><Text size="sm" c="dimmed">What would change the placement</Text><List size="sm">{data.whatWouldChangeIt.map(line => <List.Item key={line}>{line}</List.Item>)}</List></div>}
       <div className="panel">
         <DataTable label="Candidates" rows={data.candidates} rowKey={row => row.node} columns={[
           { title: 'Rank', cell: row => (row.eligible ? row.rank : '–'), look: 'tight' },
           { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
           { title: 'Eligible', cell: row => <State of={row.eligible ? 'yes' : 'none'} text={row.eligible ? 'Yes' : 'No'} />, look: 'tight' },
-          { title: 'Reason', cell: row => <Message text={row.reason} /> },
+          { title: 'Reason', cell: row => row.reason },
         ]} />
       </div>
     </Stack>

@@ -9,7 +9,6 @@ import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
 import { go } from '../parts/router';
 import { useCluster } from '../parts/useCluster';
-import { Message } from '../parts/ServerText';
 
 const ownersOf = (role: RoleSummary) => (role.instances?.length ? role.instances.map(item => item.node) : role.owner ? [role.owner] : []);
 
@@ -26,7 +25,7 @@ export function Roles() {
           { title: 'State', sort: role => role.state, cell: role => <><State of={role.state} />{role.maintenance && <> <State of="maintenance" plain /></>}</>, look: 'tight' },
           { title: 'Owner', sort: role => ownersOf(role)[0], cell: role => role.instances?.length ? some(ownersOf(role)) : <NodeLink name={role.owner} /> },
           { title: 'Resources', cell: role => some(role.resources.map(resource => resource.name)) },
-          { title: 'Reason', cell: role => <Message text={role.state === 'online' ? role.because : role.reason} /> },
+          { title: 'Reason', cell: role => role.state === 'online' ? role.because : role.reason },
         ]} />
       </div>
     </PageFrame>

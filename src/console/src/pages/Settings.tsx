@@ -13,7 +13,6 @@ import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { Secrets } from '../parts/Secrets';
 import { told } from '../parts/told';
-import { Hint } from '../parts/ServerText';
 
 /** What the management service is set to. */
 export function Settings() {
@@ -101,7 +100,7 @@ function DatabaseTest() {
         <Button type="submit" variant="default" loading={test.isPending}>Test connection</Button>
         <div role="status">
           <ProblemNote error={test.error} />
-          {report && <Text size="sm"><State of={report.works ? 'ok' : 'problem'} text={report.works ? 'Connected' : 'Failed'} /> {report.sentence} <Hint text={report.hint} /> {report.version && `${report.version}, ${report.milliseconds} ms.`}</Text>}
+          {report && <Text size="sm"><State of={report.works ? 'ok' : 'problem'} text={report.works ? 'Connected' : 'Failed'} /> {report.sentence} {report.hint} {report.version && `${report.version}, ${report.milliseconds} ms.`}</Text>}
         </div>
       </Stack>
     </form>

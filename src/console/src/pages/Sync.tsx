@@ -15,7 +15,6 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { go } from '../parts/router';
-import { Message } from '../parts/ServerText';
 import { FailureList, FileName } from '../parts/sync/FileList';
 import { SyncActions, touches } from '../parts/sync/SyncActions';
 import { SyncBrake } from '../parts/sync/SyncBrake';
@@ -58,7 +57,7 @@ const endpointColumns: Column<SyncEndpointInfo>[] = [
     cell: (row) => (
       <>
         <State {...endpointState(row)} />
-        {note(row.reason && <Message text={row.reason} />)}
+        {note(row.reason)}
       </>
     ),
   },
@@ -158,7 +157,7 @@ function Summary({ sync }: { sync: SyncInfo }) {
       <Panel title="Status">
         <Facts
           of={[
-            ['Details', sync.reason && <Message text={printable(sync.reason)} />],
+            ['Details', sync.reason && printable(sync.reason)],
             ['Since', <When key="since" at={sync.since} />],
             ['Rule', `${ruleName(sync.rule)}: ${direction(sync)}`],
             [

@@ -9,7 +9,6 @@ import { bytes, count } from '../parts/format';
 import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
 import { go, Link } from '../parts/router';
-import { Message } from '../parts/ServerText';
 import { SyncActions } from '../parts/sync/SyncActions';
 import { backlogOf, direction, lagOf, number, printable, ruleName, stateTones } from '../parts/sync/syncText';
 
@@ -37,7 +36,7 @@ const columns: Column<SyncInfo>[] = [
     look: 'wide',
     cell: (row) => (
       <>
-        <Message text={printable(row.reason)} />
+        {printable(row.reason)}
         {row.failedPaths > 0 && (
           <Text size="xs" c="var(--bad)">
             {count(row.failedPaths, 'file')} cannot be synced.

@@ -12,7 +12,6 @@ import { Link } from '../parts/router';
 import { sorted } from '../parts/rows';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
-import { Hint } from '../parts/ServerText';
 
 const choices = [{ name: 'state', label: 'State', of: (row: Thing) => row.state }, { name: 'policy', label: 'Policy', of: (row: Thing) => row.policy }];
 const urgency = { broken: 0, unknown: 1, met: 2 };
@@ -28,7 +27,7 @@ export function Things() {
           { title: 'Item', look: 'wide', cell: row => (
             <>
               {row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>
-              <Text size="xs" c="dimmed">{row.sentence} <Hint text={row.hint} /></Text>
+              <Text size="xs" c="dimmed">{row.sentence} {row.hint}</Text>
             </>
           ) },
           { title: 'Node', sort: row => row.node, cell: row => <NodeLink name={row.node} />, look: 'tight' },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Policy } from '../api/management';
-import { withLabels } from '../parts/fieldLabels';
+import { describeKeys, labelsFrom, withLabels } from '../parts/fieldLabels';
 import { policyFieldLabel } from './policyFields';
 
 const policy: Pick<Policy, 'things'> = {
@@ -23,9 +23,15 @@ it.each([
   expect(policyFieldLabel(field, policy)).toBe(label);
 });
 
-it('an error names the label at the start of each line and keeps the rest', () => {
-  const text = 'things[0].name is missing.\nvaults: is empty; see name.\nNothing else.';
-  expect(withLabels(text, (field) => policyFieldLabel(field, policy))).toBe(
-    'Path of item 1 is missing.\nVaults is empty; see name.\nNothing else.',
+it('an error names each invalid key by its label', () => {
+  const keys = ['things[0].name', 'other'].map((key) => ({ key, message: 'is missing.' }));
+  const labelOf = (field: string) => policyFieldLabel(field, policy);
+  expect(describeKeys(keys, labelOf)).toBe('Path of item 1 is missing.\nother is missing.');
+  expect(describeKeys(undefined, labelOf)).toBeNull();
+});
+
+it('a form names its own field in place of a flag, except within a command', () => {
+  expect(withLabels("Correct --to, or run 'holdfast role move web --to b'.", labelsFrom({ to: 'Target' }))).toBe(
+    "Correct “Target”, or run 'holdfast role move web --to b'.",
   );
 });

@@ -4,7 +4,6 @@ import { base, path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { ProblemNote } from './ProblemNote';
-import { Message } from './ServerText';
 
 /** The result of a boot verification, with the guest's screen. */
 export function BootResult({ run }: { run: string }) {
@@ -15,9 +14,7 @@ export function BootResult({ run }: { run: string }) {
   return (
     <Stack gap="xs" mt="md" role="group" aria-label="Boot verification">
       <Text fw={600}>Boot verification {data.state === 'completed' ? 'passed' : 'failed'}</Text>
-      <Text size="sm">
-        <Message text={data.reason} />
-      </Text>
+      <Text size="sm">{data.reason}</Text>
       {!maySee || unavailable === run ? (
         <Text size="sm" c="dimmed">
           {maySee ? 'The screenshot is not available.' : 'Only administrators can see the screenshot.'}

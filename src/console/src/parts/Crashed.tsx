@@ -11,6 +11,7 @@ export class Crashed extends Component<{ children: ReactNode }, { error: Error |
     const { error } = this.state;
     if (error === null) return this.props.children;
     // A new version was installed and the parts of the old one are gone.
+    // eslint-disable-next-line holdfast/no-message-matching -- Browsers give this error no code.
     const renewed = /dynamically imported module|module script/i.test(error.message);
     return (
       <Alert color="red" variant="outline" role="alert" title={renewed ? 'The console was updated' : 'This page failed to load'}>

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, Text } from '@mantine/core';
+import { Button, Checkbox, Group, TagsInput, Text } from '@mantine/core';
 import { executed } from '../api/acts';
 import { useChange } from '../api/hooks';
 import { ProblemNote } from './ProblemNote';
@@ -12,9 +12,8 @@ interface Props {
 /** An unreadable snapshot is not in the catalog, so the choices come from the dry run of a repair. */
 export function DamagedSnapshots({ vault, value, onChange }: Props) {
   const search = useChange('POST /vaults/{name}/repair');
-  const ids = executed(search.data)?.found?.flatMap(
-    (line) => /^snapshots?[ /]([0-9a-f]{8,64})\b/.exec(line)?.[1] ?? [],
-  );
+  const answer = executed(search.data);
+  const ids = answer?.damagedSnapshots;
   const choices = [...new Set([...(ids ?? []), ...value])];
   return (
     <>
@@ -29,6 +28,14 @@ export function DamagedSnapshots({ vault, value, onChange }: Props) {
       </Group>
       <ProblemNote error={search.error} />
       {ids?.length === 0 && <Text size="sm">No snapshot is damaged.</Text>}
+      {answer && !ids && (
+        <TagsInput
+          label="Snapshot IDs"
+          description={`The vault's node is too old to list them. It reports: ${answer.found?.join('; ') || answer.reason}`}
+          value={value}
+          onChange={onChange}
+        />
+      )}
       {choices.length > 0 && (
         <Checkbox.Group label="Damaged snapshots to remove permanently (optional)" value={value} onChange={onChange}>
           {choices.map((id) => (

@@ -4,7 +4,6 @@ import { useGet } from '../api/hooks';
 import { State } from './Badge';
 import { DataTable } from './DataTable';
 import { Panel } from './Panel';
-import { Hint } from './ServerText';
 
 const order = { problem: 0, warning: 1, ok: 2 };
 
@@ -21,7 +20,7 @@ export function Doctor() {
         { title: 'Node', cell: row => row.node, look: 'tight' },
         { title: 'Check', cell: row => row.check, look: 'tight' },
         { title: 'Finding', cell: row => row.what },
-        { title: 'Recommended action', cell: row => <Hint text={row.do} /> },
+        { title: 'Recommended action', cell: row => row.do },
       ]} />}
     </Panel>
   );

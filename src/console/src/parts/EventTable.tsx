@@ -3,7 +3,6 @@ import type { EventRow } from '../api/management';
 import { NodeLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
 import { When } from './When';
-import { Message } from './ServerText';
 
 const keyOf = (event: EventRow) => String(event.id);
 
@@ -16,7 +15,7 @@ export function EventTable({ query }: { query: Query<'/events'> }) {
       { title: 'Node', cell: event => <NodeLink name={event.node} />, look: 'tight' },
       { title: 'Kind', cell: event => <span className="mono">{event.kind}</span>, look: 'tight' },
       { title: 'Role', cell: event => [event.role, event.resource].filter(Boolean).join(' / ') },
-      { title: 'Message', look: 'wide', cell: event => <><Message text={event.message} />{event.because ? <span style={{ color: 'var(--mantine-color-dimmed)' }}> <Message text={event.because} /></span> : null}</> },
+      { title: 'Message', look: 'wide', cell: event => <>{event.message}{event.because ? <span style={{ color: 'var(--mantine-color-dimmed)' }}> {event.because}</span> : null}</> },
     ]} />
   );
 }

@@ -3,7 +3,6 @@ import { useChange } from '../api/hooks';
 import { State } from './Badge';
 import { duration, milliseconds, moment } from './format';
 import { ProblemNote } from './ProblemNote';
-import { Hint } from './ServerText';
 
 const certificates: Record<string, string> = { node: 'Node certificate', authority: 'CA certificate', door: 'Console certificate' };
 
@@ -16,7 +15,7 @@ export function NodeConnection({ node }: { node: string }) {
       <Button variant="default" loading={test.isPending} onClick={() => test.mutate({ params: { node } })}>Test connection</Button>
       <div role="status">
         <ProblemNote error={test.error} />
-        {answer && <Text size="sm"><State of={answer.works ? 'ok' : 'problem'} text={answer.works ? 'Connected' : 'Unreachable'} /> {answer.sentence} <Hint text={answer.hint} /></Text>}
+        {answer && <Text size="sm"><State of={answer.works ? 'ok' : 'problem'} text={answer.works ? 'Connected' : 'Unreachable'} /> {answer.sentence} {answer.hint}</Text>}
         {answer?.works && (
           <List size="sm">
             <List.Item>Round trip {milliseconds(answer.roundTripMs)}; its clock is {duration(Math.abs(answer.clockAheadMs ?? 0) / 1000)} {(answer.clockAheadMs ?? 0) < 0 ? 'behind' : 'ahead'}</List.Item>

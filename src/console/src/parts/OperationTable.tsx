@@ -4,7 +4,6 @@ import { State } from './Badge';
 import { JobLink, NodeLink, OperationLink } from './ConsoleLink';
 import { DataTable } from './DataTable';
 import { duration, moment } from './format';
-import { Message } from './ServerText';
 
 /** Runs of jobs, newest first. */
 export function OperationTable({ query }: { query: Query<'/operations'> }) {
@@ -17,7 +16,7 @@ export function OperationTable({ query }: { query: Query<'/operations'> }) {
       { title: 'Node', cell: row => <NodeLink name={row.node} />, look: 'tight' },
       { title: 'Duration', cell: row => duration(row.durationSeconds), look: 'right' },
       { title: 'Attempts', cell: row => row.attempts, look: 'right' },
-      { title: 'Result', look: 'wide', cell: row => <Message text={row.reason} /> },
+      { title: 'Result', look: 'wide', cell: row => row.reason },
     ]} />
   );
 }

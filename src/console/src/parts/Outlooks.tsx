@@ -2,7 +2,6 @@ import type { RoleOutlook } from '../api/cluster';
 import { State } from './Badge';
 import { DataTable } from './DataTable';
 import { milliseconds } from './format';
-import { Message } from './ServerText';
 
 /** What roles would do. */
 export function Outlooks({ of, label }: { of: RoleOutlook[]; label: string }) {
@@ -13,7 +12,7 @@ export function Outlooks({ of, label }: { of: RoleOutlook[]; label: string }) {
       { title: 'To', cell: row => row.to ?? '–', look: 'tight' },
       { title: 'Outcome', cell: row => <State of={row.outcome} tone={row.outcome === 'blocks' ? 'bad' : row.to ? 'busy' : /stay|keep|unaffected/.test(row.outcome) ? 'ok' : 'bad'} plain />, look: 'tight' },
       { title: 'Estimated time', cell: row => milliseconds(row.expectedMs), look: 'right' },
-      { title: 'Reason', cell: row => <Message text={row.reason} /> },
+      { title: 'Reason', cell: row => row.reason },
     ]} />
   );
 }

@@ -4,7 +4,6 @@ import { useList } from '../api/hooks';
 import type { PolicyStatusInfo } from '../api/management';
 import { State } from './Badge';
 import { ConsoleLink } from './ConsoleLink';
-import { Message } from './ServerText';
 
 /** Looks up the status of a policy. It is undefined until the service has answered. */
 export function usePolicyStatus(): (policy: string | null) => PolicyStatusInfo | undefined {
@@ -21,7 +20,7 @@ export function PolicyReason({ of, size }: { of: PolicyStatusInfo | undefined; s
   if (!of?.reason) return null;
   return (
     <Text size={size} c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-      <Message text={of.reason} /> {of.job && <ConsoleLink to={`/jobs/${of.job}`}>Show job</ConsoleLink>}
+      {of.reason} {of.job && <ConsoleLink to={`/jobs/${of.job}`}>Show job</ConsoleLink>}
     </Text>
   );
 }

@@ -3,7 +3,6 @@ import { useGet } from '../api/hooks';
 import { State } from './Badge';
 import { Outlooks } from './Outlooks';
 import { ProblemNote } from './ProblemNote';
-import { Message } from './ServerText';
 
 /** Can I reboot it now? Yes or no, why, and what moves meanwhile. */
 export function RebootDialog({ node, onClose }: { node: string; onClose: () => void }) {
@@ -15,7 +14,7 @@ export function RebootDialog({ node, onClose }: { node: string; onClose: () => v
         {data && (
           <>
             <div><State of={data.yes ? 'yes' : 'no'} text={data.yes ? 'Yes' : 'No'} /></div>
-            <List size="sm">{data.reasons.map(reason => <List.Item key={reason}><Message text={reason} /></List.Item>)}</List>
+            <List size="sm">{data.reasons.map(reason => <List.Item key={reason}>{reason}</List.Item>)}</List>
             {data.moves.length > 0 && <Outlooks of={data.moves} label="Roles that move" />}
             {data.losesRedundancy.length > 0 && <Text size="sm">No failover target during the reboot: <b>{data.losesRedundancy.join(', ')}</b>.</Text>}
           </>

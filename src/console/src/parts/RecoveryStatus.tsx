@@ -3,7 +3,6 @@ import type { Recovery } from '../api/management';
 import { State } from './Badge';
 import { bytes } from './format';
 import { ProgressBar } from './ProgressBar';
-import { Message } from './ServerText';
 
 export function RecoveryState({ of }: { of: Recovery }) {
   if (of.status?.problems.length) return <State of="problem" />;
@@ -45,14 +44,10 @@ export function RecoveryActivity({ of }: { of: Recovery }) {
     <>
       {problems.map((problem) => (
         <Text key={problem.code} size="sm" c="var(--bad)">
-          <Message text={problem.message} />
+          {problem.message}
         </Text>
       ))}
-      {of.reason && (
-        <Text size="sm">
-          <Message text={of.reason} />
-        </Text>
-      )}
+      {of.reason && <Text size="sm">{of.reason}</Text>}
       {progress && (
         <Text size="sm">
           {progress.activity}
@@ -73,7 +68,7 @@ export function RecoveryActivity({ of }: { of: Recovery }) {
       )}
       {of.backup && (
         <Text size="sm" c={of.backup.state === 'failed' ? 'var(--bad)' : undefined}>
-          <Message text={of.backup.message} />
+          {of.backup.message}
         </Text>
       )}
     </>

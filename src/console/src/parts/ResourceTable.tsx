@@ -7,7 +7,6 @@ import { AddResource } from './AddResource';
 import { State } from './Badge';
 import { DataTable } from './DataTable';
 import { Panel } from './Panel';
-import { Message } from './ServerText';
 
 const touches = ['/cluster', '/roles'];
 
@@ -24,7 +23,7 @@ export function ResourceTable({ role }: { role: RoleSummary }) {
         { title: 'Resource', cell: row => row.name },
         { title: 'Type', cell: row => row.type, look: 'tight' },
         { title: 'State', cell: row => <State of={row.state} />, look: 'tight' },
-        { title: 'Reason', cell: row => <Message text={row.reason} /> },
+        { title: 'Reason', cell: row => row.reason },
         { title: '', when: !fixed, cell: row => row.type !== 'management' && (
           <Group gap={6} wrap="nowrap">
             {row.state === 'offline' && <Act size="compact-xs" needs="POST /roles/{role}/resources/{resource}/online" label={`Bring ${row.name} online`} params={paramsOf(row)} touches={touches}>Bring online</Act>}

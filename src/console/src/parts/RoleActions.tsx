@@ -43,9 +43,8 @@ export function RoleActions({ role }: { role: RoleSummary }) {
 }
 
 function FailbackActions({ role }: { role: RoleSummary }) {
-  // A pending failback is reported only as a cluster warning, in the words of the planner.
-  const warnings = useCluster().data?.warnings ?? [];
-  if (!warnings.some(warning => warning.startsWith(`${role.name} can fail back to `))) return null;
+  const actions = useCluster().data?.warningDetails?.map(warning => warning.action) ?? [];
+  if (!actions.some(action => action?.verb === 'failback' && action.subject === `role:${role.name}`)) return null;
   return (
     <>
       <Act needs="POST /roles/{role}/failback" params={{ role: role.name }} touches={touches}>Fail back</Act>

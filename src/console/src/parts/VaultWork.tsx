@@ -14,7 +14,6 @@ import { Facts } from './Facts';
 import { figure, moment, words } from './format';
 import { ProblemNote } from './ProblemNote';
 import { go } from './router';
-import { Message } from './ServerText';
 import { told } from './told';
 
 type Work = 'check' | 'prune' | 'forget' | 'copy' | 'repair';
@@ -95,7 +94,7 @@ function WorkDialog<W extends Work | 'seed'>({ vault, what, title, verb, body, r
 function Preview({ of }: { of: VaultWorkAnswer }) {
   return (
     <div className="panel">
-      <div className="inside"><Text size="sm"><Message text={of.reason} /></Text></div>
+      <div className="inside"><Text size="sm">{of.reason}</Text></div>
       {of.snapshots && (
         <DataTable<JudgedSnapshot> label="Retention preview" rows={of.snapshots} rowKey={row => row.id} empty="The vault has no snapshots." columns={[
           { title: 'Action', cell: row => <State of={row.stays ? 'keep' : 'forget'} tone={row.stays ? 'ok' : 'warn'} />, look: 'tight' },

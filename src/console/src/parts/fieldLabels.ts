@@ -1,3 +1,5 @@
+import type { InvalidKey } from '../../generated/api';
+
 /** Maps a field of the API, such as `mail.to[1]`, to its label in a form. */
 export type LabelOf = (field: string) => string | undefined;
 
@@ -6,16 +8,16 @@ export function labelsFrom(labels: Record<string, string>): LabelOf {
   return (field) => known.get(field.replace(/\[\d+\]$/, ''));
 }
 
-/** A quoted command keeps its flags, because it is meant for a shell. */
-const withFlagLabels = (text: string, labelOf: LabelOf): string =>
-  text.replace(/(?<!\w)'[^']*'|holdfast .*|(?<![\w/-])--([a-z][a-z-]*)/g, (match, flag?: string) => {
-    const label = flag && labelOf(flag);
+/** Names a form's field in place of the flag that stands for it. A command keeps its flags: it is meant for a shell. */
+export const withLabels = (message: string, labelOf?: LabelOf): string =>
+  // eslint-disable-next-line holdfast/no-message-matching -- Flags are stable names, and the result is only displayed.
+  message.replace(/(?<!\w)'[^']*'|holdfast .*|(?<![\w/-])--([a-z][a-z-]*)(?: ID(?:,ID)?)?/g, (match, flag?: string) => {
+    const label = flag && labelOf?.(flag);
     return label ? `“${label}”` : match;
   });
 
-/** Replaces the field that each line of a validation error starts with, and flags that stand for a field. */
-export const withLabels = (text: string, labelOf: LabelOf): string =>
-  withFlagLabels(text, labelOf).replace(/^([\w.[\]-]+):? /gm, (start, field: string) => {
-    const label = labelOf(field);
-    return label === undefined ? start : `${label} `;
-  });
+/** One line for each invalid key, under its label in the form; null if the form has none of them. */
+export const describeKeys = (keys: InvalidKey[] = [], labelOf?: LabelOf): string | null =>
+  keys.some(({ key }) => labelOf?.(key))
+    ? keys.map(({ key, message }) => `${labelOf?.(key) ?? key} ${message}`).join('\n')
+    : null;

@@ -1,7 +1,6 @@
 import { CloseButton } from '@mantine/core';
 import { Cell, useCell } from '../api/cell';
 import type { Tone } from './tone';
-import { Message } from './ServerText';
 
 interface Toast {
   id: number;
@@ -27,7 +26,7 @@ export function Toasts() {
     <div className="toasts" role="status" aria-live="polite">
       {shown.map(toast => (
         <div key={toast.id} className={`toast tone-${toast.tone}`}>
-          <span><Message text={toast.text} /></span>
+          <span>{toast.text}</span>
           <CloseButton size="xs" aria-label="Dismiss" onClick={() => drop(toast.id)} />
         </div>
       ))}

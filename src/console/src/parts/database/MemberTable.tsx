@@ -6,7 +6,6 @@ import { DataTable } from '../DataTable';
 import { bytes, duration } from '../format';
 import { memberTone, restrictionOf } from './databaseText';
 import { MemberActions } from './MemberActions';
-import { Message } from '../ServerText';
 
 const note = (text: string | false | null) =>
   text && (
@@ -88,7 +87,7 @@ export function MemberTable({ database }: { database: ReplicatedDatabase }) {
         { title: 'Pending restart', cell: (row) => row.pendingRestart.join(', ') || '–' },
         {
           title: 'Problems',
-          cell: (row) => <Message text={problemsOf(row, database).join(' ') || '–'} />,
+          cell: (row) => problemsOf(row, database).join(' ') || '–',
           look: 'wide',
         },
         { title: '', cell: (row) => <MemberActions database={database} member={row} /> },

@@ -11,7 +11,6 @@ import { ProblemNote } from '../ProblemNote';
 import { useCluster } from '../useCluster';
 import { deploy, deployRoute } from './deploy';
 import { emptyHost, HostFields, requestOf } from './HostFields';
-import { Message } from '../ServerText';
 
 type Stage =
   | { name: 'form' }
@@ -166,7 +165,7 @@ function Plan({ plan, hostKey }: { plan: DeployPlan; hostKey: HostKey }) {
   const checks = plan.checks.map((check): [string, ReactNode] => [
     check.name,
     <>
-      <State of={check.result} /> <Message text={check.message} />
+      <State of={check.result} /> {check.message}
     </>,
   ]);
   return (

@@ -19,7 +19,8 @@ export async function readProgress(body: ReadableStream<Uint8Array>, onStep: (st
     pending = lines.pop() ?? '';
     for (const line of lines.filter(Boolean)) {
       const { step, result, problem } = JSON.parse(line) as ProgressLine;
-      if (problem) throw new Problem(problem.status, problem.code, problem.title, problem.detail, problem.hint);
+      if (problem)
+        throw new Problem(problem.status, problem.code, problem.title, problem.detail, problem.hint, problem.details);
       if (result) return result;
       if (step) onStep(step);
     }

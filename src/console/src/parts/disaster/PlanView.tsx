@@ -3,23 +3,20 @@ import type { RecoveryPlan } from '../../../generated/api';
 import { Facts } from '../Facts';
 import { withLabels, type LabelOf } from '../fieldLabels';
 import { bytes, duration, moment, relative } from '../format';
-import { Message } from '../ServerText';
 import { useNow } from '../When';
 
 function Lines({ of, ordered }: { of: string[]; ordered?: boolean }) {
   return (
     <List size="sm" type={ordered ? 'ordered' : 'unordered'} style={{ overflowWrap: 'anywhere' }}>
       {of.map((line) => (
-        <List.Item key={line}>
-          <Message text={line} />
-        </List.Item>
+        <List.Item key={line}>{line}</List.Item>
       ))}
     </List>
   );
 }
 
 export function PlanView({ plan, node, labelOf }: { plan: RecoveryPlan; node: string; labelOf: LabelOf }) {
-  const labeled = (lines: string[]) => lines.map((line) => withLabels(line, labelOf).replace(/” ID(,ID)?/g, '”'));
+  const labeled = (lines: string[]) => lines.map((line) => withLabels(line, labelOf));
   const now = useNow();
   const snapshots = plan.snapshots.map(
     (one) =>

@@ -11,7 +11,6 @@ import { DataTable, type Column } from '../DataTable';
 import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
 import { go } from '../router';
-import { Message } from '../ServerText';
 import { When } from '../When';
 import { recoveryState } from './recoveryState';
 
@@ -43,7 +42,7 @@ export function UnfinishedRecoveries({ onResume }: { onResume?: (recovery: Unfin
       cell: (row) => (
         <>
           <div>{progressOf(row)}</div>
-          <Message text={row.error} />
+          {row.error}
         </>
       ),
     },

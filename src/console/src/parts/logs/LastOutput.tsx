@@ -3,7 +3,6 @@ import { path, withQuery } from '../../api/client';
 import { useGet } from '../../api/hooks';
 import { ProblemNote } from '../ProblemNote';
 import { Link } from '../router';
-import { Message } from '../ServerText';
 import { LogLines } from './LogLines';
 
 interface Props {
@@ -12,12 +11,10 @@ interface Props {
   /** Default: the job's current or last run, if that failed. */
   run?: string;
   lines?: number;
-  /** For places that do not state the reason themselves. */
-  withReason?: boolean;
 }
 
 /** The last lines that a failed role or a job run printed, and a link to the rest. */
-export function LastOutput({ role = '', job = '', run, lines = 30, withReason }: Props) {
+export function LastOutput({ role = '', job = '', run, lines = 30 }: Props) {
   const ofRole = useGet(role ? '/roles/{role}' : null, { role }, 5_000);
   const ofJob = useGet(job && !run ? '/jobs/{job}' : null, { job }, 5_000);
   const ofRun = useGet(job && run ? '/roles/{role}/logs' : null, { role: job, run, limit: lines }, 15_000);
@@ -27,11 +24,6 @@ export function LastOutput({ role = '', job = '', run, lines = 30, withReason }:
   const fullLog = role ? path`/roles/${role}?tab=logs` : withQuery(path`/jobs/${job}`, { run: run ?? failed?.id });
   return (
     <Stack gap={4} mt="xs">
-      {withReason && (
-        <Text size="sm">
-          Reason: <Message text={role ? ofRole.data?.summary.reason : failed?.reason} />
-        </Text>
-      )}
       <Group justify="space-between">
         <Text size="sm" fw={600}>
           Last output
@@ -50,7 +42,7 @@ export function LastOutput({ role = '', job = '', run, lines = 30, withReason }:
 }
 
 /** For an alert's subject, such as `role:web`, or the path of its page. Other subjects have no output. */
-export function LastOutputOf({ subject, ...options }: { subject: string } & Pick<Props, 'lines' | 'withReason'>) {
+export function LastOutputOf({ subject, ...options }: { subject: string } & Pick<Props, 'lines'>) {
   const [, kind, name] = /^\/?(role|job)(?::|s\/)([^/?:]+)$/.exec(subject) ?? [];
   return kind ? <LastOutput key={subject} {...{ [kind]: name }} {...options} /> : null;
 }

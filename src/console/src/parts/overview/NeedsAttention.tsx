@@ -3,9 +3,9 @@ import { useState } from 'react';
 import type { Need } from '../../api/management';
 import { State } from '../Badge';
 import { ConsoleLink } from '../ConsoleLink';
+import { ActionControl } from '../Hint';
 import { LastOutputOf } from '../logs/LastOutput';
 import { Panel } from '../Panel';
-import { Hint, Message } from '../ServerText';
 
 const mostShown = 10;
 const outputLines = 3;
@@ -23,15 +23,12 @@ export function NeedsAttention({ needs }: { needs: Need[] }) {
           <li key={need.sentence}>
             <State of={need.severity} />
             <div>
-              <Text size="sm">
-                <Message text={need.sentence} />
-              </Text>
+              <Text size="sm">{need.sentence}</Text>
+              {need.because && <Text size="sm">Reason: {need.because}</Text>}
               <Text size="sm" c="dimmed">
-                <Hint text={need.hint} />
+                {need.hint} <ActionControl action={need.action} />
               </Text>
-              {need.link && showsOutput(index) && (
-                <LastOutputOf subject={need.link} lines={outputLines} withReason={!need.sentence.includes(': ')} />
-              )}
+              {need.link && showsOutput(index) && <LastOutputOf subject={need.link} lines={outputLines} />}
             </div>
             <ConsoleLink to={need.link}>Show</ConsoleLink>
           </li>

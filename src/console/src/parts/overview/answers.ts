@@ -8,7 +8,6 @@ import { summarizeFleet } from '../fleet/fleetText';
 import { count, some, words } from '../format';
 import { summarizeJobs } from '../jobStatus';
 import { sorted } from '../rows';
-import { reword } from '../serverWording';
 import { stateTones as syncTones } from '../sync/syncText';
 import { toneOf, type Tone } from '../tone';
 
@@ -212,9 +211,8 @@ export function whatNeedsMe({ overview }: Observed, needs: Need[], others: Answe
   ];
   if (forMe > 0) checks.push({ title: 'Approvals', to: '/approvals', tone: 'warn', value: `${forMe} waiting` });
   if (needs[0]) {
-    const { severity, sentence, link } = needs[0];
+    const { severity, sentence: text, link } = needs[0];
     const tone = severity === 'critical' ? 'bad' : 'warn';
-    const text = reword(sentence).split(/: |(?<=\.) /)[0];
     checks.unshift({ title: 'Most urgent', to: link ?? '/alerts', tone, value: words(severity), text });
     return { tone, verdict: count(needs.length, 'issue'), checks };
   }

@@ -7,7 +7,6 @@ import { DataTable, type Column } from '../DataTable';
 import { bytes } from '../format';
 import { Panel } from '../Panel';
 import { Link } from '../router';
-import { Message } from '../ServerText';
 import type { Tone } from '../tone';
 import { When } from '../When';
 
@@ -124,7 +123,7 @@ export function GapTable({ gaps }: { gaps: SummaryReport['gaps'] }) {
       columns={[
         { title: 'Item', cell: (row) => <Link to="/coverage">{row.item}</Link> },
         { title: 'State', cell: (row) => <State of={row.accepted ? 'accepted' : 'open'} /> },
-        { title: 'Reason', cell: (row) => <Message text={row.reason} />, look: 'wide' },
+        { title: 'Reason', cell: (row) => row.reason, look: 'wide' },
       ]}
     />
   );

@@ -14,7 +14,6 @@ import { CommandText } from '../fleet/CommandText';
 import { bytes } from '../format';
 import { ProblemNote } from '../ProblemNote';
 import { go, setQuery } from '../router';
-import { Message } from '../ServerText';
 import { tell } from '../toasts';
 import { told } from '../told';
 import type { Backup, Method } from './draft';
@@ -86,7 +85,7 @@ export function Preview({
       {effect}
       {plan.notes?.map((note) => (
         <Text key={note} size="sm">
-          <Message text={withLabels(note, labelOf)} />
+          {withLabels(note, labelOf)}
         </Text>
       ))}
       {recovery && <PlanView {...recovery} labelOf={labelOf} />}

@@ -11,7 +11,6 @@ import { LastOutput } from '../logs/LastOutput';
 import { ProblemNote } from '../ProblemNote';
 import { ProgressBar } from '../ProgressBar';
 import { go, Link, setQuery } from '../router';
-import { Message } from '../ServerText';
 import type { Plan } from './plan';
 import { Step, Waiting } from './Step';
 
@@ -39,7 +38,7 @@ export function RunResult({ id }: { id: string }) {
       {!run?.ended && plan && <Text size="sm">{plan.summary} It continues if you leave this page.</Text>}
       {isActive && detail?.progress && <ProgressBar of={detail.progress} label="Progress of the restore" />}
       <Text size="sm" role="status">
-        <Message text={run?.reason} />
+        {run?.reason}
       </Text>
       {run?.state === 'failed' && <LastOutput job={run.job} run={run.run} />}
       {run?.state === 'completed' && plan?.command && (

@@ -1,4 +1,4 @@
-import type { FleetRestoreCommands, PlannedRecovery, RestoreStep } from '../../../generated/api';
+import type { FleetRestoreCommands, PlannedRecovery, RestoreAnswer, RestoreStep } from '../../../generated/api';
 import { executed } from '../../api/acts';
 import type { DatabaseWanted } from '../../api/management';
 import { Problem, sentenceOf } from '../../api/problem';
@@ -50,12 +50,10 @@ function answered<T>(answer: T) {
   return result;
 }
 
-const notesOf = (reason: string) =>
-  reason
-    .replace('Nothing was changed.', '')
-    .trim()
-    .split(/ (?=Warning: )/)
-    .filter(Boolean);
+// An older service sends only the reason, which includes the notes and warnings.
+const notesOf = ({ reason, notes, warnings }: RestoreAnswer) =>
+  (notes ?? [reason]).concat((warnings ?? []).map((warning) => `Warning: ${warning}`));
+const [ENOENT, ENOTDIR] = [2, 20];
 const isTooLarge = (error: unknown) =>
   error instanceof Problem && ['look.too-long', 'look.timeout'].includes(error.code);
 
@@ -95,7 +93,7 @@ async function planFiles(backup: Backup, draft: Draft): Promise<Plan> {
   return {
     summary: `Restores ${isImage ? 'the image' : count(files, 'file')} (${bytes(size)}) to ${where}.`,
     notes: [
-      ...notesOf(preview.reason),
+      ...notesOf(preview),
       ...(changes.some(({ action }) => action === 'keep')
         ? ['Entries with the same content get the owner, permissions and times of the backup.']
         : []),
@@ -115,23 +113,25 @@ async function planDatabase(vault: string, wanted: DatabaseWanted, draft: Draft)
   const database = { ...wanted };
   if (draft.earlierServer && draft.timeline) {
     // Only the dry run knows where the earlier server's WAL ends.
-    const text = await dryRun(wanted).then(({ reason }) => reason, sentenceOf);
-    database.untilSnapshot = new RegExp(`wrote timeline ${draft.timeline}\\..*?until-snapshot ([0-9a-f]+)`).exec(
-      text,
-    )?.[1];
-    if (!database.untilSnapshot) throw new Error(`No second server was found on timeline ${draft.timeline}. ${text}`);
+    const { reusedTimelines, reason } = await dryRun(wanted).catch((error: unknown) => {
+      if (!(error instanceof Problem && error.details.reusedTimelines)) throw error;
+      return { ...error.details, reason: error.message };
+    });
+    if (!reusedTimelines)
+      throw new Error(`Node ${node} is too old to follow the earlier server. Choose an upgraded node. ${reason}`);
+    database.untilSnapshot = reusedTimelines.find(({ timeline }) => timeline === Number(draft.timeline))?.untilSnapshot;
+    if (!database.untilSnapshot) throw new Error(`No second server was found on timeline ${draft.timeline}. ${reason}`);
   }
   const preview = await dryRun(database);
-  const [text = '', command] = preview.reason.split(' After the restore, start the server with: ');
   const source = database.time ? `${database.name} as of ${moment(database.time, true)}` : database.name;
   const role = database.replaceSource ? 'a replacement for the source' : 'an isolated copy';
   return {
     summary: database.only
       ? `Writes a dump of ${database.only} from ${source} to ${target} on ${node}.`
       : `Restores ${source} to ${target} on ${node}, as ${role}. No server is started.`,
-    notes: notesOf(text),
+    notes: notesOf(preview),
     changes: preview.changes ?? [],
-    command,
+    command: preview.startCommand ?? undefined,
     role: preview.server ? await serverRole(preview.server, node) : undefined,
     start: (reason) =>
       draft.method === 'instantRestore'
@@ -208,9 +208,9 @@ async function checkUnused({ method, node, target }: Draft): Promise<string[]> {
     });
     if (!writesFile(method) && !hasFiles && directories.every((name) => name === 'lost+found')) return [];
   } catch (error) {
-    const cause = sentenceOf(error);
-    if (cause.endsWith('No such file or directory.')) return [];
-    if (!cause.endsWith('Not a directory.')) return [`The target could not be checked. ${cause}`];
+    const errno = error instanceof Problem ? error.details.errno : undefined;
+    if (errno === ENOENT) return [];
+    if (errno !== ENOTDIR) return [`The target could not be checked. ${sentenceOf(error)}`];
   }
   throw new Error(
     `${target} on ${node} is in use. Choose ${writesFile(method) ? 'a new file' : 'a new or empty directory'}.`,

@@ -42,15 +42,37 @@ test('a selection that is too large to preview never overwrites', async () => {
 });
 
 test('the end of the earlier server on a timeline comes from the dry run', async () => {
-  call.mockResolvedValue({
-    reason:
-      'Two servers wrote timeline 2. --timeline 2 follows the later one; add --until-snapshot 0a1b2c3d for the earlier one.',
-  });
+  call.mockResolvedValue({ reason: '', reusedTimelines: [{ timeline: 2, untilSnapshot: '0a1b2c3d' }] });
 
   expect((await started(database, { timeline: '2', earlierServer: true })).body.database.untilSnapshot).toBe(
     '0a1b2c3d',
   );
   await expect(started(database, { timeline: '3', earlierServer: true })).rejects.toThrow('No second server');
+});
+
+test('a node that reports no timelines never restores the later server instead', async () => {
+  call.mockResolvedValue({ reason: '' });
+
+  await expect(started(database, { timeline: '2', earlierServer: true })).rejects.toThrow('Choose an upgraded node');
+});
+
+test('a preview shows the fields of the dry run, or else its text', async () => {
+  call.mockResolvedValue({ reason: 'All.', notes: ['Copy.'], warnings: ['Gap.'], startCommand: 'pg_ctl' });
+  expect((await started(database)).plan).toMatchObject({ notes: ['Copy.', 'Warning: Gap.'], command: 'pg_ctl' });
+
+  call.mockResolvedValue({ reason: 'All.' });
+  expect((await started(database)).plan.notes).toEqual(['All.']);
+});
+
+test('the errno tells a missing target from a file', async () => {
+  const exported = (errno?: number) => {
+    call.mockRejectedValueOnce(new Problem(409, 'directory.unreadable', '', 'Cause.', null, { errno }));
+    return started(files, { method: 'export' });
+  };
+
+  expect((await exported(2)).plan.notes).toEqual([]);
+  expect((await exported()).plan.notes).toEqual(['The target could not be checked. Cause.']);
+  await expect(exported(20)).rejects.toThrow('is in use');
 });
 
 test('only methods that fit are offered', () => {

@@ -17,6 +17,7 @@ export function matching(entries: Named[], query: string): Named[] {
     .flatMap((entry) => {
       const name = entry.name.toLowerCase();
       const all = `${name} ${entry.kind} ${entry.detail ?? ''}`.toLowerCase();
+      // eslint-disable-next-line holdfast/no-message-matching -- The user's own search.
       if (!words.some((word) => name.includes(word)) || !words.every((word) => all.includes(word))) return [];
       return { entry, rank: name === wanted ? 0 : name.startsWith(wanted) ? 1 : 2 };
     })

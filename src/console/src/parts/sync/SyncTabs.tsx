@@ -8,7 +8,6 @@ import { NodeLink } from '../ConsoleLink';
 import { DataTable, type Column } from '../DataTable';
 import { moment } from '../format';
 import { setQuery, usePlace } from '../router';
-import { Message } from '../ServerText';
 import { SyncConflicts, SyncLocks } from './SyncFiles';
 import { SyncTrial } from './SyncTrial';
 import { SyncVersions } from './SyncVersions';
@@ -17,7 +16,7 @@ const runColumns: Column<RunInfo>[] = [
   { title: 'Scheduled', cell: (row) => moment(row.due), look: 'tight' },
   { title: 'State', cell: (row) => <State of={row.status} />, look: 'tight' },
   { title: 'Node', cell: (row) => <NodeLink name={row.node} />, look: 'tight' },
-  { title: 'Result', cell: (row) => <Message text={row.reason} />, look: 'wide' },
+  { title: 'Result', cell: (row) => row.reason, look: 'wide' },
 ];
 
 /** Only the open tab is loaded, because some of them read from the endpoints. */

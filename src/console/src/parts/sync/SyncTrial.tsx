@@ -8,7 +8,6 @@ import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
 import { FailureList, FileList, FileName } from './FileList';
 import { number } from './syncText';
-import { Message } from '../ServerText';
 
 interface Props {
   test: () => Promise<SyncTestResult>;
@@ -53,7 +52,7 @@ function TestResult({ result }: { result: SyncTestResult }) {
           { title: 'Endpoint', cell: (row) => row.endpoint, look: 'tight' },
           { title: 'Check', cell: (row) => words(row.name), look: 'tight' },
           { title: 'Result', cell: (row) => <State of={row.passed ? 'passed' : 'failed'} />, look: 'tight' },
-          { title: 'Details', cell: (row) => <Message text={row.message} />, look: 'wide' },
+          { title: 'Details', cell: (row) => row.message, look: 'wide' },
         ]}
       />
     </Panel>

@@ -11,7 +11,6 @@ import { Panel } from '../Panel';
 import { Link } from '../router';
 import { MoveVolumeDialog } from './MoveVolumeDialog';
 import { VolumeMaintenanceDialog } from './VolumeMaintenanceDialog';
-import { Message } from '../ServerText';
 
 export function VolumePanel({ volume }: { volume: ClusterVolume }) {
   const rolesOn = (node: string) => volume.dependents.filter((one) => one.nodes.includes(node)).map((one) => one.role);
@@ -31,7 +30,7 @@ export function VolumePanel({ volume }: { volume: ClusterVolume }) {
         </Group>
         {volume.problems.map((problem) => (
           <Text key={problem} size="sm" c="var(--bad)">
-            <Message text={problem} />
+            {problem}
           </Text>
         ))}
         {stopped.length > 0 && <Text size="sm">Dependent roles that are not running: {stopped.join(', ')}</Text>}
@@ -49,7 +48,7 @@ export function VolumePanel({ volume }: { volume: ClusterVolume }) {
             look: 'tight',
           },
           { title: 'Dependent roles', cell: (row) => rolesOn(row.node).join(', ') || '–' },
-          { title: 'Reason', cell: (row) => <Message text={row.reason || '–'} />, look: 'wide' },
+          { title: 'Reason', cell: (row) => row.reason || '–', look: 'wide' },
         ]}
       />
     </Panel>
