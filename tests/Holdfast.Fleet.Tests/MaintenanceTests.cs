@@ -140,6 +140,22 @@ public sealed class MaintenanceTests : FleetServerTest
     }
 
     [Fact]
+    public async Task A_prune_waits_for_an_interrupted_backup_to_resume()
+    {
+        var machine = await EnrollAsync();
+        await machine.UploadSnapshotAsync("data");
+        await PutJobsAsync(Job());
+        Advance(days: 7);
+        await machine.ReportAsync(await machine.StartRunAsync(), 130, "");
+        Advance(days: 2);
+
+        await Server.Maintenance.PruneAsync(default);
+
+        Assert.Null(Server.Services.Machines.Get("pc").Record.Maintenance.Prune);
+        await PruneAsync();
+    }
+
+    [Fact]
     public async Task The_lock_of_a_server_that_crashed_in_a_prune_is_removed_before_the_next_run()
     {
         var machine = await EnrollAsync();

@@ -17,6 +17,9 @@ public static class RunFigures
     /// <summary>1 if a restore, copy or repair ran to its end, and its result lacks data. Its state may be failed.</summary>
     public const string Partial = "partial";
 
+    /// <summary>1 if the backup's post-command failed. That changes neither the state nor the status.</summary>
+    public const string PostCommandFailed = "postCommandFailed";
+
     /// <summary>The time between attempts: retry delays and pauses.</summary>
     public const string Waited = "waitedMilliseconds";
 

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Vault.Checking;
@@ -25,8 +26,14 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
         lock (machine.Sync)
         {
             var record = machine.Record;
+
+            // A prune would discard the data from which an interrupted backup resumes.
+            var willResume = record.Jobs.Values.Any(job =>
+                job.LastRun is { State: FleetRunState.Interrupted } run && now - run.Ended < MaxDelay
+            );
             var isBusy =
                 record.Run is not null
+                || (willResume && !record.Maintenance.IsPruneRequested)
                 || machine.Vault.IsInUse
                 || record.Locks.Values.Any(arrived => now - arrived < FleetLimits.LockLifetime);
             if (machine.Vault.IsExclusive || (isBusy && now - waitingSince < MaxDelay && !record.Maintenance.IsPruning))

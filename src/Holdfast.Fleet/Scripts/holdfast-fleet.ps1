@@ -445,7 +445,8 @@ function Invoke-BackupWithHook([string] $Job) {
         $result = if ($code) { 'failed' } else { 'ok' }
         if ($State.NeedsPostCommand) { $after = Invoke-Hook $Job 'post-command' $result }
     }
-    if ($code) { $code } else { $after }
+    # An interrupted run raises no alert, so it must not hide a failed post-command.
+    if ($after -and $code -in 0, 130) { $after } else { $code }
 }
 
 function Invoke-Restore([string] $Job) {

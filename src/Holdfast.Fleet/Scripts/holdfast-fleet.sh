@@ -284,7 +284,8 @@ back_up_with_hooks() {
   backup_code=$code result=failed
   [ "$code" != 0 ] || result=ok
   supervise post-command exec_hook post-command $result
-  [ "$backup_code" = 0 ] || code=$backup_code
+  # An interrupted run raises no alert, so it must not hide a failed post-command.
+  case $code:$backup_code in 1:0 | 1:130 | 1:143) ;; *) code=$backup_code ;; esac
 }
 
 # exec_restore OPTION SNAPSHOT TARGET [PATH...]. restic would skip a path that is not in the snapshot, and exit with 0.

@@ -131,7 +131,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         var specs = roles.ToDictionary(spec => spec.Name.Value, StringComparer.Ordinal);
         foreach (var job in await agent.CallAsync(JobApi.List, cancellationToken))
         {
-            if (job.Last is null) continue;
+            if (job is { Last: null, Present: null }) continue;
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
             details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));

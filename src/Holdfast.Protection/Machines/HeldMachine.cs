@@ -59,19 +59,6 @@ public sealed class HeldMachine : IAsyncDisposable
 
     private static string Metadata => Path.Join(WorkDirectory, "metadata");
 
-    /// <summary>Makes issues name a file by its path on the machine, not by the mount that it is read from.</summary>
-    public Action<FileIssue>? WithOwnPaths(Action<FileIssue>? report) =>
-        report is null ? null : issue => report(issue with { Path = OwnPathOf(issue.Path, Sources) });
-
-    internal static string OwnPathOf(string path, IEnumerable<BackupSource> sources) =>
-        sources.FirstOrDefault(source =>
-            source.ReadFrom != source.Path
-            && $"{path}/".StartsWith($"{source.ReadFrom.TrimEnd('/')}/", StringComparison.Ordinal)
-        )
-            is { } found
-            ? Path.Join(found.Path, path[found.ReadFrom.TrimEnd('/').Length..].TrimStart('/'))
-            : path;
-
     /// <param name="filter">A volume whose mount point it excludes is not part of the backup.</param>
     /// <exception cref="HoldfastException"><c>machine.*</c>, <c>snapshot.unavailable</c> or <c>tool.*</c>.</exception>
     public static async Task<HeldMachine> TakeAsync(

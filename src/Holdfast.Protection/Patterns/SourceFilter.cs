@@ -33,6 +33,10 @@ public sealed record SourceFilter
     /// <summary>The tag of directories that hold caches.</summary>
     public static DirectoryTag CacheDirectory => DirectoryTag.Parse(CacheTag);
 
+    /// <summary>Returns this filter with more patterns, which take precedence.</summary>
+    public SourceFilter Excluding(IReadOnlyCollection<string> patterns) =>
+        patterns.Count == 0 ? this : this with { Excludes = new([.. Excludes.Texts, .. patterns]) };
+
     internal bool HasPatterns => !Excludes.IsEmpty || !ExcludesIgnoringCase.IsEmpty;
 
     internal bool LeavesOut(string path) => Excludes.Match(path).Matches || ExcludesIgnoringCase.Match(path).Matches;

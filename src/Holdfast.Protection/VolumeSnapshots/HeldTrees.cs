@@ -3,6 +3,7 @@ using Holdfast.Linux.Mounts;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Native;
 using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
 
 namespace Holdfast.Protection.VolumeSnapshots;
@@ -224,6 +225,7 @@ public sealed class HeldTrees : IAsyncDisposable
     /// <summary>Why a snapshot would lack a part of a tree; null when it would not. What is another volume is an empty folder in it.</summary>
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
     {
+        if (BytePaths.Resolve(path) is null) return "it is missing or inaccessible";
         if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system does not support snapshots";
         if (OtherVolumeIn(path, leftOut) is { } other) return other;
         try

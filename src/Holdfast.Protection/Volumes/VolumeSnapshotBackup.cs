@@ -18,7 +18,8 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
     /// <summary>Backs up, and returns the snapshot with what was done.</summary>
     /// <exception cref="HoldfastException"><c>volume.*</c>, <c>image.*</c>, <c>freeze.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunAsync(VolumeSnapshotRequest request, CancellationToken cancellationToken) =>
-        GuardedBackup.RunAsync(vault, request.Hooks, time, (held, going) => RunLockedAsync(request, held, going), static _ => true, cancellationToken);
+        request.Hooks.RunLockedAsync(
+            vault, (held, going) => RunLockedAsync(request, held, going), static _ => true, time, cancellationToken);
 
     private async Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunLockedAsync(VolumeSnapshotRequest request, VaultLock held, CancellationToken cancellationToken)
     {

@@ -62,7 +62,7 @@ public sealed record VolumeSnapshotRequest
     public FreezeNotes? FreezeNotes { get; init; }
 
     /// <summary>Gets the commands before and after.</summary>
-    public HookCommands Hooks { get; init; } = new();
+    public BackupHooks Hooks { get; init; } = new();
 
     /// <summary>Gets who is told of progress; null for nobody.</summary>
     public IProgress<ImageProgress>? Progress { get; init; }

@@ -8,6 +8,7 @@ namespace Holdfast.Workers.Jobs;
 internal static class ProgressTelling
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly BackupProgress NotStarted = new();
 
     public static async Task<T> WhileTellingAsync<T>(this WorkerTalk talk, Func<BackupProgress> read, TimeProvider time, Func<Task<T>> work)
     {
@@ -30,6 +31,7 @@ internal static class ProgressTelling
         {
             await time.PauseAsync(Pause, over);
             var now = read();
+            if (now == NotStarted) continue; // A step before it, such as a VM's backup, reports its own progress.
             talk.Progress(new WorkerMessage.Progress(now.BytesDone, now.TotalsAreKnown ? now.TotalBytes : null, now.BytesPerSecond, now.Remaining?.TotalSeconds, now.CurrentPath));
         }
     }

@@ -33,24 +33,14 @@ internal sealed class HelperVaults(HelperContext context)
     /// <summary>Opens a vault without locking it or reading its index.</summary>
     public async Task<OpenedVault> OpenAsync(VaultTarget target, CancellationToken cancellationToken)
     {
+        var options = new VaultOptions
+        {
+            Time = context.Time,
+            Locking = new() { RetryFor = LockWait },
+            KeyCache = UsesCaches ? KeyCaching.Of(Environment.GetEnvironmentVariable(KeyCaching.Variable)) : null,
+        };
+        var password = () => PasswordFiles.Read(target.PasswordFile, context.Logins);
         var backend = Connect(target.Location);
-        try
-        {
-            using var password = PasswordFiles.Read(target.PasswordFile, context.Logins);
-            var options = new VaultOptions
-            {
-                Time = context.Time,
-                Locking = new() { RetryFor = LockWait },
-                KeyCache = UsesCaches ? KeyCaching.Of(Environment.GetEnvironmentVariable(KeyCaching.Variable)) : null,
-            };
-            var vault = await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
-            VaultCache.Use(backend, vault);
-            return new(backend, vault, context.Warn, context.Time);
-        }
-        catch
-        {
-            await backend.DisposeAsync();
-            throw;
-        }
+        return await OpenedVault.OpenAsync(backend, password, options, context.Warn, cancellationToken);
     }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -11,6 +12,28 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
     private IAsyncDisposable? _held;
 
     public VaultRepository Repository { get; } = repository;
+
+    /// <summary>Opens the vault without locking it or reading its index. A failure disposes the back end.</summary>
+    public static async Task<OpenedVault> OpenAsync(
+        IVaultBackend backend,
+        Func<VaultPassword> readPassword,
+        VaultOptions options,
+        Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var password = readPassword();
+            var vault = await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
+            VaultCache.Use(backend, vault);
+            return new(backend, vault, warn, options.Time);
+        }
+        catch
+        {
+            await backend.DisposeAsync();
+            throw;
+        }
+    }
 
     /// <summary>Takes a shared lock until this is disposed, so that no prune removes what is being read; then as <see cref="LoadedAsync"/>.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c>, or what the back end says.</exception>

@@ -63,6 +63,9 @@ internal static class RunJobCommand
                     onSeen(row);
                     if (row is { Status: RunStatus.Incomplete, State: JobState.Completed })
                         throw new HoldfastException(ErrorKind.Conflict, "job.incomplete", $"Run {id} of job '{job}' is incomplete: {row.Reason.TrimEnd('.')}.", $"See what is missing with 'holdfast logs {job} --run {id}'.");
+                    if (row.State == JobState.Completed && row.Figures.ContainsKey(RunFigures.PostCommandFailed))
+                        throw new HoldfastException(ErrorKind.Conflict, "hook.failed",
+                            $"Run {id} of job '{job}' ended: {row.Reason}.", "Check what the pre-command stopped.");
                     if (row.State == JobState.Completed) return;
                     if (row.State is JobState.Failed or JobState.Skipped or JobState.Missed)
                         throw new HoldfastException(ErrorKind.Conflict, "job.failed", $"Run {id} of job '{job}' {(row.Status == RunStatus.Incomplete ? "is incomplete" : Phrases.Word(row.Status))}: {row.Reason.TrimEnd('.')}.", $"See 'holdfast logs {job} --run {id}'.");

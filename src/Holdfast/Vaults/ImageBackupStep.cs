@@ -6,6 +6,7 @@ using Holdfast.Protection.Images;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
 
@@ -25,10 +26,7 @@ internal static class ImageBackupStep
     {
         var isFull = snapshot.Facts.Type == SnapshotType.Full;
         var (read, added, packed) = (result.ReadBytes, result.NewBytes, result.AddedBytes);
-        var line = new ImageBackupSummaryLine(
-            "summary", isFull ? "full" : "incremental", snapshot.Facts.Volumes[0], result.Info.Length, snapshot.Facts.UsedBytes, read, added, packed, result.HeldBy.ToString().ToLowerInvariant(), result.MapReason,
-            elapsed.TotalSeconds, snapshot.Id, snapshot.Parent?.ToString());
-        run.Report.Result(line, RunLinesJson.Default.ImageBackupSummaryLine, _ =>
+        run.Report.Result(result.ToLine(snapshot, elapsed), RunLinesJson.Default.ImageBackupSummaryLine, _ =>
         {
             run.Report.Info($"Image: {SizeText.Format(result.Info.Length)}, of which {SizeText.Format(snapshot.Facts.UsedBytes)} used; read: {SizeText.Format(read)}");
             if (result.Info.Disk is { IsContainer: true, Format: var format }) run.Report.Info($"Format: {format}");

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Trees;
 using Holdfast.Workers.Jobs;
 using Holdfast.Workers.Vaults;
@@ -36,6 +37,8 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
             else run.Report.Warn($"{NameText.ForPeople(issue.Path)}: {issue.Message}");
         });
     }
+
+    public void Item(RestoreAction done) => Item(done.Kind.ToString().ToLowerInvariant(), done.Path, done.Bytes);
 
     /// <summary>Lists what is done with one file.</summary>
     public void Item(string action, string path, long bytes) => Line(() =>
@@ -99,12 +102,10 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
 
     private void Show(BackupProgress at)
     {
-        double? share = at.TotalsAreKnown && at.TotalBytes > 0 ? Math.Min(1, (double)at.BytesDone / at.TotalBytes) : null;
+        var line = at.ToLine();
         if (run.Json)
         {
-            run.Report.JsonLine(
-                new("status", at.Elapsed.TotalSeconds, at.Remaining?.TotalSeconds, share, at.TotalFiles, at.FilesDone, at.TotalBytes, at.BytesDone, (long)at.BytesPerSecond, at.CurrentPath is { } path ? ByteText.ToPrintable(path) : null),
-                RunLinesJson.Default.RunStatusLine);
+            run.Report.JsonLine(line, RunLinesJson.Default.RunStatusLine);
             return;
         }
 
@@ -114,7 +115,7 @@ internal sealed class RunDisplay(Invocation run, string things = "files") : IOpe
             return;
         }
 
-        var bar = share is { } part ? Bar(part) : "";
+        var bar = line.PercentDone is { } part ? Bar(part) : "";
         var left = at.Remaining is { } remaining ? string.Create(CultureInfo.InvariantCulture, $", {remaining:h\\:mm\\:ss} left") : "";
         var text = string.Create(CultureInfo.InvariantCulture, $"{bar}{at.FilesDone} {things}, {SizeText.Format(at.BytesDone)}, {SizeText.Format((long)at.BytesPerSecond)}/s{left}");
         var room = run.Report.Width - text.Length - 3;

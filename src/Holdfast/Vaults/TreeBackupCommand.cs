@@ -2,11 +2,11 @@ using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
-using Holdfast.DisasterRecovery.Keys;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.FileBackups;
+using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Trees;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
@@ -29,59 +29,62 @@ internal static class TreeBackupCommand
         return access.AddWritingTo(verb).Does(async (run, cancellationToken) =>
         {
             access.Locking(run).RequireEnabled();
-            var display = new RunDisplay(run);
-            if (options.IsImage(run))
+            var hooks = options.ReadHooks(run);
+            try
             {
-                var image = options.ReadImage(run, Warn);
-                SealedNodeState.WarnOfImage(MachineBackupStep.StateDirectory(run), image.Path, Warn);
-                await using var vault = await access.OpenAsync(run, cancellationToken);
-                await ImageBackupStep.RunAsync(run, vault.Repository, image, display, cancellationToken);
-                return;
+                await RunAsync(run, options, access, hooks, cancellationToken);
+            }
+            catch (Exception error) when (hooks.PostCommandFailure is not null)
+            {
+                run.Report.Warn(error.Message);
             }
 
-            var request = MachineBackupStep.WithoutNodeSecrets(run, options.Read(run, display.Issue, Warn, cancellationToken), Warn);
-            if (run.Report.Verbosity > 1) request = request with { Trees = request.Trees with { OnItem = item => display.Item(item.Status.ToString().ToLowerInvariant(), item.Path, item.Size) } };
-            await using var input = request.Stream;
-            using var scan = new EarlyScan(request.Trees, run.Surroundings.Time);
-            // A command that is to run first may change what is there.
-            Action atWork = request.Stream is null && request.Hooks.Before is null && !options.IsMachine(run) ? scan.Begin : static () => { };
-            await using var opened = await access.OpenAsync(run, atWork, cancellationToken);
-            if (options.IsMachine(run)) request = request with { Machine = await MachineBackupStep.OptionsAsync(run, opened.Repository.Backend.Location, Warn, cancellationToken) };
-            var backup = new SnapshotBackup(opened.Repository, run.Surroundings.Time);
-            var started = run.Surroundings.Time.GetTimestamp();
-            var (snapshot, result) = await display.WhileAsync(() => backup.RunAsync(request with { Trees = request.Trees with { Scan = scan } }, cancellationToken), () => backup.Progress);
-            if (backup.Machine is { } machine && !run.Json)
-            {
-                foreach (var line in MachineTexts.Describe(machine)) run.Report.Info(line);
-            }
-
-            foreach (var database in result.Databases.Where(database => database.Problem is null && !run.Json)) run.Report.Info(NameText.ForPeople(database.Describe()));
-            Summarise(run, snapshot, result, run.Surroundings.Time.GetElapsedTime(started), request.DryRun);
-            if (result.Databases.Select(database => database.ToError()).FirstOrDefault(error => error is not null) is { } unprotected) throw unprotected;
-            if (!result.IsComplete)
-            {
-                throw new HoldfastException(ErrorKind.Conflict, "backup.incomplete", "Some files could not be read and are not in the snapshot.", "See the warnings above; the rest is saved.");
-            }
-
-            if (snapshot.Facts.MissedSources is [var first, ..] missed)
-            {
-                var others = missed.Count > 1 ? $" and {missed.Count - 1} more" : "";
-                throw new HoldfastException(ErrorKind.Conflict, "backup.source-empty", $"No data was backed up from {NameText.ForPeople(first)}{others}.",
-                    "Check the source, its mount and the exclude patterns. If this is intended, add --allow-empty.");
-            }
-
-            void Warn(string warning) => display.Line(() => run.Report.Warn(NameText.ForPeople(warning)));
+            if (hooks.PostCommandFailure is { } failure) throw failure;
         });
+    }
+
+    private static async Task RunAsync(
+        Invocation run, TreeBackupOptions options, VaultAccess access, BackupHooks hooks, CancellationToken token)
+    {
+        var (display, time) = (new RunDisplay(run), run.Surroundings.Time);
+        var node = new LocalNode(run.Variable("HOLDFAST_STATE"), Warn);
+        if (options.IsImage(run))
+        {
+            var image = options.ReadImage(run, Warn) with { Hooks = hooks };
+            node.WarnOfImage(image.Path);
+            await using var vault = await access.OpenAsync(run, token);
+            await ImageBackupStep.RunAsync(run, vault.Repository, image, display, token);
+            return;
+        }
+
+        var request = options.Read(run, display.Issue, Warn, token);
+        var trees = node.WithoutSecrets(request.Trees) with { OnItem = run.Report.Verbosity > 1 ? List : null };
+        await using var input = request.Stream;
+        using var scan = new EarlyScan(trees, time);
+        // A pre-command may change the files.
+        var scansEarly = input is null && !hooks.HasPreCommand && !options.IsMachine(run);
+        await using var opened = await access.OpenAsync(run, scansEarly ? scan.Begin : static () => { }, token);
+        var machine = options.IsMachine(run)
+            ? await node.CreateMachineOptionsAsync(run.Socket, opened.Repository.Backend.Location, time, token)
+            : null;
+        request = request with { Trees = trees with { Scan = scan }, Machine = machine, Hooks = hooks };
+        var (backup, started) = (new FileBackup(opened.Repository, time), time.GetTimestamp());
+        var outcome = await display.WhileAsync(() => backup.RunAsync(request, token), () => backup.Progress);
+        outcome.Describe(run.Json ? static _ => { } : run.Report.Info, Warn);
+        Summarise(run, outcome.Snapshot, outcome.Result, time.GetElapsedTime(started), request.DryRun);
+        if (outcome.FindError("add --allow-empty") is { } incomplete) throw incomplete;
+
+        void List(BackupItem item) => display.Item(item.Status.ToString().ToLowerInvariant(), item.Path, item.Size);
+        void Warn(string warning) => display.Line(() => run.Report.Warn(NameText.ForPeople(warning)));
     }
 
     private static void Summarise(Invocation run, Snapshot snapshot, BackupResult result, TimeSpan elapsed, bool dryRun)
     {
         var counts = result.Counts;
         var parent = result.IsSkipped && !dryRun ? snapshot.Id : snapshot.Parent?.ToString();
-        var line = new BackupSummaryLine(
-            "summary", counts.FilesNew, counts.FilesChanged, counts.FilesUnmodified, counts.DirectoriesNew, counts.DirectoriesChanged, counts.DirectoriesUnmodified, counts.DataBlobs, counts.TreeBlobs,
-            counts.AddedBytes, counts.AddedPackedBytes, counts.ReadBytes, counts.Files, counts.ProcessedBytes, elapsed.TotalSeconds, dryRun || result.IsSkipped ? null : snapshot.Id, parent, dryRun,
-            [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)], result.IsSkipped ? true : null, snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null);
+        var line = counts.ToLine(snapshot, elapsed) with { Parent = parent, DryRun = dryRun };
+        if (dryRun || result.IsSkipped)
+            line = line with { SnapshotId = null, Skipped = result.IsSkipped ? true : null };
         run.Report.Result(line, RunLinesJson.Default.BackupSummaryLine, _ =>
         {
             if (run.Report.Quiet && !dryRun && !snapshot.Facts.IsIncomplete) return;

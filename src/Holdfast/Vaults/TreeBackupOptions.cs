@@ -4,6 +4,7 @@ using Holdfast.Cli.Disks;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.FileBackups;
 using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Sources;
@@ -96,14 +97,14 @@ internal sealed class TreeBackupOptions
             Parent = run.Get(_parent),
             ReadAll = run.Get(_force),
             FreezeNotes = run.Get(_freeze) ? new FreezeNotes(FreezeFolder) : null,
-            Hooks = HooksOf(run),
             OnWarning = onWarning,
         };
     }
 
     /// <summary>What was asked for.</summary>
     /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c>.</exception>
-    public SnapshotRequest Read(Invocation run, Action<FileIssue> onIssue, Action<string> onWarning, CancellationToken cancellationToken)
+    public FileBackupRequest Read(
+        Invocation run, Action<FileIssue> onIssue, Action<string> onWarning, CancellationToken cancellationToken)
     {
         var command = run.Get(_fromCommand) ? Array.ConvertAll(run.Get(_paths), word => Utf8Values.RequireUtf8(word, _fromCommand.Name)) : null;
         if (command is []) throw new UsageException("argument-missing", "--stdin-from-command needs a command.", "For example: --stdin-from-command -- pg_dump shop");
@@ -150,11 +151,8 @@ internal sealed class TreeBackupOptions
             DryRun = run.Get(_dryRun),
             SkipIfUnchanged = run.Get(_skipIfUnchanged),
             AllowEmpty = run.Get(_allowEmpty),
-            OnFinding = finding => onWarning($"{finding}."),
             Stream = command is not null ? new CommandOutputStream(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
             StreamName = run.Get(_standardInputName),
-            Facts = new() { Node = HostName.Current },
-            Hooks = HooksOf(run),
         };
     }
 
@@ -170,7 +168,7 @@ internal sealed class TreeBackupOptions
     private string HostOf(Invocation run) =>
         ByteText.ToRecorded((run.Get(_host) ?? ResticDefaults.Host(run)) is { Length: > 0 } host ? host : HostName.Current);
 
-    private HookCommands HooksOf(Invocation run) => new() { Before = run.Get(_before), After = run.Get(_after) };
+    public BackupHooks ReadHooks(Invocation run) => new(run.Get(_before), run.Get(_after));
 
     private DateTimeOffset? TimeOf(Invocation run) => run.Get(_time) is { } time ? ParseTime(time) : null;
 

@@ -69,7 +69,7 @@ internal static class TreeRestoreCommand
                 var display = new RunDisplay(run);
                 var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
                 run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
-                Action<RestoreAction> list = action => display.Item(action.Kind.ToString().ToLowerInvariant(), action.Path, action.Bytes);
+                Action<RestoreAction> list = display.Item;
                 var outcome = await restore.RunAsync(new()
                 {
                     Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = insideImage,
@@ -79,15 +79,16 @@ internal static class TreeRestoreCommand
                     Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
                     DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
                 }, cancellationToken);
-                Summarise(run, outcome);
-                return outcome.Failure is { } failure ? throw failure : (int)ExitCode.Ok;
+                return Conclude(run, outcome);
             });
     }
 
-    private static void Summarise(Invocation run, RestoreOutcome outcome)
+    /// <summary>Prints the summary, and fails if the restore is incomplete.</summary>
+    public static int Conclude(Invocation run, RestoreOutcome outcome)
     {
         if (outcome.Image is { } image) run.Report.Result(image, RunLinesJson.Default.ImageRestoreSummaryLine, _ => Print());
         else run.Report.Result(outcome.Files!, RunLinesJson.Default.RestoreSummaryLine, _ => Print());
+        return outcome.Failure is { } failure ? throw failure : (int)ExitCode.Ok;
 
         void Print()
         {

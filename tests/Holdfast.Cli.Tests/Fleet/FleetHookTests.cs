@@ -53,6 +53,23 @@ public sealed class FleetHookTests(FleetSite site) : IClassFixture<FleetSite>
         Assert.Equal(FleetRunState.Completed, run.State);
     }
 
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task A_cancelled_run_fails_if_its_post_command_does(string client)
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, client, allow: true);
+        var later = TimeProvider.System.GetUtcNow().AddHours(3);
+        await site.PutJobAsync(machine.Job(("pre-command", Hang), ("post-command", "exit 7")));
+        using var running = TestProcess.Start(machine.StartInfo("run"));
+        await Wait.UntilAsync(() => File.Exists(machine.Temp["started"]) || running.HasExited);
+
+        await site.PutJobAsync(machine.Job(("zone", "UTC"), ("window", $"{later:HH}:00-{later:HH}:30")));
+        await running.WaitForExitAsync();
+
+        var run = Assert.Single(await machine.RunsAsync());
+        Assert.Equal(FleetRunState.Failed, run.State);
+        Assert.Contains("post-command", run.Reason);
+    }
+
     private static async Task AssertCleanedUpAsync(TestMachine machine)
     {
         Assert.True(File.Exists(machine.Temp["failed"]));

@@ -1,6 +1,9 @@
+using System.Text;
+using System.Text.Json;
 using Holdfast.Cli.Fleet;
-using Holdfast.Cli.Fleet.Machines;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Fleet.Scripts;
+using Holdfast.Workers.FleetClient;
 
 namespace Holdfast.Cli.Tests.Fleet;
 
@@ -90,15 +93,15 @@ public sealed class FleetScriptsTests
     [Fact]
     public void A_long_output_keeps_its_summary_and_fits_a_report()
     {
-        const string Summary = """{"message_type":"summary","snapshot_id":"a"}""";
-        using var output = new JobOutput();
+        var summary = new ImageRestoreSummaryLine("summary", "a", "/disk", 1, 1, 0, 0, false, 0);
+        var report = new JobReport { Summary = summary };
 
-        output.WriteLine(Summary);
         for (var line = 0; line < 300; line++)
-            output.WriteLine(new string('€', 1000));
+            report.Log(new string('€', 1000));
 
-        Assert.EndsWith(Summary + "\n", output.ToString());
-        Assert.InRange(output.Encoding.GetByteCount(output.ToString()), 100_000, 256 * 1024);
+        var last = report.ToString().Split('\n')[^2];
+        Assert.Equal(summary, JsonSerializer.Deserialize(last, RunLinesJson.Default.ImageRestoreSummaryLine));
+        Assert.InRange(Encoding.UTF8.GetByteCount(report.ToString()), 100_000, 256 * 1024);
     }
 
     [Fact]

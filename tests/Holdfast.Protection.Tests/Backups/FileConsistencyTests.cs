@@ -1,4 +1,5 @@
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.FileBackups;
 using Holdfast.Protection.Tests.Databases;
 using Holdfast.Vault.Snapshots;
 using static Holdfast.Protection.Tests.Databases.FileBackupLab;
@@ -26,7 +27,7 @@ public sealed class FileConsistencyTests
             new(Write(lab, "b/file")) { Instant = second },
         ];
 
-        var (snapshot, _) = await new SnapshotBackup(lab.Vault, TimeProvider.System).RunAsync(
+        var (snapshot, _) = await new FileBackup(lab.Vault, TimeProvider.System).RunAsync(
             new()
             {
                 Host = "a",
@@ -44,7 +45,7 @@ public sealed class FileConsistencyTests
         await using var lab = await CreateAsync();
         using var stream = new MemoryStream([1, 2, 3]);
 
-        var (snapshot, _) = await new SnapshotBackup(lab.Vault, TimeProvider.System).RunAsync(
+        var (snapshot, _) = await new FileBackup(lab.Vault, TimeProvider.System).RunAsync(
             new()
             {
                 Host = "a",

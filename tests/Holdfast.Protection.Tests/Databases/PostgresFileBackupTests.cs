@@ -1,6 +1,7 @@
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases.Files;
+using Holdfast.Protection.FileBackups;
 using Holdfast.Vault.Snapshots;
 using static Holdfast.Protection.Tests.Databases.FileBackupLab;
 
@@ -61,7 +62,7 @@ public sealed class PostgresFileBackupTests : IAsyncLifetime
         File.WriteAllText(_lab.PathOf("notes"), "other data");
         Reject();
 
-        var (snapshot, result) = await new SnapshotBackup(_lab.Vault, TimeProvider.System).RunAsync(
+        var (snapshot, result) = await new FileBackup(_lab.Vault, TimeProvider.System).RunAsync(
             new() { Host = "a", Trees = Request(Data, _lab.PathOf("notes")) with { Databases = null } },
             default
         );

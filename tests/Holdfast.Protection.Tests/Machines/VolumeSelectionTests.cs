@@ -1,3 +1,4 @@
+using Holdfast.Protection.FileBackups;
 using Holdfast.Protection.Inventory;
 using Holdfast.Protection.Machines;
 using Holdfast.Protection.Patterns;
@@ -59,7 +60,7 @@ public sealed class VolumeSelectionTests
     public void An_issue_names_the_path_on_the_machine(string read, string expected) =>
         Assert.Equal(
             expected,
-            HeldMachine.OwnPathOf(
+            HeldSources.OwnPathOf(
                 read,
                 [new("/srv") { ReadFrom = "/proc/7/fd/12" }, new("/") { ReadFrom = "/proc/7/fd/1/." }]
             )

@@ -125,7 +125,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     [InlineData("true", "true", true, "snapshot ", "ok")]
     [InlineData("echo no room; exit 3", "true", false, "exited with code 3: no room [hook.failed]", null)]
     [InlineData("rm -r $SOURCE", "true", false, "[", "failed")]
-    [InlineData("sleep 100", "true", false, "timed out after 1 s and was killed [hook.timeout]", null)]
+    [InlineData("sleep 100", "true", false, "timed out after 1 s and was killed [hook.timeout]", "failed")]
     [InlineData("true", "exit 4", true, "; post-command failed: Command", "ok")]
     [Tier(Tier.Integration)]
     public async Task The_command_before_a_backup_decides_whether_there_is_one_and_the_one_after_it_runs_whatever_came_of_it(string before, string after, bool completed, string reason, string? told)

@@ -48,6 +48,17 @@ public static class JobSignals
                 signals.Add(gap with { Subject = $"wal-gap:{job.Name}", Related = [gap.Subject, .. gap.Related] });
             }
 
+            // The service that the pre-command stopped may be down, so this does not wait for the run's retries.
+            if (job.Runs.FirstOrDefault(run => HasFailedPostCommand(run) || run.State is JobState.Completed) is { } hook
+                && HasFailedPostCommand(hook))
+            {
+                var post = Signal(job, AlertTrigger.JobFailed, $"The post-command of job {job.Name} failed.",
+                    hook.Reason,
+                    $"Check what the pre-command stopped, fix the cause, then run 'holdfast job run {job.Name}'.");
+                var subject = $"post-command:{job.Name}";
+                signals.Add(post with { Subject = subject, Related = [post.Subject, .. post.Related] });
+            }
+
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {
@@ -58,6 +69,8 @@ public static class JobSignals
 
         return signals.ToImmutable();
     }
+
+    private static bool HasFailedPostCommand(RunInfo run) => run.Figures.ContainsKey(RunFigures.PostCommandFailed);
 
     private static AlertSignal Signal(JobFacts job, AlertTrigger trigger, string sentence, string because, string hint) => new()
     {

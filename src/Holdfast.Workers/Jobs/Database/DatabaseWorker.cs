@@ -7,6 +7,7 @@ using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
+using Holdfast.Protection.Hooks;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Databases;
 
@@ -16,8 +17,10 @@ namespace Holdfast.Workers.Jobs;
 /// Backs up the database server that runs here, or its log. The chain is the name's, so it goes on wherever the database's role goes. An online backup belongs to its session with the server:
 /// an attempt after the first reads anew, and what was stored before is found in the vault.
 /// </summary>
-internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(DatabaseJob.Kind)
+internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<DatabaseJob>(DatabaseJob.Kind)
 {
+    protected override TimeProvider Time => time;
+
     protected override void Validate(DatabaseJob job, JobOptionsReader reader) =>
         reader.Choice("engine", DatabaseEngines.Names);
 
@@ -38,34 +41,10 @@ internal sealed class DatabaseWorker(TimeProvider time) : Worker<DatabaseJob>(Da
             );
         }
 
-        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
-        return await opened.WhileLockedAsync(async () =>
-        {
-            var snapshots = await SnapshotFiles.ListAsync(opened.Repository, (_, _) => { }, opened.Working);
-            // A piece of log is never removed for being late: it may be the only copy of what is in it, and twice harms nobody.
-            var late = assignment
-                .Late.Except(
-                    snapshots
-                        .Where(snapshot => DatabaseFacts.Of(snapshot)?.Type == DatabaseBackupType.Log)
-                        .SelectMany(log => new[] { log.Id, log.LastingId })
-                )
-                .ToList();
-            return await LateSnapshots.ReplaceAsync(
-                opened.Repository,
-                snapshots,
-                late,
-                talk.Log,
-                async others =>
-                    assignment.FindWritten(others)
-                    ?? await BackupCommands.AroundAsync(
-                        job.Settings,
-                        talk,
-                        () => BackUpAsync(job, assignment, opened, others, talk),
-                        opened.Working
-                    ),
-                opened.Working
-            );
-        });
+        return await RunAttemptAsync(job.Vault, job.Settings, assignment, talk, SaveAsync, stop);
+
+        Task<WorkerMessage.Result> SaveAsync(WorkerVault opened, IReadOnlyList<Snapshot> all, BackupHooks hooks) =>
+            hooks.RunAsync(() => BackUpAsync(job, assignment, opened, all, talk), IsSuccess, opened.Working);
     }
 
     private async Task<WorkerMessage.Result> BackUpAsync(

@@ -15,18 +15,14 @@ namespace Holdfast.Workers.Jobs;
 /// Backs up a block device or an image file as an image. The state that is read stays beside an image file for as long as the run lasts, on the same disk: who goes on, on whatever node that
 /// disk is then, goes on in the same state from the last checkpoint.
 /// </summary>
-internal sealed class ImageWorker(TimeProvider time) : Worker<ImageJob>(ImageJob.Kind)
+internal sealed class ImageWorker(TimeProvider time) : SnapshotWorker<ImageJob>(ImageJob.Kind)
 {
-    protected override async Task<WorkerMessage.Result> RunAsync(ImageJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
-    {
-        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop);
-        return await opened.WhileLockedAsync(async () =>
-        {
-            var vault = opened.Repository;
-            return await LateSnapshots.ReplaceAsync(vault, await SnapshotFiles.ListAsync(vault, (_, _) => { }, opened.Working), assignment.Late, talk.Log, async snapshots =>
-                assignment.FindWritten(snapshots) ?? await BackupCommands.AroundAsync(job.Settings, talk, () => BackUpAsync(job, assignment, opened, snapshots, talk), opened.Working), opened.Working);
-        });
-    }
+    protected override TimeProvider Time => time;
+
+    protected override Task<WorkerMessage.Result> RunAsync(
+        ImageJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop) =>
+        RunAttemptAsync(job.Vault, job.Settings, assignment, talk, (opened, all, hooks) =>
+            hooks.RunAsync(() => BackUpAsync(job, assignment, opened, all, talk), IsSuccess, opened.Working), stop);
 
     private async Task<WorkerMessage.Result> BackUpAsync(ImageJob job, WorkerAssignment assignment, WorkerVault opened, IReadOnlyList<Snapshot> snapshots, WorkerTalk talk)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Workers.FleetClient;
 
 namespace Holdfast.Cli.Fleet.Machines;
 
@@ -22,7 +23,7 @@ internal static class EnrollmentCommands
             .Does(
                 async (run, cancellationToken) =>
                 {
-                    var directory = MachineDirectory.Of(run);
+                    var directory = MachineDirectory.Find(run.Variable);
                     var token = await options.ReadTokenAsync(run, cancellationToken);
                     var config = await MachineEnrollment.EnrollAsync(
                         directory,
@@ -57,7 +58,7 @@ internal static class EnrollmentCommands
             .Does(
                 async (run, cancellationToken) =>
                 {
-                    var directory = MachineDirectory.Of(run);
+                    var directory = MachineDirectory.Find(run.Variable);
                     var token = await options.ReadTokenAsync(run, cancellationToken);
                     var state = Path.GetFullPath(run.Variable("HOLDFAST_STATE") ?? NodePaths.DefaultState);
                     var conversion = ClientConversion.Of(state);
@@ -116,7 +117,7 @@ internal static class EnrollmentCommands
             .Does(
                 async (run, cancellationToken) =>
                 {
-                    var directory = MachineDirectory.Of(run);
+                    var directory = MachineDirectory.Find(run.Variable);
                     if (!directory.Has(MachineDirectory.Credential))
                         throw directory.NotEnrolled();
                     if (run.IsDryRun)

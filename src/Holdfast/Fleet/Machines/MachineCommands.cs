@@ -3,6 +3,10 @@ using System.Text.Json.Nodes;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Volumes;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.FleetClient;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Fleet.Machines;
 
@@ -23,9 +27,13 @@ internal static class MachineCommands
         }.Does(
             async (run, cancellationToken) =>
             {
-                var runner = new MachineRunner(MachineDirectory.Of(run), run);
+                var (directory, environment) = (MachineDirectory.Find(run.Variable), run.Surroundings.ForWorker());
+                var runner = new MachineRunner(directory, environment, run.Report.Info, run.Report.Warn);
                 if (run.Get(continuous))
-                    await runner.RunContinuouslyAsync(cancellationToken);
+                    await runner.RunContinuouslyAsync(
+                        error => ErrorReport.Write(error, run.Surroundings.Error, run.Json),
+                        cancellationToken
+                    );
                 var exits = await runner.RunDueJobsAsync(cancellationToken);
                 if (exits.Count(exit => exit != 0) is > 0 and var failed)
                 {
@@ -56,7 +64,7 @@ internal static class MachineCommands
             Description = "The paths in the snapshot to restore. The default is all.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var (overwrite, yes) = (new OverwriteOption(), Confirmation.Option());
+        var guards = new RestoreGuards();
         return new Verb(
             "restore",
             "Restore files on this machine from its fleet backups.",
@@ -67,37 +75,31 @@ internal static class MachineCommands
             snapshot,
             target,
             paths,
-            overwrite,
-            yes,
+            guards.Overwrite,
+            guards.Yes,
         }
             .Destructive()
             .Does(
-                (run, cancellationToken) =>
+                async (run, token) =>
                 {
                     if (run.Get(paths).Append(run.Get(target)).Contains(""))
                         throw new UsageException("invalid", "TARGET and PATH cannot be empty.", "Nothing was changed.");
-                    var directory = MachineDirectory.Of(run);
-                    string[] arguments =
-                    [
-                        "restore",
-                        $"--target={run.Get(target)}",
-                        $"--overwrite={run.Get(overwrite)}",
-                        $"--json={run.Json}",
-                        $"--yes={run.Get(yes)}",
-                        $"--dry-run={run.IsDryRun}",
-                        .. run.Get(paths).Select(MachineJob.Include),
-                        "--",
-                        run.Get(snapshot),
-                    ];
-                    var surroundings = directory.WithVault(run.Surroundings, directory.ReadConfig());
-                    return HoldfastCommandLine.RunAsync(
-                        [.. arguments.Where(argument => argument != "--overwrite=")],
-                        surroundings with
-                        {
-                            Out = run.Report.Screen,
-                            Interrupted = cancellationToken,
-                        }
-                    );
+                    var (display, time) = (new RunDisplay(run), run.Surroundings.Time);
+                    await using var opened = await MachineDirectory
+                        .Find(run.Variable)
+                        .OpenVaultAsync(run.Surroundings.ForWorker(), display.Warn, TimeSpan.Zero, null, token);
+                    var (vault, choice) = (await opened.LockedAsync(token), SnapshotChoice.Parse(run.Get(snapshot)));
+                    var any = SnapshotSelection.Any(time);
+                    var restore = await SnapshotRestore.FindAsync(vault, choice, any, display, time, token);
+                    var options = new SnapshotRestoreOptions
+                    {
+                        Target = run.Get(target),
+                        Includes = [.. run.Get(paths).Select(OtherVolumes.PatternOf)],
+                        Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
+                        ConfirmOverwrite = (inPlace, find) => guards.ConfirmOverwriteAsync(run, inPlace, find),
+                        DryRun = run.IsDryRun ? display.Item : null,
+                    };
+                    return TreeRestoreCommand.Conclude(run, await restore.RunAsync(options, token));
                 }
             );
     }
@@ -110,7 +112,7 @@ internal static class MachineCommands
         ).Does(
             (run, _) =>
             {
-                var directory = MachineDirectory.Of(run);
+                var directory = MachineDirectory.Find(run.Variable);
                 var document = new JsonObject();
                 foreach (var (name, value) in directory.VaultVariables(directory.ReadConfig()))
                 {

@@ -1,6 +1,6 @@
 using Holdfast.Linux.Processes;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Turns Holdfast's installed services on and off.</summary>
 internal static class SystemdUnits

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Cli.CommandLine;
 using Holdfast.Linux.Files;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Repository;
+using Holdfast.Workers.Vaults;
 using Microsoft.Win32.SafeHandles;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>The files of a fleet machine, which only their owner can read.</summary>
 internal sealed class MachineDirectory(string path)
@@ -14,16 +16,16 @@ internal sealed class MachineDirectory(string path)
     public const string Credential = "credential";
     public const string Authorities = "ca.pem";
     public const string Result = "result";
+    public const string Cache = "cache";
 
-    private const string Cache = "cache";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public string Location => path;
 
     public string this[string name] => Path.Join(path, name);
 
-    public static MachineDirectory Of(Invocation run) =>
-        new(Path.GetFullPath(run.Variable("HOLDFAST_FLEET") ?? Default));
+    public static MachineDirectory Find(Func<string, string?> variable) =>
+        new(Path.GetFullPath(variable("HOLDFAST_FLEET") ?? Default));
 
     public bool Has(string name) => File.Exists(this[name]);
 
@@ -78,13 +80,33 @@ internal sealed class MachineDirectory(string path)
             ["RESTIC_CACHE_DIR"] = this[Cache],
         };
 
-    public Surroundings WithVault(Surroundings surroundings, MachineConfig config)
+    /// <param name="uploadLimit">Bytes per second; null for no limit.</param>
+    public Task<OpenedVault> OpenVaultAsync(
+        WorkerEnvironment environment,
+        Action<string> warn,
+        TimeSpan lockWait,
+        long? uploadLimit,
+        CancellationToken cancellationToken
+    )
     {
-        var variables = VaultVariables(config);
-        return surroundings with
+        var (config, time) = (ReadConfig(), environment.Time);
+        var (variables, url) = (VaultVariables(config), VaultUrl.Parse($"rest:{config.Url}{config.Vault}"));
+        var connection = new VaultConnectOptions
         {
-            Environment = name => variables.GetValueOrDefault(name) ?? surroundings.Environment(name),
+            Time = time,
+            UploadBytesPerSecond = uploadLimit,
+            Environment = name => variables.GetValueOrDefault(name) ?? environment.Variable(name),
+            Waiting = new WaitNotice(warn, time).Tell,
         };
+        var options = new VaultOptions
+        {
+            Time = time,
+            Locking = new() { RetryFor = lockWait },
+            KeyCache = KeyCaching.Of(environment.Variable(KeyCaching.Variable)),
+        };
+        var cache = VaultCache.DefaultFolder(environment.Variable);
+        var backend = VaultCache.Before(VaultBackends.Open(url, connection), url, cache, time);
+        return OpenedVault.OpenAsync(backend, () => new(config.Password), options, warn, cancellationToken);
     }
 
     /// <summary>Deletes what Holdfast wrote, and the directory if nothing else is in it.</summary>

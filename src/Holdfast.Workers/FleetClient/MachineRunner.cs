@@ -1,12 +1,16 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Holdfast.Cli.CommandLine;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Polls the fleet server, runs the jobs that it hands out, and reports them.</summary>
-internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
+internal sealed class MachineRunner(
+    MachineDirectory directory,
+    WorkerEnvironment environment,
+    Action<string> info,
+    Action<string> warn
+)
 {
     private static readonly TimeSpan FirstProgress = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
@@ -15,10 +19,10 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     private TimeSpan _pollInterval = TimeSpan.FromMinutes(1);
     private string? _unsentResult;
 
-    private TimeProvider Time => run.Surroundings.Time;
+    private TimeProvider Time => environment.Time;
 
     /// <summary>Polls until cancelled. An error is logged once, and again only when it changes.</summary>
-    public async Task RunContinuouslyAsync(CancellationToken cancellationToken)
+    public async Task RunContinuouslyAsync(Action<HoldfastException> onError, CancellationToken cancellationToken)
     {
         directory.ReadConfig();
         string? lastError = null;
@@ -28,13 +32,13 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
             {
                 await RunDueJobsAsync(cancellationToken);
                 if (lastError is not null)
-                    run.Report.Info("Polling works again.");
+                    info("Polling works again.");
                 lastError = null;
             }
             catch (HoldfastException error) when (error.Code != "fleet.not-enrolled")
             {
                 if (error.Message != lastError)
-                    ErrorReport.Write(error, run.Surroundings.Error, run.Json);
+                    onError(error);
                 lastError = error.Message;
             }
 
@@ -59,8 +63,8 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
             if (job["run"] is not { } id)
                 return exits;
 
-            exits.Add(await RunAsync(connection, id, new(job, directory, config), cancellationToken));
-            run.Report.Info($"Run {id} ({job["kind"]}) ended with exit code {exits[^1]}.");
+            exits.Add(await RunAsync(connection, id, new(job, directory, config, environment), cancellationToken));
+            info($"Run {id} ({job["kind"]}) ended with exit code {exits[^1]}.");
             if (cancellationToken.IsCancellationRequested)
             {
                 using var limit = new CancellationTokenSource(LastReportLimit, Time);
@@ -94,7 +98,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
         }
         catch (HoldfastException error)
         {
-            run.Report.Warn($"The server's new CA could not be fetched. {error.Message}");
+            warn($"The server's new CA could not be fetched. {error.Message}");
         }
 
         return answer;
@@ -109,11 +113,11 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     {
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var ended = new CancellationTokenSource();
-        var reporting = ReportProgressAsync(connection, id, job.Output, cancel, ended.Token);
-        var exit = await Task.Run(() => job.RunAsync(run.Surroundings, cancel.Token), CancellationToken.None);
+        var reporting = ReportProgressAsync(connection, id, job.Report, cancel, ended.Token);
+        var exit = await Task.Run(() => job.RunAsync(cancel.Token), CancellationToken.None);
         await ended.CancelAsync();
         await reporting;
-        _unsentResult = $"run {id}\nexit {exit}\n{job.Output}";
+        _unsentResult = $"run {id}\nexit {exit}\n{job.Report}";
         try
         {
             directory.Write(MachineDirectory.Result, _unsentResult);
@@ -121,7 +125,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
         catch (HoldfastException error)
         {
             // On a full disk, the run would otherwise count as interrupted and be repeated at every poll.
-            run.Report.Warn($"The result is kept only in memory. {error.Message}");
+            warn($"The result is kept only in memory. {error.Message}");
         }
 
         return exit;
@@ -130,7 +134,7 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
     private async Task ReportProgressAsync(
         FleetConnection connection,
         string id,
-        JobOutput output,
+        JobReport report,
         CancellationTokenSource job,
         CancellationToken ended
     )
@@ -141,11 +145,11 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
             {
                 await Task.Delay(pause, Time, ended);
                 var answer = new KeyValueLines(
-                    await connection.SendAsync($"{RunPath(id)}/progress", output.Status, ended)
+                    await connection.SendAsync($"{RunPath(id)}/progress", report.Status, ended)
                 );
                 if (answer["cancel"] != "yes" || job.IsCancellationRequested)
                     continue;
-                output.WriteLine("The server cancelled the job.");
+                report.Log("The server cancelled the job.");
                 await job.CancelAsync();
             }
             catch (Exception error)
@@ -170,12 +174,12 @@ internal sealed class MachineRunner(MachineDirectory directory, Invocation run)
             )
                 await connection.SendAsync($"{RunPath(id)}/result?exit={exit}", log, cancellationToken);
             else
-                run.Report.Warn($"{directory[MachineDirectory.Result]} was damaged, so its run counts as interrupted.");
+                warn($"{directory[MachineDirectory.Result]} was damaged, so its run counts as interrupted.");
         }
         catch (HoldfastException error)
             when (error.Kind is ErrorKind.Invalid or ErrorKind.NotFound or ErrorKind.Conflict)
         {
-            run.Report.Warn($"A result was rejected. {error.Message}");
+            warn($"A result was rejected. {error.Message}");
         }
 
         _unsentResult = null;

@@ -3,7 +3,7 @@ using Holdfast.Contracts.Client;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Machines;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Takes the cluster's keys off a machine that joined with <c>--client</c>.</summary>
 internal sealed class ClientConversion(string stateDirectory, string node)

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Holdfast.Contracts.Fleet;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>A machine's requests to the fleet server, whose CA is pinned.</summary>
 internal sealed class FleetConnection : IDisposable

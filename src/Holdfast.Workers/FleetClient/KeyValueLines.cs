@@ -1,4 +1,4 @@
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Lines of <c>KEY VALUE</c>, the form of the machine protocol and of a machine's files.</summary>
 internal sealed class KeyValueLines(string text)

@@ -1,4 +1,4 @@
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>A fleet machine's local configuration. The scripts for restic use the same format.</summary>
 /// <param name="Vault">The vault's path on the server.</param>

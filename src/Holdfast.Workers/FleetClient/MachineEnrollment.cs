@@ -1,13 +1,12 @@
 using System.Net;
-using Holdfast.Cli.Machine;
 using Holdfast.Contracts.Fleet;
 
-namespace Holdfast.Cli.Fleet.Machines;
+namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Exchanges an enrollment token for a machine's configuration.</summary>
 internal static class MachineEnrollment
 {
-    private static readonly Lazy<string> Version = new(() => VersionReport.Of(_ => null).Version);
+    private static readonly string? Version = typeof(MachineEnrollment).Assembly.GetName().Version?.ToString(3);
 
     /// <exception cref="HoldfastException"><c>fleet.enrolled</c>, or an error of the connection.</exception>
     public static async Task<MachineConfig> EnrollAsync(
@@ -71,6 +70,6 @@ internal static class MachineEnrollment
 
     /// <summary>Returns the body of a poll.</summary>
     public static string Describe(IEnumerable<string> allowed) =>
-        $"hostname {Dns.GetHostName()}\nos linux\nclient holdfast\nversion {Version.Value}\n"
+        $"hostname {Dns.GetHostName()}\nos linux\nclient holdfast\nversion {Version}\n"
         + string.Concat(allowed.Select(what => $"allow {what}\n"));
 }

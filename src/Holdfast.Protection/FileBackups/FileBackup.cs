@@ -1,0 +1,137 @@
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Patterns;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Chunking;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Protection.FileBackups;
+
+/// <summary>
+/// The file backup of the command, the job and the fleet client: hooks, lock, volume snapshots, database guard, walk,
+/// checkpoints, audit and the snapshot record (ADR 134).
+/// </summary>
+public sealed class FileBackup(VaultRepository vault, TimeProvider time)
+{
+    private TreeBackup? _walk;
+
+    public BackupProgress Progress => _walk?.Meter.Read() ?? new();
+
+    /// <summary>Locks the vault, loads its index and backs up.</summary>
+    /// <exception cref="HoldfastException">An error of the sources, the pre-command or the vault.</exception>
+    public Task<FileBackupOutcome> RunAsync(FileBackupRequest request, CancellationToken cancellationToken)
+    {
+        return request.Hooks.RunLockedAsync(vault, ListAndSaveAsync, IsComplete, time, cancellationToken);
+
+        async Task<FileBackupOutcome> ListAndSaveAsync(VaultLock held, CancellationToken token)
+        {
+            var snapshots = request.Stream is null ? await SnapshotFiles.ListAsync(vault, (_, _) => { }, token) : [];
+            return await SaveAsync(request, held, snapshots, token);
+        }
+    }
+
+    /// <summary>Backs up for a caller that holds the lock, and has listed the snapshots and loaded the index.</summary>
+    public Task<FileBackupOutcome> RunAsync(
+        FileBackupRequest request,
+        VaultLock held,
+        IReadOnlyList<Snapshot> snapshots,
+        CancellationToken token
+    ) => request.Hooks.RunAsync(() => SaveAsync(request, held, snapshots, token), IsComplete, token);
+
+    private static bool IsComplete(FileBackupOutcome outcome) => !outcome.Snapshot.Facts.IsIncomplete;
+
+    private async Task<FileBackupOutcome> SaveAsync(
+        FileBackupRequest request,
+        VaultLock held,
+        IReadOnlyList<Snapshot> snapshots,
+        CancellationToken token
+    )
+    {
+        // Before the volume snapshots, because the next backup reads again whatever changed after this time.
+        var started = Now(request);
+        var readSince = request.Trees.Resume?.Began ?? started;
+        await using var sources = await HeldSources.TakeAsync(request, time, token);
+
+        // A disk that moves to another node must not wait for the readers.
+        await using var drop = token.Register(() => _ = sources.Trees?.DropAsync());
+        var parents = ParentSnapshots.Choose(request, sources.Paths, snapshots, started);
+        var result = await WalkAsync(request, sources, parents, readSince, token);
+        var findings = await AuditAsync(request, sources, parents, result, token);
+        var snapshot = NewSnapshot.Of(request.Time ?? started, result.Tree, parents.Latest) with
+        {
+            Paths = sources.Paths,
+            Hostname = request.Host,
+            Excludes = request.Excludes,
+            Tags = request.Tags,
+            Summary = result.Counts.ToSummary(readSince, Now(request)),
+            Facts = (sources.Machine?.Label(request.Facts) ?? request.Facts) with
+            {
+                Type = parents.Latest is null ? SnapshotType.Full : SnapshotType.Incremental,
+                DeltaBytes = result.Counts.AddedBytes,
+                UsedBytes = result.Counts.ProcessedBytes,
+            },
+        };
+        snapshot = SourceAudit.Mark(snapshot, result, findings);
+        if (request.SkipIfUnchanged && parents.Latest is { } parent && UnchangedSnapshot.CanBeOmitted(snapshot, parent))
+        {
+            await held.EnsureHeldAsync(token);
+            (snapshot, result) = (request.DryRun ? snapshot : parent, result with { IsSkipped = true });
+        }
+        else if (!request.DryRun)
+        {
+            var recorder = request.Participant?.CreateRecorder(sources, result) ?? new();
+            snapshot = await recorder.WriteAsync(vault, held, snapshot, token);
+        }
+
+        return new(snapshot, result) { Findings = findings, Machine = sources.Machine?.Description };
+    }
+
+    private async Task<BackupResult> WalkAsync(
+        FileBackupRequest request,
+        HeldSources sources,
+        ParentSnapshots parents,
+        DateTimeOffset readSince,
+        CancellationToken token
+    )
+    {
+        var trees = request.Trees;
+        var databases = (trees.Databases ?? new(time)) with { MayOmitMembers = sources.Machine is not null };
+        var walk = trees with
+        {
+            Sources = sources.Sources,
+            Filter = sources.Filter,
+            Prepared = request.Participant is { } other ? await other.PrepareAsync(sources, parents, token) : null,
+            // A dry run must not put a server into backup mode, and a safety copy must keep every file as it is.
+            Databases = request.DryRun || request.Facts.IsSafetyCopy ? null : databases,
+            OnIssue = issue =>
+                trees.OnIssue?.Invoke(issue with { Path = HeldSources.OwnPathOf(issue.Path, sources.Sources) }),
+            OnCheckpoint = (checkpoint, stop) =>
+                trees.OnCheckpoint?.Invoke(checkpoint with { Began = readSince }, stop) ?? default,
+        };
+        IBlobSink sink = request.DryRun ? new RehearsalSink(vault) : vault;
+        _walk = new(vault, sink, new Chunker(vault.Config.ChunkerPolynomial), time);
+        return request.Stream is { } stream
+            ? await _walk.RunAsync(stream, request.StreamName, walk, token)
+            : await _walk.RunAsync(parents.ApplyTo(walk), token);
+    }
+
+    private async Task<List<SourceFinding>> AuditAsync(
+        FileBackupRequest request,
+        HeldSources sources,
+        ParentSnapshots parents,
+        BackupResult result,
+        CancellationToken token
+    )
+    {
+        if (request is { Stream: not null, AllowEmpty: false } && result.Counts.ProcessedBytes == 0)
+            return [new(sources.Paths[0], "is empty: the input had no data", IsMissed: true)];
+        var found = await SourceAudit.RunAsync(vault, result, parents.Earlier, request.AllowEmpty, token);
+        var missing = request.MissingPaths.Select(PathParts.Clean).Select(SourceFinding.Missing);
+        return [.. missing, .. found.Where(finding => sources.Machine?.Explains(finding) != true)];
+    }
+
+    private DateTimeOffset Now(FileBackupRequest request) =>
+        TimeZoneInfo.ConvertTime(time.GetUtcNow(), request.Trees.Zone);
+}
