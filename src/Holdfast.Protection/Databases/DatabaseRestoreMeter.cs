@@ -1,5 +1,4 @@
 using Holdfast.Protection.Backups;
-using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Databases;
 
@@ -24,18 +23,5 @@ public sealed class DatabaseRestoreMeter(TimeProvider time)
 
     internal void SetTotal(long bytes) => Volatile.Write(ref _total, bytes);
 
-    internal IBlobSource Measure(IBlobSource source) => new MeasuredSource(source, this);
-
-    private sealed class MeasuredSource(IBlobSource source, DatabaseRestoreMeter meter) : IBlobSource
-    {
-        public bool TryGetLength(BlobKind kind, BlobId id, out int length) => source.TryGetLength(kind, id, out length);
-
-        public async Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken)
-        {
-            var content = await source.LoadAsync(kind, id, cancellationToken);
-            if (kind == BlobKind.Data)
-                Interlocked.Add(ref meter._done, content.Length);
-            return content;
-        }
-    }
+    internal void Add(long bytes) => Interlocked.Add(ref _done, bytes);
 }

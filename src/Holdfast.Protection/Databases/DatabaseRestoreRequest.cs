@@ -44,7 +44,7 @@ public sealed record DatabaseRestoreRequest
     public DatabaseRestoreMeter? Meter { get; init; }
 
     /// <summary>Gets where the restored files are read from.</summary>
-    internal IBlobSource Source { get => field ?? Meter?.Measure(Vault) ?? Vault; init; }
+    internal IBlobSource Source { get => field ?? Vault; init; }
 
     /// <summary>Gets where an instant restore writes; null for an ordinary restore.</summary>
     internal IDeferredFiles? Deferred { get; init; }

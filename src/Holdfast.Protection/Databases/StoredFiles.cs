@@ -7,9 +7,11 @@ namespace Holdfast.Protection.Databases;
 
 /// <summary>Reads files of a snapshot: one by its path, or a whole folder of a database onto the disk.</summary>
 /// <remarks>Everything that is laid down belongs to one owner: a database server wants its files to be its own.</remarks>
-internal sealed class StoredFiles(IBlobSource source, IDeferredFiles? deferred = null)
+internal sealed class StoredFiles(
+    IBlobSource source, DatabaseRestoreMeter? meter = null, IDeferredFiles? deferred = null)
 {
-    private const int FilesAtOnce = 4;
+    private const int FilesAtOnce = 512;
+
     /// <summary>The node at a path such as <c>data/PG_VERSION</c>, or null.</summary>
     public async Task<Node?> FindAsync(BlobId root, string path, CancellationToken cancellationToken)
     {
@@ -31,6 +33,7 @@ internal sealed class StoredFiles(IBlobSource source, IDeferredFiles? deferred =
     {
         using var content = new MemoryStream();
         foreach (var blob in file.Content ?? []) content.Write(await source.LoadAsync(BlobKind.Data, blob, cancellationToken));
+        meter?.Add(content.Length);
         return content.ToArray();
     }
 
@@ -50,23 +53,20 @@ internal sealed class StoredFiles(IBlobSource source, IDeferredFiles? deferred =
             return;
         }
 
-        await Parallel.ForEachAsync(files, new ParallelOptions { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken },
-            async (file, token) => await LayDownAsync(file.Node, file.Path, owner, token));
+        foreach (var batch in files.Chunk(FilesAtOnce)) await LayDownAsync(batch, owner, cancellationToken);
     }
 
     /// <summary>Lays down a file. It must not be there.</summary>
-    public async Task LayDownAsync(Node node, string path, FileOwner owner, CancellationToken cancellationToken)
-    {
-        var mode = (UnixFileMode)NodeMode.ToLinux(node.Mode);
-        await using var file = new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode, BufferSize = 0, PreallocationSize = (long)node.Size });
-        foreach (var blob in node.Content ?? [])
-        {
-            var content = await source.LoadAsync(BlobKind.Data, blob, cancellationToken);
-            await file.WriteAsync(content, cancellationToken);
-        }
+    public Task LayDownAsync(Node node, string path, FileOwner owner, CancellationToken cancellationToken) =>
+        LayDownAsync([(node, path)], owner, cancellationToken);
 
-        if ((ulong)file.Length != node.Size) throw new HoldfastException(ErrorKind.Conflict, "tree.damaged", $"'{path}' has {file.Length} bytes in the vault, not {node.Size}.", "See what is affected: holdfast vault check");
-        owner.Take(path);
+    /// <summary>Writes several files together, with few requests. None of them may exist.</summary>
+    public async Task LayDownAsync((Node Node, string Path)[] files, FileOwner owner, CancellationToken token)
+    {
+        using var writer = new PackedFileWriter(source, meter);
+        foreach (var (node, path) in files) await writer.AddAsync(node, path, token);
+        await writer.FillAsync(token);
+        foreach (var (_, path) in files) owner.Take(path);
     }
 
     /// <summary>Makes a folder that only its owner enters.</summary>

@@ -48,7 +48,7 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
 
         StoredFiles.MakeFolder(RealPath.Of(folder), owner);
         request.Meter?.SetTotal(restored.Bytes);
-        await UnpackAsync(request.Source, stream, folder, owner, cancellationToken);
+        await UnpackAsync(request, stream, folder, owner, cancellationToken);
         var warnings = MariaDbConfiguration.Isolate(folder, chosen.Facts, owner);
         await DatabaseProgram.RunAsync(owner, "mariadb-backup", ["--prepare", "--target-dir=" + folder], "database.prepare-failed", cancellationToken);
         return restored with { Warnings = warnings };
@@ -57,13 +57,21 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
     /// <inheritdoc/>
     public async Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken) => await MariaDbTemporary.StartAsync(options, restored, cancellationToken);
 
-    private static async Task UnpackAsync(IBlobSource source, Node stream, string folder, FileOwner owner, CancellationToken cancellationToken)
+    private static async Task UnpackAsync(
+        DatabaseRestoreRequest request, Node stream, string folder, FileOwner owner,
+        CancellationToken cancellationToken)
     {
         using var process = DatabaseProgram.Start(owner, "mbstream", ["--extract", "--directory=" + folder]);
         var said = process.StandardError.ReadToEndAsync(cancellationToken);
         try
         {
-            foreach (var blob in stream.Content ?? []) await process.StandardInput.BaseStream.WriteAsync(await source.LoadAsync(BlobKind.Data, blob, cancellationToken), cancellationToken);
+            foreach (var blob in stream.Content ?? [])
+            {
+                var content = await request.Source.LoadAsync(BlobKind.Data, blob, cancellationToken);
+                await process.StandardInput.BaseStream.WriteAsync(content, cancellationToken);
+                request.Meter?.Add(content.Length);
+            }
+
             process.StandardInput.Close();
         }
         catch (IOException)

@@ -16,7 +16,7 @@ internal sealed class RestoreLayout(
 {
     private const string ControlFile = "global/pg_control";
 
-    private readonly StoredFiles _files = new(request.Source, request.Deferred);
+    private readonly StoredFiles _files = new(request.Source, request.Meter, request.Deferred);
     private readonly List<(string Path, BlobId Tree, string Target)> _trees = [];
     private readonly List<(string Id, string Location)> _map = [];
     private readonly HashSet<string> _mapped = [];

@@ -11,24 +11,27 @@ internal sealed class WalStaging(
     // Relative to the data directory. With an absolute path, moving the directory would look like the end of the WAL.
     public const string Staged = DataFolderFilter.OwnFolder + "/wal";
     private const string ScannedList = "scanned";
+    private const int FilesAtOnce = 16;
 
     /// <summary>Scans all WAL of the plan and writes it, except segments that the server fetches on demand.</summary>
     public async Task<WalScan> WriteAsync(CancellationToken cancellationToken)
     {
         StoredFiles.MakeFolderWithin(PathOf(""), owner);
-        var files = new StoredFiles(request.Source);
+        var files = new StoredFiles(request.Source, request.Meter);
         var scan = new WalScan(plan.Base, plan.Target);
         var reader = new WalRecordReader(scan.Add);
-        foreach (var node in plan.Log.Select(file => file.Node))
+        foreach (var batch in plan.Log.Select(file => file.Node).Chunk(FilesAtOnce))
         {
-            if (request.FetchCommand is not null && WalSegment.IsName(node.Name))
+            var staged = batch.Where(node => request.FetchCommand is null || !WalSegment.IsName(node.Name)).ToList();
+            await files.LayDownAsync([.. staged.Select(node => (node, PathOf(node.Name)))], owner, cancellationToken);
+            foreach (var node in batch)
             {
-                reader.Read(await files.ReadAsync(node, cancellationToken));
-                continue;
+                reader.Read(
+                    staged.Contains(node)
+                        ? await File.ReadAllBytesAsync(PathOf(node.Name), cancellationToken)
+                        : await files.ReadAsync(node, cancellationToken)
+                );
             }
-
-            await files.LayDownAsync(node, PathOf(node.Name), owner, cancellationToken);
-            reader.Read(await File.ReadAllBytesAsync(PathOf(node.Name), cancellationToken));
         }
 
         if (request.FetchCommand is not null)

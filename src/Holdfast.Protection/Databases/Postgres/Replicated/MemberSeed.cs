@@ -88,7 +88,7 @@ public sealed class MemberSeed(PostgresOptions options, DatabaseRestoreRequest r
         var layout = new RestoreLayout(request, plan.Snapshot, _folder, warnings);
         await layout.PlanAsync(cancellationToken);
         await layout.WriteAsync(_folder, cancellationToken);
-        var files = new StoredFiles(request.Source);
+        var files = new StoredFiles(request.Source, request.Meter);
         foreach (var node in plan.Log.Select(file => file.Node))
         {
             var path = Path.Combine(_folder, "pg_wal", node.Name);
