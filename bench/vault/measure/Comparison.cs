@@ -140,13 +140,14 @@ internal sealed partial class Comparison(string root, string folder, string rest
     {
         var source = Path.Combine(folder, "tree");
         if (!Directory.Exists(source)) DataSets.MakeTree(source, scale, seed: 1);
-        foreach (var blobs in (int[])[0, 100_000, 1_000_000])
+        foreach (var blobs in (int[])[0, 100_000, 1_000_000, 5_000_000])
         {
             foreach (var tool in Tools(["restic", "holdfast"]))
             {
                 Cost.Of(tool.Init, tool.Environment);
                 IndexFilling.FillAsync(tool.Vault, tool.PasswordFile, blobs).GetAwaiter().GetResult();
                 Step(string.Create(CultureInfo.InvariantCulture, $"index: {blobs} blobs known"), tool, tool.Backup(source), isAdded: true);
+                Step($"index: {blobs} blobs known, unchanged", tool, tool.Backup(source), isAdded: true);
                 Clean(tool);
             }
         }

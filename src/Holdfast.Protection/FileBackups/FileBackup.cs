@@ -1,6 +1,8 @@
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Scanning;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Locks;
@@ -49,6 +51,8 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         CancellationToken token
     )
     {
+        request = WithoutIndexCache(request);
+
         // Before the volume snapshots, because the next backup reads again whatever changed after this time.
         var started = Now(request);
         var readSince = request.Trees.Resume?.Began ?? started;
@@ -86,6 +90,16 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         }
 
         return new(snapshot, result) { Findings = findings, Machine = sources.Machine?.Description };
+    }
+
+    // It grows with the vault, and each merge rewrites it. The snapshot records the pattern.
+    private FileBackupRequest WithoutIndexCache(FileBackupRequest request)
+    {
+        var roots = request.Machine is null ? request.Trees.Sources.Select(one => BytePaths.Absolute(one.Path)) : ["/"];
+        if (vault.IndexCacheDirectory is not { } cache || !roots.Any(root => PathParts.IsIn(cache, root)))
+            return request;
+        var filter = request.Trees.Filter.Excluding([OtherVolumes.PatternOf(cache)]);
+        return request with { Trees = request.Trees with { Filter = filter, Scan = null } };
     }
 
     private async Task<BackupResult> WalkAsync(

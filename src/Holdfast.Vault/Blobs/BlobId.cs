@@ -32,6 +32,9 @@ public readonly record struct BlobId : IComparable<BlobId>
     /// <summary>Gets whether it is the zero that no content has.</summary>
     public bool IsNone => (_a | _b | _c | _d) == 0;
 
+    /// <summary>Gets its first eight bytes.</summary>
+    internal ulong Prefix => _a;
+
     /// <summary>The id of some content.</summary>
     public static BlobId Of(ReadOnlySpan<byte> content)
     {

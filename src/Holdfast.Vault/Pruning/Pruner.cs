@@ -28,7 +28,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     {
         progress?.Report(new(PruneStage.Plan, 0, 0));
         var glance = await VaultGlance.TakeAsync(vault, cancellationToken);
-        await vault.LoadIndexAsync(cancellationToken);
+        await vault.LoadWholeIndexAsync(cancellationToken);
         var without = gone.Select(snapshot => snapshot.Id).ToHashSet();
         var snapshots = await SnapshotFiles.ListAsync(vault, unreadable: null, cancellationToken);
         var roots = snapshots.Where(snapshot => !without.Contains(snapshot.Id)).Select(snapshot => snapshot.Tree);

@@ -54,7 +54,7 @@ public sealed class IndexRepair(VaultRepository vault)
         var written = await vault.SaveIndexAsync(plan.Packs, [.. plan.OldFiles.Except(plan.Damaged).Select(file => file.Name)], cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);
         foreach (var file in plan.OldFiles.Where(file => !written.Contains(file.Name))) await vault.Backend.RemoveAsync(file, cancellationToken);
-        await vault.LoadIndexAsync(cancellationToken);
+        await vault.LoadWholeIndexAsync(cancellationToken);
     }
 
     private async Task<(IReadOnlyList<VaultFile> Files, IReadOnlyList<VaultFile> Damaged)> LoadTolerantlyAsync(CancellationToken cancellationToken)

@@ -58,7 +58,7 @@ public sealed class PackSalvage(VaultRepository vault, TimeProvider time)
         foreach (var name in names) await vault.Backend.RemoveAsync(new(VaultFileKind.Index, name), cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);
         foreach (var pack in gone) await vault.Backend.RemoveAsync(new(VaultFileKind.Pack, pack.ToString()), cancellationToken);
-        await vault.LoadIndexAsync(cancellationToken);
+        await vault.LoadWholeIndexAsync(cancellationToken);
     }
 
     private async Task<IEnumerable<PackedBlob>> HeaderAsync(BlobId pack, CancellationToken cancellationToken)

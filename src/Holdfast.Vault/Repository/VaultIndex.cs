@@ -3,9 +3,9 @@ using Holdfast.Vault.Indexes;
 
 namespace Holdfast.Vault.Repository;
 
-/// <summary>Which blob is in which pack: what a vault's index files say, in memory. Thread safe.</summary>
+/// <summary>Which blob is in which pack: what a vault's index files say. Thread safe.</summary>
 /// <param name="spillDirectory">See <see cref="VaultOptions.IndexSpillDirectory"/>.</param>
-public sealed class VaultIndex(string? spillDirectory = null)
+public sealed partial class VaultIndex(string? spillDirectory = null)
 {
     private readonly Lock _lock = new();
     private List<IndexFile> _files = [];
@@ -19,7 +19,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
     {
         get
         {
-            lock (_lock) return _blobs.Count;
+            lock (_lock) return Whole(_blobs).Count;
         }
     }
 
@@ -36,7 +36,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
                 batch.Clear();
                 lock (_lock)
                 {
-                    for (var i = at; i < Math.Min(at + Batch, _blobs.Count); i++) batch.Add(Entry(i));
+                    for (var i = at; i < Math.Min(at + Batch, Whole(_blobs).Count); i++) batch.Add(Entry(i));
                 }
 
                 if (batch.Count == 0) yield break;
@@ -50,7 +50,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
     {
         get
         {
-            lock (_lock) return [.. _files];
+            lock (_lock) return [.. Whole(_files)];
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
     {
         get
         {
-            lock (_lock) return [.. _packs];
+            lock (_lock) return [.. Whole(_packs)];
         }
     }
 
@@ -70,7 +70,10 @@ public sealed class VaultIndex(string? spillDirectory = null)
         {
             var at = _blobs.Find(kind, id);
             blob = at < 0 ? default : Entry(at);
-            return at >= 0;
+            if (at >= 0 || !HasTables) return at >= 0;
+            if (Find(kind, id, all: false) is not [var cached, ..]) return false;
+            blob = cached;
+            return true;
         }
     }
 
@@ -83,19 +86,13 @@ public sealed class VaultIndex(string? spillDirectory = null)
     /// <summary>Finds a blob in every pack that has it.</summary>
     public IReadOnlyList<PackedBlob> FindAll(BlobKind kind, BlobId id)
     {
-        var found = new List<PackedBlob>(1);
-        lock (_lock)
-        {
-            for (var at = _blobs.Find(kind, id); at >= 0; at = _blobs.Next(at)) found.Add(Entry(at));
-        }
-
-        return found;
+        lock (_lock) return [.. Find(kind, id, all: true)];
     }
 
     /// <summary>The position in <see cref="All"/> of the entry that <see cref="TryFind"/> returns, or -1. Valid until the index changes.</summary>
     internal int PositionOf(BlobKind kind, BlobId id)
     {
-        lock (_lock) return _blobs.Find(kind, id);
+        lock (_lock) return Whole(_blobs).Find(kind, id);
     }
 
     internal PackedBlob At(int position)
@@ -107,6 +104,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
     {
         lock (_lock)
         {
+            SetTables([]);
             _files.Clear();
             _packs.Clear();
             _packNumbers.Clear();
@@ -122,6 +120,7 @@ public sealed class VaultIndex(string? spillDirectory = null)
         lock (_lock)
         {
             _blobs.Discard();
+            SetTables(other._tables);
             (_files, _packs, _packNumbers, _treePacks, _blobs) = (other._files, other._packs, other._packNumbers, other._treePacks, other._blobs);
         }
     }

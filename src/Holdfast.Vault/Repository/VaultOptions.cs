@@ -1,5 +1,6 @@
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.IndexCaching;
 using Holdfast.Vault.Locks;
 
 namespace Holdfast.Vault.Repository;
@@ -26,6 +27,9 @@ public sealed record VaultOptions
     /// <summary>Gets the directory for an unlinked file that holds the index beyond its first half million blobs. A lookup there costs a few reads.</summary>
     /// <value>The default is null: all of the index is in memory.</value>
     public string? IndexSpillDirectory { get; init; }
+
+    /// <summary>Gets where a large index is cached on disk; null to read every index file each time.</summary>
+    public IndexCacheOptions? IndexCache { get; init; }
 
     /// <summary>Gets the limits for a vault whose writer is not trusted.</summary>
     /// <value>The default is null: only the limits of the format apply.</value>

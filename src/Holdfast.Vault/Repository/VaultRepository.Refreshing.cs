@@ -30,15 +30,18 @@ public sealed partial class VaultRepository
 
     private async Task ReplaceIndexAsync()
     {
-        _refreshedFiles ??= [.. Index.Files.Select(file => file.Name)];
-        var names = await ListIndexFilesAsync();
+        _refreshedFiles ??= Index.GetFileNames();
+        var files = await ListIndexFilesAsync(default);
+        var names = files.Keys.ToHashSet();
         if (names.SetEquals(_refreshedFiles) && await FindRestoredFileAsync() is { } restored)
             _refreshedFiles.Remove(restored);
         while (!names.SetEquals(_refreshedFiles))
         {
             var fresh = Index.CreateEmpty();
+            if (_indexCache is not null)
+                fresh.SetTables(await _indexCache.OpenAsync(files, default));
             List<string> damaged = [];
-            foreach (var name in names)
+            foreach (var name in files.Keys)
             {
                 try
                 {
@@ -52,15 +55,19 @@ public sealed partial class VaultRepository
             }
 
             // Prune writes the new index files before it removes the old ones, so a stable listing is complete.
-            var after = await ListIndexFilesAsync();
-            if (names.IsSubsetOf(after))
+            files = await ListIndexFilesAsync(default);
+            if (names.IsSubsetOf(files.Keys))
             {
                 Index.ReplaceWith(fresh);
                 (_refreshedFiles, _damagedFiles) = (names, damaged);
                 Interlocked.Increment(ref _indexGeneration);
             }
+            else
+            {
+                fresh.Clear();
+            }
 
-            names = after;
+            names = [.. files.Keys];
         }
     }
 
@@ -81,7 +88,4 @@ public sealed partial class VaultRepository
 
         return null;
     }
-
-    private async Task<HashSet<string>> ListIndexFilesAsync() =>
-        await Backend.ListAsync(VaultFileKind.Index, default).Select(entry => entry.File.Name).ToHashSetAsync();
 }

@@ -44,6 +44,7 @@ public sealed partial class VaultRepository
     public async ValueTask DisposeAsync()
     {
         await _sink.DisposeAsync();
+        Index.SetTables([]);
         _zstd.Dispose();
         _key.Dispose();
     }

@@ -14,11 +14,6 @@ namespace Holdfast.Vault.Repository;
 /// <remarks>Whoever made the back end disposes it, after this. What was saved and not flushed is lost at the end, which harms nothing else.</remarks>
 public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisposable
 {
-    private const int IndexesReadAtOnce = 4;
-
-    // Of index files as they are stored.
-    private const long ReadBetweenCollections = 2 * 1024 * 1024;
-
     private readonly MasterKey _key;
     private readonly Zstd _zstd;
     private readonly BlobCodec _blobs;
@@ -32,7 +27,8 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         Config = config;
         Locking = options.Locking;
         ReadLimits = options.ReadLimits;
-        Index = new(options.IndexSpillDirectory);
+        Index = new(options.IndexSpillDirectory) { ReadFile = ReadIndexFile };
+        _indexCache = options.IndexCache is { } cache ? new(this, key, cache, options.Time) : null;
         Keys = new(backend, key, keyName, options);
         _key = key;
         _zstd = new(options.Compression);
@@ -130,37 +126,6 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
             key.Dispose();
             throw;
         }
-    }
-
-    /// <summary>Reads the index files, anew if they were read before. Not while blobs are being saved.</summary>
-    /// <exception cref="HoldfastException"><c>vault.damaged</c> names the file that cannot be read.</exception>
-    public Task LoadIndexAsync(CancellationToken cancellationToken) => LoadIndexAsync(unreadable: null, cancellationToken);
-
-    /// <summary>Reads the index files for somebody who only reads: what can be read of them.</summary>
-    /// <param name="unreadable">Is told of each that is damaged or gone; null to end with the first of them. Who writes would store again what it lists, and who removes must know all.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    public async Task LoadIndexAsync(Action<VaultFile, HoldfastException>? unreadable, CancellationToken cancellationToken)
-    {
-        Index.Clear();
-        var read = 0L;
-        await Parallel.ForEachAsync(
-            Backend.ListAsync(VaultFileKind.Index, cancellationToken),
-            new ParallelOptions { MaxDegreeOfParallelism = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce, CancellationToken = cancellationToken },
-            async (entry, token) =>
-            {
-                try
-                {
-                    // Pack by pack: a list of all its blobs, and its text, are several times what is kept of it. A pack that was taken in is there, also if the text should turn out to be damaged behind it.
-                    Index.Add(entry.File.Name, await LoadIndexFileAsync(entry.File, token, Index.Add));
-                    // Each file is a large array that the runtime would let lie: memory would grow with the vault by as much as is kept of it.
-                    var before = Interlocked.Add(ref read, entry.Length) - entry.Length;
-                    if (before / ReadBetweenCollections != (before + entry.Length) / ReadBetweenCollections) GC.Collect();
-                }
-                catch (HoldfastException error) when (unreadable is not null && (error.Kind is ErrorKind.Conflict or ErrorKind.NotFound))
-                {
-                    unreadable(entry.File, error);
-                }
-            });
     }
 
     /// <inheritdoc/>

@@ -98,13 +98,14 @@ internal sealed class MachineDirectory(string path)
             Environment = name => variables.GetValueOrDefault(name) ?? environment.Variable(name),
             Waiting = new WaitNotice(warn, time).Tell,
         };
+        var cache = VaultCache.DefaultFolder(environment.Variable);
         var options = new VaultOptions
         {
             Time = time,
+            IndexCache = VaultCache.IndexIn(cache),
             Locking = new() { RetryFor = lockWait },
             KeyCache = KeyCaching.Of(environment.Variable(KeyCaching.Variable)),
         };
-        var cache = VaultCache.DefaultFolder(environment.Variable);
         var backend = VaultCache.Before(VaultBackends.Open(url, connection), url, cache, time);
         return OpenedVault.OpenAsync(backend, () => new(config.Password), options, warn, cancellationToken);
     }

@@ -57,14 +57,20 @@ internal sealed class WorkerVault : IAsyncDisposable
         var place = vault.Location;
         var url = VaultUrl.Parse(place);
         using var password = PasswordFiles.Read(vault.PasswordFile, assignment.Logins);
+        var cache = asItIs ? null : VaultCache.FolderIn(assignment.Cache);
         var backend = VaultCache.Before(VaultBackends.Open(url, new VaultConnectOptions
         {
             UploadBytesPerSecond = assignment.BytesPerSecond, DownloadBytesPerSecond = assignment.ReadBytesPerSecond, Time = time, Environment = VaultLogin.EnvironmentOf(assignment.Logins, place, Environment.GetEnvironmentVariable),
-        }), url, asItIs ? null : VaultCache.FolderIn(assignment.Cache), time);
+        }), url, cache, time);
         VaultRepository? repository = null;
         try
         {
-            repository = await VaultRepository.OpenAsync(backend, password, new VaultOptions { KeyCache = KeyCaching.Of(vault.KeyCache) }, stop);
+            VaultOptions options = new()
+            {
+                KeyCache = KeyCaching.Of(vault.KeyCache),
+                IndexCache = VaultCache.IndexIn(cache),
+            };
+            repository = await VaultRepository.OpenAsync(backend, password, options, stop);
             VaultCache.Use(backend, repository);
             return new WorkerVault(backend, repository, await LockAsync(repository, use, assignment.Party is { } name ? new LockParty(name, talk.IsOverAsync) : null, talk, time, stop), stop);
         }

@@ -8,6 +8,9 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>Opens the vaults of a helper, with the defaults of the command line.</summary>
 internal sealed class HelperVaults(HelperContext context)
 {
+    // Under systemd the agent has no HOME, so its helpers share the index cache of the jobs that run as root.
+    private const string RootJobCache = "/var/cache/holdfast/0";
+
     /// <summary>Gets whether metadata and keys may come from this machine's caches.</summary>
     public bool UsesCaches { get; init; } = true;
 
@@ -15,6 +18,8 @@ internal sealed class HelperVaults(HelperContext context)
 
     /// <summary>Gets how long to wait for a locked vault.</summary>
     public TimeSpan LockWait { get; init; }
+
+    private string? Cache => UsesCaches ? VaultCache.DefaultFolder(Environment.GetEnvironmentVariable) : null;
 
     public IVaultBackend Connect(string location)
     {
@@ -26,8 +31,7 @@ internal sealed class HelperVaults(HelperContext context)
             Retry = Retry,
             Waiting = new WaitNotice(context.Warn, context.Time).Tell,
         };
-        var cache = UsesCaches ? VaultCache.DefaultFolder(Environment.GetEnvironmentVariable) : null;
-        return VaultCache.Before(VaultBackends.Open(url, options), url, cache, context.Time);
+        return VaultCache.Before(VaultBackends.Open(url, options), url, Cache, context.Time);
     }
 
     /// <summary>Opens a vault without locking it or reading its index.</summary>
@@ -36,6 +40,7 @@ internal sealed class HelperVaults(HelperContext context)
         var options = new VaultOptions
         {
             Time = context.Time,
+            IndexCache = VaultCache.IndexIn(UsesCaches ? Cache ?? VaultCache.FolderIn(RootJobCache) : null),
             Locking = new() { RetryFor = LockWait },
             KeyCache = UsesCaches ? KeyCaching.Of(Environment.GetEnvironmentVariable(KeyCaching.Variable)) : null,
         };

@@ -1,5 +1,6 @@
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.IndexCaching;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Workers.Vaults;
@@ -15,6 +16,9 @@ internal static class VaultCache
     /// <summary>The directory for this account; null if it has no home.</summary>
     public static string? DefaultFolder(Func<string, string?> environment) =>
         FolderIn(environment("XDG_CACHE_HOME") is { Length: > 0 } caches ? caches : environment("HOME") is { Length: > 0 } home ? Path.Join(home, ".cache") : null);
+
+    /// <summary>The index cache, which also serves a vault in a directory.</summary>
+    public static IndexCacheOptions? IndexIn(string? folder) => folder is null ? null : new(folder);
 
     /// <summary>Puts the cache before a vault.</summary>
     /// <param name="folder">Where it is kept; null for not at all.</param>

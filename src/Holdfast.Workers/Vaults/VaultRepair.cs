@@ -66,7 +66,7 @@ internal sealed class VaultRepair(
     public async Task<RepairOutcome> PacksAsync(HashSet<BlobId> packs, CancellationToken cancellationToken)
     {
         OnStage($"salvaging {Phrases.Count(packs.Count, "pack", "packs")}");
-        await vault.LoadIndexAsync(cancellationToken);
+        await vault.LoadWholeIndexAsync(cancellationToken);
         var salvage = new PackSalvage(vault, time);
         List<SalvagedPack> plan = [];
         HoldfastException? failure = null;
@@ -117,7 +117,7 @@ internal sealed class VaultRepair(
         CancellationToken cancellationToken
     )
     {
-        await vault.LoadIndexAsync(cancellationToken);
+        await vault.LoadWholeIndexAsync(cancellationToken);
         var repair = new SnapshotRepair(vault);
         var unlisted = await repair.CountUnlistedPacksAsync(cancellationToken); // Before trees are written here.
         var inventory = await SnapshotInventory.ReadAsync(vault, cancellationToken);

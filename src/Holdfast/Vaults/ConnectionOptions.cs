@@ -70,6 +70,7 @@ internal sealed class ConnectionOptions
         try
         {
             using var password = await ask();
+            options = options with { IndexCache = asItIs ? null : VaultCache.IndexIn(CacheFolder(run)) };
             var vault = await VaultRepository.OpenAsync(backend, password, options with { KeyCache = run.Get(_noCache) ? null : KeyCaching.Of(run.Surroundings.Environment(KeyCaching.Variable)) }, cancellationToken);
             VaultCache.Use(backend, vault);
             return new OpenedVault(backend, vault, run.Report.Warn, run.Surroundings.Time);

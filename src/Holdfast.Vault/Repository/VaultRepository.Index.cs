@@ -1,0 +1,88 @@
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.IndexCaching;
+using Holdfast.Vault.Indexes;
+
+namespace Holdfast.Vault.Repository;
+
+/// <content>Loads the index. Each load replaces the last, so no blob may be saved meanwhile.</content>
+public sealed partial class VaultRepository
+{
+    private const int IndexesReadAtOnce = 4;
+    private const long BytesBetweenCollections = 2 << 20;
+
+    private readonly IndexCache? _indexCache;
+
+    /// <summary>Gets the directory of the index cache, if the loaded index uses it.</summary>
+    public string? IndexCacheDirectory => Index.HasTables ? _indexCache!.Root : null;
+
+    /// <summary>Makes the index ready for lookups.</summary>
+    /// <exception cref="HoldfastException"><c>vault.damaged</c> names the file that cannot be read.</exception>
+    public Task LoadIndexAsync(CancellationToken cancellationToken) => LoadIndexAsync(null, cancellationToken);
+
+    /// <param name="unreadable">
+    /// Receives each index file that is damaged or gone; null to fail. Only a reader may continue without one.
+    /// </param>
+    public Task LoadIndexAsync(Action<VaultFile, HoldfastException>? unreadable, CancellationToken cancellationToken) =>
+        ReloadIndexAsync(_indexCache, unreadable, cancellationToken);
+
+    /// <summary>Reads every index file into memory, so that the index can also be enumerated.</summary>
+    public Task LoadWholeIndexAsync(CancellationToken cancellationToken) =>
+        ReloadIndexAsync(cache: null, unreadable: null, cancellationToken);
+
+    private async Task ReloadIndexAsync(
+        IndexCache? cache,
+        Action<VaultFile, HoldfastException>? unreadable,
+        CancellationToken cancellationToken
+    )
+    {
+        Index.Clear();
+        var files = await ListIndexFilesAsync(cancellationToken);
+        if (cache is not null)
+            Index.SetTables(await cache.OpenAsync(files, cancellationToken));
+        var atOnce = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce;
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken };
+        var read = 0L;
+        await Parallel.ForEachAsync(files.Keys, parallel, ReadAsync);
+
+        async ValueTask ReadAsync(string name, CancellationToken token)
+        {
+            var file = new VaultFile(VaultFileKind.Index, name);
+            try
+            {
+                // Pack by pack, because a list of all its blobs is several times what the index keeps of them.
+                Index.Add(name, await LoadIndexFileAsync(file, token, Index.Add));
+
+                // Each file is a large array, which the runtime would otherwise leave lying.
+                var after = Interlocked.Add(ref read, files[name]);
+                if (after / BytesBetweenCollections != (after - files[name]) / BytesBetweenCollections)
+                    GC.Collect();
+            }
+            catch (HoldfastException error)
+                when (unreadable is not null && error.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
+            {
+                unreadable(file, error);
+            }
+        }
+    }
+
+    private async Task<Dictionary<string, long>> ListIndexFilesAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<string, long> lengths = [];
+        await foreach (var entry in Backend.ListAsync(VaultFileKind.Index, cancellationToken))
+            lengths[entry.File.Name] = entry.Length;
+        return lengths;
+    }
+
+    // Lookups are synchronous, so the rare one that meets a damaged table blocks.
+    private IndexContents? ReadIndexFile(VaultFile file)
+    {
+        try
+        {
+            return Task.Run(() => LoadIndexFileAsync(file, CancellationToken.None)).GetAwaiter().GetResult();
+        }
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+        {
+            return null; // A backup stores its blobs again, and a restore reports them as missing.
+        }
+    }
+}
