@@ -24,7 +24,17 @@ internal static unsafe class MetadataWriter
         && FileStat.Of(thing) is var stat
         && stat.Uid != LibC.geteuid()
         && (stat.Uid, stat.Gid) == (node.Uid, node.Gid)
-        && NodeMode.ToLinux(NodeMode.FromLinux(stat.Mode)) == NodeMode.ToLinux(node.Mode);
+        && HasMode(stat, node);
+
+    private static bool HasMode(FileStat stat, Node node) => (stat.Mode & 0xFFFu) == ModeFor(stat, node);
+
+    // With another owner or group, a set-ID program would run with the rights of the account that restored it.
+    private static uint ModeFor(FileStat stat, Node node)
+    {
+        var lost = (stat.Uid == node.Uid ? 0 : UnixFileMode.SetUser)
+            | (stat.Gid == node.Gid ? 0 : UnixFileMode.SetGroup);
+        return NodeMode.ToLinux(node.Mode) & ~(node.Type == NodeType.Directory ? 0 : (uint)lost);
+    }
 
     // A label is given by where a file is.
     private static bool IsOfTarget(ExtendedAttribute attribute) =>
@@ -34,12 +44,16 @@ internal static unsafe class MetadataWriter
     public static bool IsThere(Descriptor file, Node node)
     {
         var stat = FileStat.Of(file);
-        return (!IsRoot || (stat.Uid, stat.Gid) == (node.Uid, node.Gid)) && NodeMode.ToLinux(NodeMode.FromLinux(stat.Mode)) == NodeMode.ToLinux(node.Mode)
-            && stat.Modified == (node.ModifiedAt.Seconds, node.ModifiedAt.Nanoseconds)
-            && ExtendedAttributes.Of(file).Where(attribute => !IsOfTarget(attribute)).OrderBy(attribute => attribute.Name, StringComparer.Ordinal).Select(Text)
-                .SequenceEqual(node.ExtendedAttributes.Where(attribute => !IsOfTarget(attribute)).OrderBy(attribute => attribute.Name, StringComparer.Ordinal).Select(Text));
+        return (!IsRoot || (stat.Uid, stat.Gid) == (node.Uid, node.Gid)) && HasMode(stat, node)
+            && stat.Modified == (node.ModifiedAt.Seconds, node.ModifiedAt.Nanoseconds) && HasAttributes(file, node);
+    }
 
-        static string Text(ExtendedAttribute attribute) => attribute.Name + "=" + Convert.ToHexString(attribute.Value);
+    private static bool HasAttributes(Descriptor file, Node node)
+    {
+        return SetOf(ExtendedAttributes.Of(file)).SetEquals(SetOf(node.ExtendedAttributes));
+
+        static HashSet<(string, string)> SetOf(IEnumerable<ExtendedAttribute> attributes) =>
+            [.. attributes.Where(one => !IsOfTarget(one)).Select(one => (one.Name, Convert.ToHexString(one.Value)))];
     }
 
     /// <summary>Sets everything but a symbolic link's times.</summary>
@@ -53,13 +67,14 @@ internal static unsafe class MetadataWriter
     {
         string? wrong = null;
         byte empty = 0;
-        if (existed && IsForeignDirectoryInPlace(thing, node)) return null;
+        if (existed && IsForeignDirectoryInPlace(thing, node))
+            return HasAttributes(thing, node) ? null : "Its ACL or attributes differ. Restore it as its owner or root.";
         if (getsAccessList && node.Type != NodeType.SymbolicLink) RemoveAccessList();
-        if (LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) != 0 && !NeedsRoot())
-            Note("chown");
+        var hasOwner = LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) == 0;
+        if (!hasOwner && !NeedsRoot()) Note("chown");
         if (node.Type == NodeType.SymbolicLink) return wrong;
 
-        var mode = NodeMode.ToLinux(node.Mode);
+        var mode = hasOwner ? NodeMode.ToLinux(node.Mode) : ModeFor(FileStat.Of(thing), node);
         if (!isPathOnly)
         {
             // Without root, user attributes need the permission to write.
@@ -73,7 +88,7 @@ internal static unsafe class MetadataWriter
 
         fixed (byte* path = LinuxPath.Of(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{thing.Number}")).Terminated)
         {
-            if (LibC.fchmodat(LibC.AtCurrentDirectory, path, mode, 0) != 0) Note("chmod");
+            if (thing.SetMode(mode) != 0) Note("chmod");
             SetAttributes(-1, path);
             SetTimes(-1, path);
         }

@@ -240,7 +240,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         lock (file)
         {
             if (file.IsStarted) return target.Open(file.Path, LibC.ReadWrite);
-            if (file.Existed) target.GrantOwner(file.Path, UnixFileMode.UserWrite); // Finish sets the mode.
+            if (file.Existed) file.Granted |= target.GrantOwner(file.Path, UnixFileMode.UserWrite);
             var open = target.Open(file.Path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
             file.IsStarted = true;
             if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;
@@ -289,6 +289,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         lock (file)
         {
+            if (!request.DryRun) target.RevokeOwner(file.Path, file.Granted);
             if (file.HasFailed) return;
             file.HasFailed = true;
         }

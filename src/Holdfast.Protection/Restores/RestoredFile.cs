@@ -49,6 +49,9 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory
     /// <summary>Gets or sets whether it has been given its size, to be written piece by piece.</summary>
     public bool IsStarted { get; set; }
 
+    /// <summary>Gets or sets the permissions that were added in order to write it.</summary>
+    public uint Granted { get; set; }
+
     /// <summary>Gets or sets how many pieces are to be written.</summary>
     public int Remaining
     {

@@ -133,23 +133,44 @@ internal sealed unsafe class TargetRoot : IDisposable
 
         if (MountOf(path) != mount) throw new LinuxError(LinuxError.OtherMount, "remove", $"'{ByteText.ToPrintable(path.Text)}' is a mount point, so nothing in it was deleted");
         var removed = 1L;
-        GrantOwner(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (var entry in List(path)) removed += RemoveAll(path, entry, mount);
-        Remove(directory, name, LibC.AtRemoveDirectory);
-        return removed;
+        var granted = GrantOwner(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        try
+        {
+            foreach (var entry in List(path)) removed += RemoveAll(path, entry, mount);
+            Remove(directory, name, LibC.AtRemoveDirectory);
+            return removed;
+        }
+        catch (LinuxError)
+        {
+            RevokeOwner(path, granted);
+            throw;
+        }
     }
 
     /// <summary>Adds permissions to this account's own file or directory, unless it is root and needs none.</summary>
-    public void GrantOwner(LinuxPath path, UnixFileMode permissions)
+    /// <returns>The permissions that were missing.</returns>
+    public uint GrantOwner(LinuxPath path, UnixFileMode permissions)
     {
-        if (Environment.IsPrivilegedProcess) return;
+        if (Environment.IsPrivilegedProcess) return 0;
         using var found = Open(path, LibC.PathOnly);
-        var (stat, wanted) = (FileStat.Of(found), (uint)permissions);
-        if (stat.Uid != LibC.geteuid() || stat.Type == NodeType.SymbolicLink || (stat.Mode & wanted) == wanted) return;
-        fixed (byte* name = LinuxPath.Of($"/proc/self/fd/{found.Number}").Terminated)
+        var stat = FileStat.Of(found);
+        var missing = (uint)permissions & ~(uint)stat.Mode;
+        if (stat.Uid != LibC.geteuid() || stat.Type == NodeType.SymbolicLink || missing == 0) return 0;
+        return found.SetMode((stat.Mode & 0xFFFu) | missing) == 0 ? missing : throw LinuxError.Last("chmod");
+    }
+
+    /// <summary>Undoes <see cref="GrantOwner"/> after a failure, if it can.</summary>
+    public void RevokeOwner(LinuxPath path, uint granted)
+    {
+        if (granted == 0) return;
+        try
         {
-            var mode = (stat.Mode & 0xFFFu) | wanted;
-            if (LibC.fchmodat(LibC.AtCurrentDirectory, name, mode, 0) != 0) throw LinuxError.Last("chmod");
+            using var found = Open(path, LibC.PathOnly);
+            _ = found.SetMode(FileStat.Of(found).Mode & 0xFFFu & ~granted);
+        }
+        catch (LinuxError)
+        {
+            // The caller reports the first error for this path.
         }
     }
 

@@ -114,5 +114,12 @@ internal sealed unsafe class Descriptor : SafeHandleMinusOneIsInvalid
         return error == LinuxError.NoDevice ? null : offset; // No such thing on this file system: all is data.
     }
 
+    /// <summary>Like fchmod, but also works on an O_PATH descriptor. Returns 0 on success.</summary>
+    public int SetMode(uint mode)
+    {
+        fixed (byte* path = LinuxPath.Of($"/proc/self/fd/{Number}").Terminated)
+            return LibC.fchmodat(LibC.AtCurrentDirectory, path, mode, 0);
+    }
+
     protected override bool ReleaseHandle() => LibC.close((int)handle) == 0;
 }

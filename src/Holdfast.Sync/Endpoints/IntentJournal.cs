@@ -131,7 +131,7 @@ internal static class IntentJournal
         {
             using var directory = replica.Root.OpenDirectory(row.Path);
             if (found.Mode == WritableDirectory.Unlocked(row.OnDisk.Mode))
-                _ = MetadataApplier.SetMode(directory, row.OnDisk.Mode);
+                _ = directory.SetMode(row.OnDisk.Mode);
             return;
         }
 

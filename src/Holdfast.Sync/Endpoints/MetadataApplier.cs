@@ -60,24 +60,17 @@ internal static unsafe class MetadataApplier
         {
             // Only who may write a file may change its user attributes.
             if (current.Attributes.Count + wanted.Attributes.Count > 0 && !Environment.IsPrivilegedProcess)
-                _ = SetMode(file, stat.Mode | 0b010_000_000);
+                _ = file.SetMode(stat.Mode | 0b010_000_000);
             if (!SetAttributes(file, wanted, current, ref lost))
                 mode = WithoutAcl(mode, wanted);
             if (narrowsLostGroup && lost is not null)
                 mode = ForActualGroup(file, mode, wanted);
-            Check(SetMode(file, mode), "the mode", ref lost);
+            Check(file.SetMode(mode), "the mode", ref lost);
         }
 
         if (current.ModifiedNanoseconds != wanted.ModifiedNanoseconds)
             Check(location.TrySetModified(wanted.ModifiedNanoseconds) ? 0 : -1, "the modification time", ref lost);
         return (windows is null ? null : WindowsMetadataApplier.Apply(file, windows)) ?? lost;
-    }
-
-    /// <summary>Also works on an O_PATH descriptor. Returns 0 on success.</summary>
-    public static int SetMode(Descriptor file, uint mode)
-    {
-        fixed (byte* path = LinuxPath.Of(Location.ProcPath(file)).Terminated)
-            return LibC.fchmodat(LibC.AtCurrentDirectory, path, mode, 0);
     }
 
     // On an SMB share, these are no extended attributes. Returns the metadata with them, or null if there are none.

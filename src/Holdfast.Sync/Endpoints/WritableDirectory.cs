@@ -15,7 +15,7 @@ internal sealed class WritableDirectory : IDisposable
     {
         Directory = root.OpenDirectory(path);
         Stat = DiskStat.Of(Directory);
-        if (!path.IsRoot && IsReadOnly(Stat.Mode) && MetadataApplier.SetMode(Directory, Unlocked(Stat.Mode)) == 0)
+        if (!path.IsRoot && IsReadOnly(Stat.Mode) && Directory.SetMode(Unlocked(Stat.Mode)) == 0)
             _mode = Stat.Mode;
     }
 
@@ -32,7 +32,7 @@ internal sealed class WritableDirectory : IDisposable
     public void Dispose()
     {
         if (_mode is { } mode)
-            _ = MetadataApplier.SetMode(Directory, mode);
+            _ = Directory.SetMode(mode);
         Directory.Dispose();
     }
 }

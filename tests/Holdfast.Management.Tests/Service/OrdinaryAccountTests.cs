@@ -27,6 +27,7 @@ public sealed class OrdinaryAccountTests : IAsyncLifetime, IDisposable
         """;
 
     private static readonly string[] KindsInOrder = ["backup", "check", "proof", "prune"];
+    private static readonly string[] LocalVault = ["--vault", "./vault", "--password-file", "password"];
 
     private TrialAccount? _account;
     private DevService? _node;
@@ -56,6 +57,50 @@ public sealed class OrdinaryAccountTests : IAsyncLifetime, IDisposable
         Assert.Equal(original, await ShellAsync($"{Account.Home}/copy{Account.Data}", Describe));
         Assert.Equal(original, await ShellAsync(Account.Data, Describe));
     }
+
+    [RootFact]
+    public async Task A_set_ID_bit_is_restored_only_with_its_owner_or_group()
+    {
+        await BackUpAsync("touch foreign group own; chown 0:4242 group; chown 4242:4242 own; chmod 6755 *");
+
+        await Account.RunAsync(["restore", $"latest:{Account.Data}", "--target", "copy", .. LocalVault]);
+
+        Assert.Equal("755 2755 6755 ", await ShellAsync($"{Account.Home}/copy", "stat --printf '%a ' foreign group own"));
+    }
+
+    [RootFact]
+    public async Task A_changed_ACL_of_another_accounts_directory_is_reported()
+    {
+        await BackUpAsync("mkdir -m 755 foreign");
+        (await RestoreInPlaceAsync()).Succeeded();
+        await ShellAsync(Account.Data, "setfacl -m user:daemon:rx foreign");
+
+        (await RestoreInPlaceAsync()).FailedWith("Its ACL or attributes differ");
+    }
+
+    [RootFact]
+    public async Task A_read_only_file_stays_so_when_its_restore_fails()
+    {
+        await BackUpAsync("head -c 12M /dev/urandom >report.txt");
+        await ShellAsync(Account.Data, "echo changed >report.txt; chmod 444 report.txt");
+        // The end of the pack, so that the blobs before it are written first.
+        await ShellAsync(Account.Home, "truncate -s -4K $(ls -S vault/data/*/* | head -1)");
+
+        (await RestoreInPlaceAsync()).FailedWith("report.txt");
+
+        Assert.Equal("444", await ShellAsync(Account.Data, "stat --printf %a report.txt"));
+    }
+
+    private async Task BackUpAsync(string script)
+    {
+        await ShellAsync(Account.Data, script);
+        await ShellAsync(Account.Home, "umask 077; echo example >password; chown --reference=. password");
+        await Account.RunAsync(["vault", "init", .. LocalVault]);
+        await Account.RunAsync(["backup", Account.Data, .. LocalVault]);
+    }
+
+    private Task<ProcessResult> RestoreInPlaceAsync() =>
+        TestProcess.RunAsync(Account.Command(["restore", "latest", "--target", "/", "--yes", .. LocalVault]));
 
     private static async Task<string> ShellAsync(string directory, string script) =>
         (
