@@ -9,13 +9,20 @@ internal sealed class HungHost(int processId)
 {
     private static readonly TimeSpan AttachLimit = TimeSpan.FromSeconds(30);
 
-    private readonly int[] _processes = [processId, .. ProcessEntry.DescendantsOf(processId).Select(one => one.Id)];
+    private readonly ProcessEntry?[] _processes =
+    [
+        ProcessEntry.Read(processId),
+        .. ProcessEntry.DescendantsOf(processId),
+    ];
+
+    // Reading the stacks takes time, in which a process can exit and another can get its ID.
+    private IEnumerable<int> Running => _processes.Where(one => one is { IsRunning: true }).Select(one => one!.Id);
 
     /// <summary>Returns the kernel's stacks of every thread, which need root, and then those of .NET.</summary>
     public async Task<string> DescribeAsync()
     {
         var text = new StringBuilder();
-        foreach (var id in _processes)
+        foreach (var id in Running)
         {
             text.AppendLine($"== Process {id} in the kernel");
             foreach (var thread in ThreadsOf(id))
@@ -23,7 +30,7 @@ internal sealed class HungHost(int processId)
         }
 
         // The maps of a process cannot be read while it is stuck in a page fault, but the names of its threads can.
-        foreach (var id in _processes.Where(id => ThreadsOf(id).Any(IsOfRuntime)))
+        foreach (var id in Running.Where(id => ThreadsOf(id).Any(IsOfRuntime)))
             text.AppendLine($"== Process {id} in .NET").AppendLine(await ReadManagedStacksAsync(id));
         return text.ToString();
     }
@@ -31,9 +38,13 @@ internal sealed class HungHost(int processId)
     /// <summary>Kills them all. A thread that waits for FUSE ends only when that connection is aborted.</summary>
     public async Task KillAsync()
     {
-        var mounts = FuseMountsOf(processId).Except(FuseMountsOf(Environment.ProcessId)).ToList();
+        var mounts = Running
+            .Where(id => id == processId)
+            .SelectMany(FuseMountsOf)
+            .Except(FuseMountsOf(Environment.ProcessId))
+            .ToList();
         var parent = ProcessEntry.Read(processId)?.ParentId;
-        foreach (var id in _processes)
+        foreach (var id in Running)
             _ = NativeMethods.Kill(id, ProcessSignal.Kill);
         foreach (var mount in mounts)
         {
@@ -44,11 +55,18 @@ internal sealed class HungHost(int processId)
 
     private static bool IsOfRuntime(string thread) => Read($"{thread}/comm") == ".NET Finalizer\n";
 
-    private static IEnumerable<string> FuseMountsOf(int id) =>
-        from line in Read($"/proc/{id}/mounts").Split('\n')
-        let fields = line.Split(' ')
-        where fields is [_, _, ['f', 'u', 's', 'e', '.', ..], ..]
-        select MountPoints.Unescape(fields[1]);
+    private static List<string> FuseMountsOf(int id)
+    {
+        try
+        {
+            var mounts = MountPoints.Of(id).Where(mount => mount.Type.StartsWith("fuse.", StringComparison.Ordinal));
+            return [.. mounts.Select(mount => mount.Path)];
+        }
+        catch (IOException)
+        {
+            return []; // It has exited.
+        }
+    }
 
     private static async Task<string> ReadManagedStacksAsync(int id)
     {

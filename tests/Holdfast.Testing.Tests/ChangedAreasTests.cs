@@ -42,8 +42,22 @@ public sealed class ChangedAreasTests
         Assert.Equal(areas, (await RunAsync(path)).Succeeded().TrimEnd().Replace('\n', ' '));
 
     [Fact]
+    public async Task A_package_version_selects_every_area() =>
+        Assert.Equal(Area.All.ToHashSet(), await AreasOfAsync("Directory.Packages.props"));
+
+    [Fact]
+    public async Task The_lab_selects_the_areas_that_run_in_it() =>
+        Assert.Superset(
+            await AreasOfAsync("tests/Holdfast.EndToEnd.Tests/."),
+            await AreasOfAsync("tests/Holdfast.Lab/Changed.cs")
+        );
+
+    [Fact]
     public async Task A_source_directory_without_an_area_is_an_error() =>
         (await RunAsync("src/Holdfast.Agent/obj/New.cs")).FailedWith("src/Holdfast.Agent/obj belongs to no test area");
+
+    private static async Task<HashSet<string>> AreasOfAsync(string path) =>
+        [.. (await RunAsync(path)).Succeeded().TrimEnd().Split('\n')];
 
     private static IEnumerable<string> DirectoriesWithFiles(string parent) =>
         Directory
