@@ -65,6 +65,16 @@ public sealed class ArrivalRetentionTests
         Assert.Equal([1, 1.2, 1.4, 2, 2.5], kept);
     }
 
+    [Fact]
+    public void A_database_keeps_the_base_backup_before_its_window_and_the_WAL_since()
+    {
+        var files = FleetServerTest.Job("every 1d", ("within", "10d"));
+        Arrival[] arrivals = [At(0), At(7), At(8) with { Run = null, State = null }, At(14), At(21)];
+
+        Assert.Equal([7, 8, 14, 21], Kept(files with { Kind = "database" }, 100, arrivals));
+        Assert.Equal([14, 21], Kept(files, 100, At(0), At(7), At(14), At(21)));
+    }
+
     private static Arrival At(double day) =>
         new($"{day}", Start.AddDays(day), new("run", "files", Start.AddDays(day), false), FleetRunState.Completed);
 

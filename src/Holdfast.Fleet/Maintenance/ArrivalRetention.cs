@@ -44,7 +44,13 @@ internal static class ArrivalRetention
     private static IEnumerable<Arrival> Kept(List<Arrival> arrivals, ScheduledJob job)
     {
         var completed = arrivals.FindAll(arrival => arrival.State == FleetRunState.Completed);
-        return Match(arrivals, job.Keep, job.Backup.Zone).Concat(Match(completed, job.Keep, job.Backup.Zone));
+        var kept = Match(arrivals, job.Keep, job.Backup.Zone).Concat(Match(completed, job.Keep, job.Backup.Zone));
+        if (job.Job.Kind != "database" || job.Keep.Within.IsZero || completed.Count == 0)
+            return kept;
+
+        // Recovery to the start of the window needs the base backup before it.
+        var start = job.Keep.Within.Before(completed.Max(arrival => arrival.Time));
+        return kept.Concat(completed.Where(one => one.Time <= start).OrderBy(one => one.Time).TakeLast(1));
     }
 
     private static IEnumerable<Arrival> Match(List<Arrival> arrivals, KeepRules rules, TimeZoneInfo zone)

@@ -18,6 +18,8 @@ public static class DatabaseForget
         var plan = ForgetPlanner.ByRules([.. snapshots.Where(snapshot => !logs.ContainsKey(snapshot.Id))], filter, grouping, rules, now, delay);
         if (logs.Count == 0) return plan;
 
+        var window = plan.Groups.SelectMany(group => RecoveryWindow.BasesOf(group, databases, rules, now));
+        plan = AlsoKeep(plan, [.. window], $"needed to recover to any time within {rules.Within}");
         plan = Postgres.Replicated.MemberRetention.KeepBases(plan, databases);
         var gone = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet(StringComparer.Ordinal);
         var needed = databases.Where(entry => entry.IsBase && !gone.Contains(entry.Snapshot.Id)).GroupBy(ChainOf).ToDictionary(chain => chain.Key, OldestStart);
@@ -40,6 +42,19 @@ public static class DatabaseForget
             if (!replaced.Contains(ChainOf(logs[snapshot.Id])) && WhyNeeded(logs[snapshot.Id], needed) is { } why) reasons.Add(why);
             return new(snapshot, reasons);
         }
+    }
+
+    /// <summary>Keeps these snapshots, even if no rule does.</summary>
+    internal static ForgetPlan AlsoKeep(ForgetPlan plan, HashSet<string> ids, string reason)
+    {
+        return plan with
+        {
+            Groups = [.. plan.Groups.Select(group => group with { Decisions = [.. group.Decisions.Select(Keep)] })],
+            Forget = [.. plan.Forget.Where(snapshot => !ids.Contains(snapshot.Id))],
+        };
+
+        KeepDecision Keep(KeepDecision decision) =>
+            decision.Keep || !ids.Contains(decision.Snapshot.Id) ? decision : new(decision.Snapshot, [reason]);
     }
 
     private static (string Engine, string Id, string Name) ChainOf(DatabaseSnapshot entry) => (entry.Facts.Engine, entry.Facts.Id, entry.Facts.Name);

@@ -63,7 +63,7 @@ public static class KeepPlanner
         }
     }
 
-    private static bool IsComplete(Snapshot snapshot) =>
+    public static bool IsComplete(Snapshot snapshot) =>
         !snapshot.Facts.IsIncomplete && !snapshot.HasTag(ReservedTags.Repaired);
 
     /// <summary>The rules that keep each snapshot of a list sorted newest first.</summary>

@@ -96,6 +96,29 @@ public sealed class DatabaseForgetTests
         };
     }
 
+    [Theory]
+    [InlineData("usable", "oldest oldest-log")]
+    [InlineData("before a failover", "oldest oldest-log")]
+    [InlineData("ends in the window", "")]
+    [InlineData("repaired", "")]
+    [InlineData("abandoned", "")]
+    public void A_window_keeps_the_newest_base_that_leads_to_its_start(string state, string forgotten)
+    {
+        var end = PostgresBase.TimeText(Noon.AddHours(state == "ends in the window" ? 12 : 8));
+        var before = Of("before", "/data", 7, "orders", DatabaseBackupType.Full,
+            new("timeline", "1"), new("start", "0/500028"), new("stop", "0/500100"), new("stop-time", end));
+        var timeline = state is "abandoned" or "before a failover" ? 2u : 1u;
+        Snapshot[] all =
+        [
+            Base("oldest", 1, hour: 0), Log("oldest-log", 1, 4, hour: 1),
+            before with { Tags = state == "repaired" ? [ReservedTags.Repaired] : [] },
+            Log("log", state == "abandoned" ? 4u : 6u, 8, hour: 9, timeline),
+            Base("inside", 9, hour: 14, timeline), Base("newest", 12, hour: 21, timeline),
+        ];
+
+        Assert.Equal(forgotten, string.Join(' ', Forgotten(all, KeepText.With(new(), "within", "10h"))));
+    }
+
     private static IEnumerable<string> Forgotten(Snapshot[] all, KeepRules rules, string? host = null) =>
         DatabaseForget.ByRules(all, new SnapshotFilter { Hosts = host is null ? [] : [host] }, SnapshotGrouping.Default, rules, Noon.AddDays(1), TimeSpan.Zero).Forget.Select(snapshot => snapshot.Id);
 

@@ -22,17 +22,6 @@ internal static class MemberRetention
             where entry.IsBase && newest.Facts.Detail(BaseFact) is { } start && entry.Facts.Detail("start") == start
             select entry.Snapshot.Id
         ).ToHashSet();
-        return needed.Count == 0
-            ? plan
-            : plan with
-            {
-                Groups = [.. plan.Groups.Select(group => group with { Decisions = [.. group.Decisions.Select(Keep)] })],
-                Forget = [.. plan.Forget.Where(snapshot => !needed.Contains(snapshot.Id))],
-            };
-
-        KeepDecision Keep(KeepDecision decision) =>
-            decision.Keep || !needed.Contains(decision.Snapshot.Id)
-                ? decision
-                : new(decision.Snapshot, ["newest base backup that leads to the current timeline"]);
+        return DatabaseForget.AlsoKeep(plan, needed, "newest base backup that leads to the current timeline");
     }
 }
