@@ -6,11 +6,17 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Restores;
 
 /// <summary>Deletes what a snapshot lacks, entry by entry: a new directory can hold files that must stay.</summary>
-internal sealed class ExtraFileRemover(TargetRoot target, RestoreRequest request, RestoreLog log)
+internal sealed class ExtraFileRemover(
+    TargetRoot target,
+    RestoreRequest request,
+    RestoreLog log,
+    CancellationToken stop
+)
 {
     /// <summary>Whether an entry may be deleted. Reports one that is kept because the backup skipped it.</summary>
     public bool MayRemove(LinuxPath path)
     {
+        stop.ThrowIfCancellationRequested();
         var snapshotPath = "/" + path.Text;
         if (!request.Selection.Select(snapshotPath).IsSelected || target.TryStat(path) is not { } stat)
             return false;

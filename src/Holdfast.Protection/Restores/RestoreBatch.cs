@@ -66,18 +66,18 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         try
         {
             if (TryDefer(file)) return null;
-            var places = file.Existed ? Differing(file, cancellationToken) : All(file);
+            var places = file.Existed ? Differing(file, cancellationToken) : All(file, cancellationToken);
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
             if (file.Found == FoundFile.Replaced) kind = RestoreActionKind.Update;
             if (file.Found == FoundFile.Shared)
             {
                 if (kind == RestoreActionKind.Keep && !HasMetadata(file)) kind = RestoreActionKind.Update;
-                if (kind == RestoreActionKind.Update) places = Replace(file);
+                if (kind == RestoreActionKind.Update) places = Replace(file, cancellationToken);
             }
 
             file.Remaining = places.Count;
-            foreach (var place in places) file.BytesToWrite += place.Blob.ContentLength;
+            foreach (var place in places) file.BytesToWrite += place.Length;
             log.Tell(file.SnapshotPath, kind, file.BytesToWrite);
             log.AddFile((long)file.Node.Size, request.DryRun ? 0 : file.BytesToWrite);
             if (request.DryRun || file.Found == FoundFile.Shared) return null;
@@ -115,25 +115,27 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     }
 
     /// <summary>Makes room for a file of its own, all of which is to be written.</summary>
-    private List<Place> Replace(RestoredFile file)
+    private List<Place> Replace(RestoredFile file, CancellationToken cancellationToken)
     {
         if (!request.DryRun) target.Remove(file.Directory, file.Node.Name);
         file.Found = FoundFile.None;
-        return All(file)!; // They were found a moment ago.
+        return All(file, cancellationToken)!; // They were found a moment ago.
     }
 
     private bool WasLonger(RestoredFile file) => target.TryStat(file.Path) is { } stat && stat.Size != file.Node.Size;
 
-    private List<Place>? All(RestoredFile file)
+    private List<Place>? All(RestoredFile file, CancellationToken cancellationToken)
     {
         var content = file.Node.Content!;
-        List<Place> places = new(content.Count);
+        List<Place> places = new(Math.Min(content.Count, MaxPieces));
         var offset = 0L;
-        foreach (var id in content)
+        for (var at = 0; at < content.Count; at += places[^1].Count)
         {
-            if (!TryFind(file, id, out var blob)) return null;
-            places.Add(new(file, offset, blob));
-            offset += blob.ContentLength;
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!TryFind(file, content[at], out var blob)) return null;
+            var count = ContentCheck.CountRun(vault, content, at, blob.ContentLength, cancellationToken);
+            places.Add(new(file, offset, blob, count));
+            offset += places[^1].Length;
         }
 
         if ((ulong)offset == file.Node.Size) return places;
@@ -143,7 +145,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
     private List<Place>? Differing(RestoredFile file, CancellationToken cancellationToken)
     {
-        if (All(file) is not { } places) return null;
+        if (All(file, cancellationToken) is not { } places) return null;
         using var open = target.Open(file.Path, LibC.ReadOnly | LibC.NonBlocking);
         if (request.Overwrite.Trusts(file.Node, open))
         {
@@ -151,20 +153,13 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             return [];
         }
 
-        var buffer = BlobMemory.Rent(places.Count == 0 ? 1 : places.Max(place => place.Blob.ContentLength));
-        try
-        {
-            places.RemoveAll(place =>
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                return ContentCheck.Has(open, place.Offset, place.Blob, vault.HashOf(place.Blob.Id, cancellationToken), buffer);
-            });
-            return places;
-        }
-        finally
-        {
-            BlobMemory.Return(buffer);
-        }
+        return
+        [
+            .. from place in places
+            let hash = vault.HashOf(place.Blob.Id, cancellationToken)
+            from part in ContentCheck.Differences(open, place.Offset, place.Blob, place.Count, hash, cancellationToken)
+            select place with { Offset = part.Offset, Count = part.Count },
+        ];
     }
 
     private bool TryFind(RestoredFile file, BlobId id, out PackedBlob blob)
@@ -188,7 +183,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         {
             await vault.ReadPackAsync(pack, work.Blobs, (blob, content) =>
             {
-                foreach (var place in work.Take(blob)) Write(place, content.Span);
+                foreach (var place in work.Take(blob)) Write(place, content.Span, cancellationToken);
                 return ValueTask.CompletedTask;
             }, cancellationToken);
         }
@@ -204,7 +199,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         try
         {
             var content = await vault.LoadAsync(BlobKind.Data, blob.Id, cancellationToken);
-            foreach (var place in places) Write(place, content);
+            foreach (var place in places) Write(place, content, cancellationToken);
         }
         catch (HoldfastException bad) when (bad.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
         {
@@ -212,20 +207,29 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         }
     }
 
-    private void Write(Place place, ReadOnlySpan<byte> content)
+    private void Write(Place place, ReadOnlySpan<byte> content, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         var file = place.File;
         if (file.HasFailed) return;
         try
         {
             var isFirst = !file.Existed && file.Node.Content!.Count == 1;
             using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file);
-            var written = !request.Sparse ? WriteAll(open, content, place.Offset) : file.Existed ? Overwrite(open, content, place.Offset) : WriteData(open, content, place.Offset);
+            var written = 0L;
+            var isHole = request.Sparse && Images.ZeroBlobs.IsZero(content) && (!file.Existed || TryPunch(open, place));
+            if (isHole) log.AddProgress(place.Length);
+            for (var at = place.Offset; !isHole && at < place.Offset + place.Length; at += content.Length)
+            {
+                if (at > place.Offset) cancellationToken.ThrowIfCancellationRequested();
+                written += request.Sparse && !file.Existed ? WriteData(open, content, at) : WriteAll(open, content, at);
+                log.AddProgress(content.Length);
+            }
+
             log.AddWritten(written);
             if (isFirst && written < content.Length && content is [.., 0] && LibC.ftruncate(open.Number, content.Length) != 0) throw LinuxError.Last("truncate");
             // Lets the disk work meanwhile. It waits for nothing, so the final sync still reports every error.
-            if (request.Sync && content.Length >= EarlyWriteBackBytes) _ = LibC.sync_file_range(open.Number, place.Offset, content.Length, LibC.StartWriteBack);
-            log.AddProgress(content.Length);
+            if (request.Sync && content.Length >= EarlyWriteBackBytes) _ = LibC.sync_file_range(open.Number, place.Offset, place.Length, LibC.StartWriteBack);
             if (file.Written()) Finish(file, open);
         }
         catch (LinuxError error)
@@ -255,8 +259,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     }
 
     // Where something was, zeros must be made: a hole where that can be, else written.
-    private static long Overwrite(Descriptor file, ReadOnlySpan<byte> content, long offset) =>
-        !content.ContainsAnyExcept((byte)0) && LibC.fallocate(file.Number, LibC.PunchHole | LibC.KeepSize, offset, content.Length) == 0 ? 0 : WriteAll(file, content, offset);
+    private static bool TryPunch(Descriptor file, Place place) =>
+        LibC.fallocate(file.Number, LibC.PunchHole | LibC.KeepSize, place.Offset, place.Length) == 0;
 
     // A new file is all hole: blocks of zeros stay so.
     internal static long WriteData(Descriptor file, ReadOnlySpan<byte> content, long offset)

@@ -50,20 +50,15 @@ internal sealed class RestoreVerify(IRestoreSource vault, TargetRoot target, Res
             var stat = FileStat.Of(file);
             if (stat.Type != NodeType.File || stat.Size != node.Size) return $"Verification failed: expected a file of {node.Size} bytes.";
             var offset = 0L;
-            foreach (var id in node.Content!)
+            for (int at = 0, count; at < node.Content!.Count; at += count)
             {
+                var id = node.Content[at];
                 if (!vault.TryFind(id, out var blob)) return $"Blob {id.ToShortString()} is missing from the vault.";
-                var buffer = BlobMemory.Rent(blob.ContentLength);
-                try
-                {
-                    if (!ContentCheck.Has(file, offset, blob, vault.HashOf(id, cancellationToken), buffer)) return $"Verification failed: the content differs at byte {offset}.";
-                }
-                finally
-                {
-                    BlobMemory.Return(buffer);
-                }
-
-                offset += blob.ContentLength;
+                count = ContentCheck.CountRun(vault, node.Content, at, blob.ContentLength, cancellationToken);
+                var hash = vault.HashOf(id, cancellationToken);
+                foreach (var part in ContentCheck.Differences(file, offset, blob, count, hash, cancellationToken))
+                    return $"Verification failed: the content differs at byte {part.Offset}.";
+                offset += (long)count * blob.ContentLength;
             }
 
             return null;

@@ -14,11 +14,13 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     private readonly Dictionary<(ulong Device, ulong Inode, int Content), FirstName> _hardLinks = [];
     private readonly List<(LinuxPath Directory, string SnapshotPath, Node Node)> _laterLinks = [];
     private readonly HashSet<(ulong Device, ulong Inode)> _keptLinks = [];
-    private readonly ExtraFileRemover? _remover = target is null ? null : new(target, request, log);
+    private ExtraFileRemover? _remover;
+    private CancellationToken _stop;
     private RestoreBatch? _batch;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        (_stop, _remover) = (cancellationToken, target is null ? null : new(target, request, log, cancellationToken));
         await WalkAsync(Held(new(LinuxPath.Of(""), "/", null, null, IsMade: true)), request.Tree, isWhole: false, cancellationToken);
         await EndBatchAsync(isLast: true, cancellationToken);
         foreach (var (directory, snapshotPath, node) in _laterLinks) Try(snapshotPath, () => Link(directory, snapshotPath, node));
@@ -279,6 +281,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
 
     private bool Try(string snapshotPath, Action action)
     {
+        _stop.ThrowIfCancellationRequested();
         try
         {
             action();
