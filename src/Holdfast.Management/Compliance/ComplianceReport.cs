@@ -76,7 +76,9 @@ public static class ComplianceReport
             ? state == ComplianceState.Met ? $"The latest {noun}{where} is {Words.Span(old)} old; the RPO is {Words.Span(asked)}.{ahead}" : $"The latest {noun}{where} is {Words.Span(old)} old, which exceeds the RPO of {Words.Span(asked)}{Working(copy, now)}."
             : $"The latest {noun}{where} is {Words.Span(old)} old; no RPO is set.";
         var hint = state == ComplianceState.Broken || lacksFiles ? run : state == ComplianceState.Met && predicted > rpo ? "A node failure would violate the RPO. Back up more often, or allow the job on more nodes." : null;
-        return new(state, old, Exposure.Worst(snapshots, now - Looked, now), predicted, newest, sentence + caveat, hint);
+        var worst = Exposure.Worst(snapshots, copy.Past?.Until ?? now - Looked, now);
+        if (copy.Past is { } past && (past.Worst is null || past.Worst > worst)) worst = past.Worst;
+        return new(state, old, worst, predicted, newest, sentence + caveat, hint);
     }
 
     private static ComplianceState ProofStateOf(ThingFacts facts, MeasuredRestore? proof, DateTimeOffset now)

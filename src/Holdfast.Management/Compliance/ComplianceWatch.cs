@@ -22,6 +22,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan JobPatience = 2 * PolicyKeeper.Interval;
     private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
+    private readonly ExposureHistory _exposure = new(repository);
     private DateTimeOffset _sampled;
     private ImmutableArray<ThingCompliance> _reported = [];
 
@@ -92,7 +93,9 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
                     if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases && await CopyAsync(vault, logs, jobs, cancellationToken) is { Snapshots: { } more, NextDue: var due })
                         copy = copy with { Snapshots = [.. bases, .. more], NextDue = due ?? copy.NextDue };
-                    copies.Add(copy);
+                    string[] writers = [.. new[] { copy.Job, Made("log")?.Name }.OfType<string>()];
+                    var past = await _exposure.ReadAsync(writers, copy.Snapshots ?? [], now, cancellationToken);
+                    copies.Add(copy with { Past = past });
                 }
 
                 var owner = thing.Role is { } role ? cluster.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
@@ -128,8 +131,8 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null }).Select(run => new TakenSnapshot(run.Started!.Value, run.Ended!.Value, Bytes(run.Figures), run.Status == RunStatus.Incomplete)).ToList();
         try
         {
-            var page = await repository.Operations.ListAsync(new OperationsQuery(Job: job.Name, State: "completed") { From = time.GetUtcNow() - ComplianceReport.Looked - TimeSpan.FromDays(1), Limit = ListQuery.MostRows }, cancellationToken);
-            runs.AddRange(page.Items.Where(row => row is { Started: not null, Ended: not null }).Select(row => new TakenSnapshot(row.Started!.Value, row.Ended!.Value, Bytes(row.Figures), row.Status == RunStatus.Incomplete)));
+            var page = await repository.Operations.ListAsync(new OperationsQuery(Job: job.Name, State: "completed") { Limit = ListQuery.MostRows }, cancellationToken);
+            runs.AddRange(ExposureHistory.SnapshotsOf(page));
         }
         catch (HoldfastException down) when (down.Code == "repository.down")
         {
@@ -177,7 +180,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         await repository.Samples.AddAsync([.. Things.Where(thing => thing.AgeSeconds is not null).Select(thing => new Sample(Chart.Rpo, thing.Key, now, thing.AgeSeconds!.Value))], cancellationToken);
     }
 
-    private static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
+    internal static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
 
     // Without the wait for the vault's lock, which the worker does not count.
     private static TimeSpan Took(OperationRow row) => row.Figures.TryGetValue("milliseconds", out var worked) ? TimeSpan.FromMilliseconds(worked) : TimeSpan.FromSeconds(row.DurationSeconds ?? 0);

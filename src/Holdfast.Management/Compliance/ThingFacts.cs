@@ -33,7 +33,7 @@ public sealed record ThingFacts
 /// <summary>One thing in one vault.</summary>
 /// <param name="Vault">The vault.</param>
 /// <param name="Job">The job that makes its snapshots; null when it does not exist.</param>
-/// <param name="Snapshots">Its snapshots of the last 31 days and the newest before, in any order; null when nobody could ask.</param>
+/// <param name="Snapshots">Its newest snapshots, in any order; null when nobody could ask.</param>
 /// <param name="Runs">The last runs of the job, newest first.</param>
 /// <param name="NextDue">When the next run is due; null when none is by itself.</param>
 /// <param name="Takeover">How long a takeover of the job is expected to take if its node dies now; null when it was never measured.</param>
@@ -41,8 +41,13 @@ public sealed record ThingFacts
 /// <param name="Progress">How much of the present run is done, from 0 to 1; null when nobody knows.</param>
 /// <param name="Trouble">What keeps the job from its work, in its own words: the reason of its state; null when nothing does.</param>
 /// <param name="IsJobPending">Whether the job has been missing so briefly that it may still be created automatically.</param>
+/// <param name="Past">The maximum age in the history; null if the snapshots cover the whole period.</param>
 public sealed record VaultCopy(
-    string Vault, string? Job, ImmutableArray<TakenSnapshot>? Snapshots, ImmutableArray<JobRun> Runs, DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null, bool IsJobPending = false);
+    string Vault, string? Job, ImmutableArray<TakenSnapshot>? Snapshots, ImmutableArray<JobRun> Runs, DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null, bool IsJobPending = false,
+    PastExposure? Past = null);
+
+/// <summary>The maximum age in the period before a time; null if it is unknown.</summary>
+public sealed record PastExposure(DateTimeOffset Until, TimeSpan? Worst);
 
 /// <summary>A snapshot that can be restored.</summary>
 /// <param name="Taken">Of when its content is.</param>

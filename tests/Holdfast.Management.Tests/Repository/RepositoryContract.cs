@@ -50,6 +50,27 @@ public abstract class RepositoryContract : IAsyncLifetime
         static int Minute(string run) => int.Parse(run[1..], System.Globalization.CultureInfo.InvariantCulture) / 5;
     }
 
+    [Theory]
+    [InlineData(0, 0, 1)]
+    [InlineData(600, 672, 72)]
+    [InlineData(696, 840, 144)]
+    public async Task The_maximum_age_covers_all_runs_of_30_days(int resumedHoursAgo, int stoppedHoursAgo, int expected)
+    {
+        await PutAsync([
+            .. from hours in Enumerable.Range(0, 900)
+            where hours <= resumedHoursAgo || hours >= stoppedHoursAgo
+            let at = Start.AddHours(-hours)
+            select Run(hours % 24 == 0 ? "base" : "wal", hours, at) with { Started = at, Ended = at },
+        ]);
+
+        var history = new Holdfast.Management.Compliance.ExposureHistory(_database);
+        var past = await history.ReadAsync(["base", "wal"], [], Start, default);
+
+        Assert.Equal(TimeSpan.FromHours(expected), past.Worst);
+        Assert.Same(past, await history.ReadAsync(["base", "wal"], [], Start.AddSeconds(1), default));
+        Assert.NotSame(past, await history.ReadAsync(["base", "wal"], [], Start.AddMinutes(10), default));
+    }
+
     [Fact]
     public async Task A_summary_counts_each_run_in_the_period_in_which_it_ended()
     {
