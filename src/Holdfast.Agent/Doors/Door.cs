@@ -84,8 +84,10 @@ internal sealed class Door(LocalNode local, AgentOptions options, Func<WebApplic
         if (!local.ConsoleCertificates.HasAny) throw new IOException("this node has no TLS certificate, so it can listen only on loopback addresses. Set one with 'holdfast cluster certificate set'.");
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            OnConnection = hello => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = local.ConsoleCertificates.For(HostOf(hello)) }), // Each time: it may have been renewed.
+            OnConnection = hello => ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificateContext = local.ConsoleCertificates.For(HostOf(hello), Warn) }), // Each time: it may have been renewed.
         });
+
+        void Warn(string problem) => journal.Add("door.certificate-invalid", problem);
     }
 
     // A client that connects to an IP address sends no name.

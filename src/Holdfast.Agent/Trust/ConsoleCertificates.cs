@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Contracts.Keys;
+using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Trust;
 
@@ -25,19 +26,13 @@ internal sealed class ConsoleCertificates(string trustDirectory, NodeKeys? keys)
         Uri.CheckHostName(host) != UriHostNameType.Unknown
         && certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false);
 
-    public static SslStreamCertificateContext ContextOf(string pem)
-    {
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPem(pem);
-        var server = X509Certificate2.CreateFromPem(pem, pem);
-        return SslStreamCertificateContext.Create(server, [.. chain.Skip(1)], offline: true);
-    }
+    public static SslStreamCertificateContext ContextOf(string pem) => ReloadingCertificate.Parse(pem, pem);
 
     /// <param name="host">The name that the client asked for, or else the address that it connected to.</param>
-    public SslStreamCertificateContext For(string host)
+    public SslStreamCertificateContext For(string host, Action<string>? warn = null)
     {
         if (HasDoorFile)
-            return keys!.DoorCertificate();
+            return keys!.DoorCertificate(warn);
         var (site, own) = (LoadClusterFile(), keys?.CurrentCertificate());
         if (site is null || own is null)
             return site ?? own ?? throw new IOException("This node has no TLS certificate.");

@@ -16,7 +16,7 @@ internal sealed class NodeKeys(string directory)
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private CachedCertificate? _current;
-    private CachedCertificate? _door;
+    private ReloadingCertificate? _door;
     private CachedAuthorities? _authorities;
 
     /// <summary>Gets the authorities that this node trusts: one, and for a while two when it is being replaced. etcd reads it when it starts, and never again.</summary>
@@ -134,18 +134,8 @@ internal sealed class NodeKeys(string directory)
     /// What the door shows: <c>door.pem</c> (certificate, those that sign it, and key) where an administrator put one that browsers trust under the virtual
     /// server's name; else the node's own.
     /// </summary>
-    public SslStreamCertificateContext DoorCertificate()
-    {
-        if (!File.Exists(DoorFile)) return CurrentCertificate();
-        var written = File.GetLastWriteTimeUtc(DoorFile);
-        var cached = Volatile.Read(ref _door);
-        if (cached is not null && cached.Written == written) return cached.Context;
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(DoorFile);
-        var context = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(DoorFile, DoorFile), [.. chain.Skip(1)], offline: true);
-        Volatile.Write(ref _door, new(written, context));
-        return context;
-    }
+    public SslStreamCertificateContext DoorCertificate(Action<string>? warn = null) =>
+        File.Exists(DoorFile) ? (_door ??= new(DoorFile)).Current(warn) : CurrentCertificate();
 
     /// <summary>Replaces the certificate as one; the key stays.</summary>
     public void InstallCertificate(string certificatePem) => Write(CertificateFile, certificatePem);

@@ -1,3 +1,5 @@
+using System.Net.Security;
+using Holdfast.Linux.Files;
 using Holdfast.Vault.Backends;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -5,6 +7,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -40,7 +43,7 @@ public sealed partial class VaultServer : IAsyncDisposable
         }
 
         CheckUsers(options.UsersFile);
-        var certificate = ServerCertificate.Load(options.CertificateFile, options.KeyFile);
+        var certificate = options.CertificateFile is { } file ? LoadCertificate(file, options.KeyFile) : null;
         // The other builders watch everything below the working directory for settings. For a service that is /, and takes minutes.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Information).AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None).AddSimpleConsole(console => (console.SingleLine, console.ColorBehavior) = (true, LoggerColorBehavior.Disabled));
@@ -53,7 +56,15 @@ public sealed partial class VaultServer : IAsyncDisposable
             {
                 kestrel.Listen(listen, endpoint =>
                 {
-                    if (certificate is not null) endpoint.UseHttps(https => (https.ServerCertificate, https.ServerCertificateChain) = (certificate.Own, certificate.Chain));
+                    if (certificate is null) return;
+                    var logger = kestrel.ApplicationServices.GetRequiredService<ILogger<VaultServer>>();
+                    endpoint.UseHttps(new TlsHandshakeCallbackOptions
+                    {
+                        OnConnection = _ => new(new SslServerAuthenticationOptions
+                        {
+                            ServerCertificateContext = certificate.Current(problem => Log.NotReloaded(logger, problem)),
+                        }),
+                    });
                 });
             }
         });
@@ -122,6 +133,22 @@ public sealed partial class VaultServer : IAsyncDisposable
         }
     }
 
+    private static ReloadingCertificate LoadCertificate(string file, string? keyFile)
+    {
+        try
+        {
+            var certificate = new ReloadingCertificate(file, keyFile, offline: false);
+            certificate.Current();
+            return certificate;
+        }
+        catch (Exception error) when (ReloadingCertificate.IsLoadError(error))
+        {
+            throw new HoldfastException(ErrorKind.Invalid, "vault-server.certificate-invalid",
+                $"The certificate {file} cannot be used: {error.Message}",
+                "Give PEM files with --tls-cert and --tls-key.", error);
+        }
+    }
+
     private static void CheckUsers(string? file)
     {
         if (file is null) return;
@@ -139,5 +166,8 @@ public sealed partial class VaultServer : IAsyncDisposable
     {
         [LoggerMessage(6101, LogLevel.Warning, "{Method} {Path}: {Code}: {Message}")]
         public static partial void Failed(ILogger logger, string method, string path, string code, string message);
+
+        [LoggerMessage(6102, LogLevel.Warning, "{Problem}")]
+        public static partial void NotReloaded(ILogger logger, string problem);
     }
 }

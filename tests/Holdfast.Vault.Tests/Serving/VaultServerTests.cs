@@ -210,6 +210,44 @@ public sealed class VaultServerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_renewed_certificate_is_served_once_its_key_is_there_too()
+    {
+        var (old, renewed) = (await WriteCertificateAsync("old"), await WriteCertificateAsync("renewed"));
+        var served = _scratch["served.crt"];
+        File.Copy(old.Certificate, served);
+        await StartAsync(new() { Listen = [], DataDirectory = Data, CertificateFile = served, KeyFile = old.Key });
+
+        File.Copy(renewed.Certificate, served, overwrite: true);
+        await ConnectAsync(old.Certificate);
+        File.Copy(renewed.Key, old.Key, overwrite: true);
+        await ConnectAsync(renewed.Certificate);
+
+        async Task ConnectAsync(string ca)
+        {
+            await using var client = new RestBackend(new(Address, null, null), new() { CertificateAuthorityFile = ca });
+            Assert.Null(await client.LengthAsync(VaultFile.Config, Never));
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.5)]
+    [InlineData(1.5)]
+    public async Task A_half_written_chain_keeps_the_previous_certificate_with_one_warning(double certificates)
+    {
+        var (file, key) = await WriteCertificateAsync("server");
+        var certificate = new Holdfast.Linux.Files.ReloadingCertificate(file, key);
+        var (previous, pem) = (certificate.Current(), await File.ReadAllTextAsync(file));
+        List<string> warnings = [];
+
+        await File.WriteAllTextAsync(file, $"{pem}\n{pem}"[..(int)(pem.Length * certificates)]);
+
+        Assert.Same(previous, certificate.Current(warnings.Add));
+        Assert.Same(previous, certificate.Current(warnings.Add));
+        Assert.Contains(file, Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Tls_is_spoken_and_only_who_is_trusted_is_believed()
     {
         var (certificate, key) = await WriteCertificateAsync("server");
