@@ -4,11 +4,26 @@ using Holdfast.Contracts.Coverage;
 namespace Holdfast.Management.Coverage;
 
 /// <summary>Chooses the shell command that closes a gap. Pure.</summary>
-internal sealed class ClosingCommands(IReadOnlyList<(VaultState Vault, StoragePlace Place, bool IsUsable)> vaults)
+internal sealed class ClosingCommands(
+    IReadOnlyList<(VaultState Vault, StoragePlace Place, bool IsUsable)> vaults,
+    bool isPrivileged
+)
 {
     /// <param name="data">Where the item is stored.</param>
     /// <param name="jobs">The jobs whose next snapshot would be usable.</param>
     public Remedy For(string gap, DataItem item, IReadOnlyList<StoragePlace> data, IReadOnlyList<VaultJobFacts> jobs)
+    {
+        var remedy = BackUp(gap, item, data, jobs);
+        var accept = $"holdfast coverage accept {Quote(item.Id)} --reason 'A machine backup needs root'";
+        return item.Kind == ItemKinds.Machine && !isPrivileged ? remedy with { Command = accept } : remedy;
+    }
+
+    private Remedy BackUp(
+        string gap,
+        DataItem item,
+        IReadOnlyList<StoragePlace> data,
+        IReadOnlyList<VaultJobFacts> jobs
+    )
     {
         var needsOffNode = gap == CoverageGap.NoOffNodeCopy;
         var candidates = (

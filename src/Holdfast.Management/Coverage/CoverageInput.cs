@@ -12,6 +12,9 @@ internal sealed record CoverageInput(
     DateTimeOffset Now
 )
 {
+    /// <summary>Gets whether jobs can run as root.</summary>
+    public bool IsPrivileged { get; init; } = true;
+
     public IReadOnlyList<Policy> Policies { get; init; } = [];
 
     public IReadOnlyList<Acceptance> Acceptances { get; init; } = [];

@@ -35,7 +35,10 @@ internal sealed class CoverageRules
             join vault in input.Vaults on series.Vault equals vault.Location
             select new Source(series, vault, PlaceOf(vault, series.Content.Node)),
         ];
-        _commands = new([.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null), IsUsable(vault)))]);
+        _commands = new(
+            [.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null), IsUsable(vault)))],
+            input.IsPrivileged
+        );
 
         bool IsUsable(VaultState vault) => vault.Problem is null && FailedCheckOf(vault) is null;
 

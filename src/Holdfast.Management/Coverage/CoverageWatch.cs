@@ -138,6 +138,7 @@ internal sealed partial class CoverageWatch(
             var series = await repository.Snapshots.ListSeriesAsync(cancellationToken);
             var input = new CoverageInput(resolved, jobs, states, series, time.GetUtcNow())
             {
+                IsPrivileged = Environment.IsPrivilegedProcess,
                 Policies = policies.All,
                 Acceptances = acceptances.All,
                 Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),

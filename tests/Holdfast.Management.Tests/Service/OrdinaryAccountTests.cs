@@ -56,6 +56,8 @@ public sealed class OrdinaryAccountTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(original, await ShellAsync($"{Account.Home}/copy{Account.Data}", Describe));
         Assert.Equal(original, await ShellAsync(Account.Data, Describe));
+        var coverage = await TestProcess.RunAsync(Account.Command("coverage", "--json"));
+        Assert.Contains("coverage accept machine:", coverage.Output, StringComparison.Ordinal);
     }
 
     [RootFact]
