@@ -46,11 +46,7 @@ internal sealed partial class JobLoop
 
     private bool IsMachineBackup(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is BackupJob { Machine: true };
 
-    /// <summary>The vaults on servers that the job's worker opens.</summary>
-    private IReadOnlyList<string> ServersOf(ResourceSpec resource) => [.. JobKinds.OptionsOf(Job.Value, resource)?.Servers() ?? []];
-
-    private bool UsesCache(ResourceSpec resource) =>
-        ServersOf(resource).Count > 0 || JobKinds.OptionsOf(Job.Value, resource) is CheckJob { History: not null };
+    private bool UsesCache(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource)?.UsesCache() == true;
 
     private IReadOnlyList<string> SecretsOf(ResourceSpec resource) => JobKinds.OptionsOf(Job.Value, resource) is { } options ? [.. options.Servers(), .. options.SealedPasswords()] : [];
 

@@ -8,6 +8,9 @@ public abstract record JobOptions
     /// <summary>The vaults that the worker opens.</summary>
     public virtual IEnumerable<JobVault> Vaults() => [];
 
+    /// <summary>Whether the worker needs its account's cache directory.</summary>
+    public virtual bool UsesCache() => Servers().Any();
+
     /// <summary>The locations whose stored logins the worker needs.</summary>
     public virtual IEnumerable<string> Servers() =>
         Vaults().Select(vault => vault.Location).Where(VaultPlace.IsOnServer).Distinct();

@@ -38,6 +38,20 @@ public sealed class ReadHistory
         return history;
     }
 
+    /// <summary>Whether this process can create files beside a history file, as <see cref="Save"/> does.</summary>
+    public static bool CanSave(string path)
+    {
+        try
+        {
+            File.Create($"{path}.{Path.GetRandomFileName()}", 1, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>When a pack was last found whole.</summary>
     public DateTimeOffset? LastRead(BlobId pack)
     {

@@ -56,6 +56,7 @@ public sealed class OrdinaryAccountTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(original, await ShellAsync($"{Account.Home}/copy{Account.Data}", Describe));
         Assert.Equal(original, await ShellAsync(Account.Data, Describe));
+        Assert.Single(Directory.GetFiles(Account.Home, "gold*.read", SearchOption.AllDirectories));
         var coverage = await TestProcess.RunAsync(Account.Command("coverage", "--json"));
         Assert.Contains("coverage accept machine:", coverage.Output, StringComparison.Ordinal);
     }
@@ -67,7 +68,10 @@ public sealed class OrdinaryAccountTests : IAsyncLifetime, IDisposable
 
         await Account.RunAsync(["restore", $"latest:{Account.Data}", "--target", "copy", .. LocalVault]);
 
-        Assert.Equal("755 2755 6755 ", await ShellAsync($"{Account.Home}/copy", "stat --printf '%a ' foreign group own"));
+        Assert.Equal(
+            "755 2755 6755 ",
+            await ShellAsync($"{Account.Home}/copy", "stat --printf '%a ' foreign group own")
+        );
     }
 
     [RootFact]

@@ -20,11 +20,15 @@ public sealed record CheckJob(JobVault Vault, string? Subset, string? History = 
                 ),
                 Text(
                     "history",
-                    "Absolute path of a file on each node where a check job records what it has read. Without it, data is sampled at random."
+                    "Absolute path of a file on each node where a check job records what it has read. "
+                        + "If the job's account cannot write there, its cache directory is used. "
+                        + "Without this key, data is sampled at random."
                 ),
             ],
             Read
         );
+
+    public override bool UsesCache() => History is not null || base.UsesCache();
 
     public JobOptionsWriter Write() => Vault.Write(Kind).Add("read", Subset).Add("history", History);
 

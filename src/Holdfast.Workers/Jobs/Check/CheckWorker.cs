@@ -4,7 +4,6 @@ using System.Text.Json;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Checking;
 
 namespace Holdfast.Workers.Jobs;
@@ -29,7 +28,7 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
         var options = new CheckOptions
         {
             Read = part,
-            History = part is not null && HistoryFileOf(job, assignment) is { } file
+            History = part is not null && HistoryFileOf(job, assignment, talk) is { } file
                 ? ReadHistory.Open(file, opened.Repository.Config.Id)
                 : null,
             Trust = time.GetUtcNow() - begun, // What this run found whole before it was interrupted, and nothing older.
@@ -47,16 +46,13 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
         });
     }
 
-    /// <summary>
-    /// A policy names a file in the default state directory. Only root can write there, and a development node has no
-    /// such directory, so their jobs keep the file in their cache.
-    /// </summary>
-    private static string? HistoryFileOf(CheckJob job, WorkerAssignment assignment) =>
-        Path.GetDirectoryName(job.History) == NodePaths.DefaultState
-        && !(Environment.IsPrivilegedProcess && Directory.Exists(NodePaths.DefaultState))
-        && assignment.Cache is { } cache
-            ? Path.Join(cache, Path.GetFileName(job.History))
-            : job.History;
+    // The history only orders the reads, so a directory that this account cannot write to must not stop the check.
+    private static string? HistoryFileOf(CheckJob job, WorkerAssignment assignment, WorkerTalk talk)
+    {
+        if (job.History is not { } file || assignment.Cache is null || ReadHistory.CanSave(file)) return job.History;
+        talk.Log($"The check history is kept in {assignment.Cache}, because this account cannot create {file}.");
+        return Path.Join(assignment.Cache, $"{assignment.Job}.read");
+    }
 
     private sealed class Stages(WorkerTalk talk) : IProgress<CheckProgress>
     {
