@@ -100,10 +100,12 @@ internal sealed class Hydrator(
         CancellationToken cancellationToken
     )
     {
+        // Zeros stay holes, so they are scanned once and not for each place.
+        var data = content.Span.ContainsAnyExcept((byte)0) ? content.Span : [];
         foreach (var (file, chunk) in places)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            file.Fill(chunk, content.Span);
+            file.Fill(chunk, data);
             files.LimitUnsaved();
         }
 
