@@ -9,7 +9,7 @@ public abstract record JobOptions
     public virtual IEnumerable<JobVault> Vaults() => [];
 
     /// <summary>Whether the worker needs its account's cache directory.</summary>
-    public virtual bool UsesCache() => Servers().Any();
+    public bool UsesCache() => Vaults().Any() || Servers().Any();
 
     /// <summary>The locations whose stored logins the worker needs.</summary>
     public virtual IEnumerable<string> Servers() =>

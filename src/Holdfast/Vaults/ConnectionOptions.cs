@@ -19,7 +19,7 @@ internal sealed class ConnectionOptions
     private readonly Option<long?> _upload = Limit("--limit-upload", "Upload bandwidth limit per second: a number of KiB, or a size such as 10M.");
     private readonly Option<long?> _download = Limit("--limit-download", "Download bandwidth limit per second: a number of KiB, or a size such as 10M.");
     private readonly DurationOption _giveUpAfter = new("--give-up-after", "How long to retry an unreachable vault server.", new RetryOptions().GiveUpAfter);
-    private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "Metadata cache for remote vaults. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
+    private readonly Option<string?> _cacheFolder = Arguments.Text("--cache-dir", "The cache for vault metadata. Default: $XDG_CACHE_HOME/holdfast or ~/.cache/holdfast.", "DIR");
     private readonly Option<bool> _noCache = new("--no-cache") { Description = "Disable the metadata cache and the key cache in the kernel keyring." };
     private readonly ExtendedOptions _extended = new();
 

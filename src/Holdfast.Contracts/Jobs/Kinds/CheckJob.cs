@@ -28,8 +28,6 @@ public sealed record CheckJob(JobVault Vault, string? Subset, string? History = 
             Read
         );
 
-    public override bool UsesCache() => History is not null || base.UsesCache();
-
     public JobOptionsWriter Write() => Vault.Write(Kind).Add("read", Subset).Add("history", History);
 
     private static CheckJob Read(JobOptionsReader reader) =>
