@@ -1,13 +1,14 @@
 import { ESLint } from 'eslint';
 import { readFileSync } from 'node:fs';
-import { expect, test, vi } from 'vitest';
-
-vi.setConfig({ testTimeout: 120_000 }); // The first test loads the parser.
+import { expect, test } from 'vitest';
 
 const rule = 'holdfast/no-message-matching';
 const eslint = new ESLint();
 const brokenRules = async (code: string, filePath = 'src/new.ts') =>
   (await eslint.lintText(code, { filePath })).flatMap(({ messages }) => messages.map(({ ruleId }) => ruleId));
+
+// The first call loads the parser, which on a busy machine takes longer than a test may.
+await brokenRules('');
 
 test.each([
   "preview.reason.split(' start the server with: ')",
