@@ -28,6 +28,7 @@ public sealed class RunTests : FleetServerTest
 
         var job = Assert.Single((await StatusAsync()).Jobs);
         Assert.Equal((state, exitCode == 0), (job.LastRun!.State, job.RpoMet));
+        Assert.Equal(exitCode is 0 or 1 or 3 ? snapshot : null, job.LastRun.Snapshot);
         Assert.StartsWith(
             "?[31m",
             (await Admin.CallAsync(FleetApi.GetLog.At("pc", run), default)).Text,

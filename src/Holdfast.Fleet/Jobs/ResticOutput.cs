@@ -30,20 +30,26 @@ internal static class ResticOutput
                 : new(FleetRunState.Incomplete, Explain("Some files could not be restored.", output));
         }
 
+        var summary = Last(output, "summary");
+        var claimed = summary is { } line ? Text(line, "snapshot_id") : null;
+        var named = claimed is { Length: >= ShortIdLength }
+            ? arrived.Where(id => id.StartsWith(claimed, StringComparison.Ordinal)).ToList()
+            : [];
         if (exitCode is not (0 or 3))
         {
             var state = exitCode is 130 or 143 ? FleetRunState.Interrupted : FleetRunState.Failed;
-            return new(state, Explain(Describe(exitCode), output));
+
+            // A run whose post-command failed has a snapshot, which is copied off site only if it belongs to the run.
+            var saved = exitCode == 1 && named is [var only] ? only : null;
+            return new(state, Explain(Describe(exitCode), output), saved);
         }
 
-        var summary = Last(output, "summary");
-        var claimed = summary is { } line ? Text(line, "snapshot_id") : null;
         if (claimed is not { Length: >= ShortIdLength })
             return new(
                 FleetRunState.Failed,
                 Explain($"The backup exited with {exitCode} but named no snapshot.", output)
             );
-        if (arrived.Where(id => id.StartsWith(claimed, StringComparison.Ordinal)).ToList() is not [var snapshot])
+        if (named is not [var snapshot])
             return new(FleetRunState.Failed, "The reported snapshot did not arrive in the vault during this run.");
 
         var bytes = Number(summary!.Value, "total_bytes_processed");

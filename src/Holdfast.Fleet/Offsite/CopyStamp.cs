@@ -9,19 +9,18 @@ internal static class CopyStamp
 {
     private const string Prefix = "hf:fleet=";
 
-    /// <summary>Also removes the machine's reserved tags, and marks an incomplete backup, as restic does not.</summary>
+    /// <summary>Also removes the machine's reserved tags, and marks a backup whose run did not complete.</summary>
     public static Snapshot Apply(Snapshot snapshot, Arrival arrival, string machineId) =>
         snapshot with
         {
             Time = arrival.Time,
             Original = null,
-            Facts =
-                arrival.State == FleetRunState.Incomplete
-                    ? snapshot.Facts with
-                    {
-                        IsIncomplete = true,
-                    }
-                    : snapshot.Facts,
+            Facts = arrival.State is FleetRunState.Incomplete or FleetRunState.Failed
+                ? snapshot.Facts with
+                {
+                    IsIncomplete = true,
+                }
+                : snapshot.Facts,
             Tags =
             [
                 .. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)),

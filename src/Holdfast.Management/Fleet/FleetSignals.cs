@@ -135,7 +135,8 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
 
     private AlertSignal? FailedRun(FleetMachine machine)
     {
-        if (machine.Jobs.Where(HasFailed).ToList() is not [{ LastRun: { } run } first, ..] failed)
+        var failed = machine.Jobs.Where(HasFailed).OrderBy(job => job.LastRun!.State != FleetRunState.Failed).ToList();
+        if (failed is not [{ LastRun: { } run }, ..])
         {
             // The start of the next run does not close the alert; only its success does.
             var isUndecided = machine.Jobs.Any(job =>
@@ -149,7 +150,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
             failed,
             AlertTrigger.JobFailed,
             run.State == FleetRunState.Failed ? "failed to back up" : "saved an incomplete backup",
-            $"Job {first.Job}: {run.Reason}",
+            string.Join(' ', failed.Take(MaxPerTrigger).Select(job => $"Job {job.Job}: {job.LastRun!.Reason}")),
             $"See its runs with 'holdfast fleet show {machine.Name}'."
         );
     }

@@ -32,7 +32,7 @@ public sealed record FileBackupOutcome(Snapshot Snapshot, BackupResult Result)
                 ErrorKind.Conflict,
                 "backup.incomplete",
                 "Some files could not be read and are not in the snapshot.",
-                "See the warnings above; the rest is saved."
+                "The backup's warnings name them. The rest is saved."
             );
         }
 

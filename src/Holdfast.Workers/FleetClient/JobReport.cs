@@ -32,8 +32,11 @@ internal sealed class JobReport : IOperationReport
         }
     }
 
-    public void Fail(Exception error, string context = "") =>
-        Log($"{context}{error.Message} {(error as HoldfastException)?.Hint}".ReplaceLineEndings(" ").TrimEnd());
+    public void Fail(Exception error, string context = "")
+    {
+        var text = $"{context}{error.Message.TrimEnd('.')}. {(error as HoldfastException)?.Hint}";
+        Log(text.ReplaceLineEndings(" ").TrimEnd());
+    }
 
     public void Warn(string message) => Log($"warning: {NameText.ForPeople(message)}");
 

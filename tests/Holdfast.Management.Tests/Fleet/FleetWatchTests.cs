@@ -62,6 +62,18 @@ public sealed class FleetWatchTests
     }
 
     [Fact]
+    public void An_incomplete_backup_does_not_hide_the_failure_of_another_job()
+    {
+        var incomplete = Job with { LastRun = Run(FleetRunState.Incomplete) };
+        var failed = Job with { Job = "shop", LastRun = Run(FleetRunState.Failed) };
+
+        var signal = Assert.Single(Signals(View(Machine("a", incomplete) with { Jobs = [incomplete, failed] })));
+
+        Assert.Equal("Fleet machine a failed to back up.", signal.Sentence);
+        Assert.Matches("^Job shop: .*Job office-files: ", signal.Because);
+    }
+
+    [Fact]
     public void Only_a_success_closes_the_alert_of_a_failed_run()
     {
         var open = Signals(View(Failed));
