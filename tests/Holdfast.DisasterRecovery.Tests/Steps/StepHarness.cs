@@ -86,7 +86,12 @@ internal sealed class StepHarness : IDisposable
         Cluster.Tick();
     }
 
-    public void Dispose() => _directory.Dispose();
+    // An unfinished recovery keeps its pin, which the next test would find in the shared vault.
+    public void Dispose()
+    {
+        Array.ForEach(Directory.GetFiles(Path.Join(_vault.Location, "locks")), File.Delete);
+        _directory.Dispose();
+    }
 
     public async Task<string?> RunUntilAsync(RecoveryPlan plan, Func<string, bool> shouldCrash)
     {
