@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
@@ -50,6 +51,10 @@ public sealed record ClusterView
 
     /// <summary>Gets the device of each disk resource that has started, by <c>role/resource</c>.</summary>
     public ImmutableSortedDictionary<string, Versioned<DeviceClaim>> DeviceClaims { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<DeviceClaim>>(StringComparer.Ordinal);
+
+    /// <summary>Gets which data each resource had, by <c>role/resource</c>. See <see cref="DataRecords"/>.</summary>
+    public ImmutableSortedDictionary<string, Versioned<DataRecord>> Data { get; init; } =
+        ImmutableSortedDictionary.Create<string, Versioned<DataRecord>>(StringComparer.Ordinal);
 
     /// <summary>Gets the alert rules, channels, mutes and encrypted channel secrets as they are stored, by key. They are needed while the store is down.</summary>
     public ImmutableDictionary<string, ImmutableArray<byte>> AlertSettings { get; init; } = ImmutableDictionary<string, ImmutableArray<byte>>.Empty;

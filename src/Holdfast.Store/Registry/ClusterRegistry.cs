@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -69,12 +70,12 @@ public sealed class ClusterRegistry(IClusterStore store)
 
         StoreTransaction WithPlanner(PlanStep step)
         {
-            var own = Carry(step);
+            var own = Carry(step, judged);
             return new([planner, .. own.Conditions], [mark, .. own.Writes]);
         }
     }
 
-    private static StoreTransaction Carry(PlanStep step) => step switch
+    private static StoreTransaction Carry(PlanStep step, ClusterView judged) => step switch
     {
         PlanStep.EndLease end => Replace(RegistryKeys.Lease(end.Next.Node), end.JudgedRevision, end.Next, RegistryJson.Default.LeaseRecord),
         PlanStep.Place place => Replace(
@@ -85,6 +86,7 @@ public sealed class ClusterRegistry(IClusterStore store)
         PlanStep.RemoveRole remove => new(
             [new(RegistryKeys.Role(remove.Role), remove.JudgedRevision), new(RegistryKeys.Placement(remove.Role), remove.JudgedPlacementRevision)],
             [new(RegistryKeys.Role(remove.Role), null), new(RegistryKeys.Status(remove.Role), null), new(RegistryKeys.Replication(remove.Role), null),
+                .. judged.StoredDataOf(remove.Role).Select(data => DataWrites.Forget(data.Role, data.Resource)),
                 .. remove.Members.Select(node => new StoreWrite(RegistryKeys.Member(remove.Role, node), null))]),
         _ => throw new InvalidOperationException($"Unknown step {step.GetType().Name}."),
     };

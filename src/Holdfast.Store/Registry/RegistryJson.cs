@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Json;
@@ -59,6 +60,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(MemberReport))]
 [JsonSerializable(typeof(NodeReachability))]
 [JsonSerializable(typeof(DeviceClaim))]
+[JsonSerializable(typeof(DataRecord))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {
     [ThreadStatic]

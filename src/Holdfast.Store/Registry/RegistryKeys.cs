@@ -19,6 +19,9 @@ public static class RegistryKeys
     /// <summary>Followed by <c>role/resource</c>: the device that a disk resource uses.</summary>
     public const string DeviceClaims = "devices/";
 
+    /// <summary>Followed by <c>role/resource</c>: which data a resource had.</summary>
+    public const string Data = "data/";
+
     /// <summary>Whom each node trusts to sign certificates.</summary>
     public const string Trusts = "trust/";
     public const string Secrets = "secrets/";

@@ -116,6 +116,11 @@ public static class ViewBuilder
             RegistryKeys.Healths => view with { Health = Set(view.Health, known.Health, new NodeName(name), value, RegistryJson.Default.NodeHealth, revision) },
             RegistryKeys.Reachability => view with { Reachability = Set(view.Reachability, known.Reachability, new NodeName(name), value, RegistryJson.Default.NodeReachability, revision) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = Set(view.DeviceClaims, known.DeviceClaims, name, value, RegistryJson.Default.DeviceClaim, revision) },
+            RegistryKeys.Data => view with
+            {
+                Data = Set(
+                    view.Data, known.Data, name, value, RegistryJson.Default.DataRecord, revision, data => data.Unit()),
+            },
             RegistryKeys.Builds => view with { Builds = Set(view.Builds, known.Builds, new NodeName(name), value, RegistryJson.Default.NodeBuild, revision) },
             RegistryKeys.Trusts => view with { Trusts = Set(view.Trusts, known.Trusts, new NodeName(name), value, RegistryJson.Default.NodeTrust, revision) },
             RegistryKeys.Roles => view with { Roles = Set(view.Roles, known.Roles, new RoleName(name), value, RegistryJson.Default.RoleSpec, revision, role => role.Name) },
@@ -156,6 +161,7 @@ public static class ViewBuilder
             RegistryKeys.SyncEndpoints => view with { SyncEndpoints = view.SyncEndpoints.Remove(name) },
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
+            RegistryKeys.Data => view with { Data = view.Data.Remove(name) },
             RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
             _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.Remove(key) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Cluster.Data;
+
+/// <summary>Which data a resource had: key <c>data/{role}/{resource}</c> (ADR 141).</summary>
+public sealed record DataRecord
+{
+    /// <summary>Gets the version of this record's format.</summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>Gets the role, or the instance of a role that runs everywhere.</summary>
+    public required RoleName Role { get; init; }
+
+    public required ResourceName Resource { get; init; }
+
+    public required DataKind Kind { get; init; }
+
+    /// <summary>Gets the configured device or path. The record does not apply while the resource names another.</summary>
+    public required string Location { get; init; }
+
+    /// <summary>Gets the IDs of the data. Without any, the resource had data whose identity is not known.</summary>
+    public ImmutableArray<string> Ids { get; init; } = [];
+
+    /// <summary>Gets the nodes whose last check failed.</summary>
+    public ImmutableArray<DataMismatch> Mismatches { get; init; } = [];
+
+    /// <summary>Returns <c>role/resource</c>.</summary>
+    public string Unit() => $"{Role}/{Resource}";
+}
