@@ -3,7 +3,7 @@ using Holdfast.Volumes.Client;
 
 namespace Holdfast.Volumes;
 
-/// <summary>A shared volume, mounted on this node. The process must never use its own mount.</summary>
+/// <summary>A shared volume, mounted on this node. Its host process must not use the mount.</summary>
 public sealed class VolumeClient : IAsyncDisposable
 {
     /// <summary>The type in the mount table.</summary>
@@ -77,7 +77,7 @@ public sealed class VolumeClient : IAsyncDisposable
         var delegations = new DelegationClient(calls, nodes, options);
         await FuseMount.ClearDeadAsync(directory);
         var mount = await FuseMount.MountAsync(directory, new VolumeFileSystem(calls, nodes, delegations), fuse);
-        delegations.Kernel = mount.Notifier;
+        delegations.OnMounted(mount);
         return new(mount, calls, new(connector, calls, delegations, options), delegations, options.Time);
     }
 

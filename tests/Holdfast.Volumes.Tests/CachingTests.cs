@@ -82,6 +82,59 @@ public sealed class CachingTests
     }
 
     [RootFact]
+    public async Task Every_call_finds_the_end_of_an_open_file_that_another_node_has_resized()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        using var writer = lab.A.Open("f", LibC.WriteOnly | LibC.Create | Append);
+        using var reader = lab.B.Open("f", LibC.ReadOnly);
+
+        foreach (var call in SizeReaders.Calls)
+        {
+            Assert.Equal(0, LibC.ftruncate(writer.Handle.Number, 1000));
+            Assert.Equal((call, 1000), (call, SizeReaders.FindEnd(call, reader, lab.B["copy"])));
+            writer.Write(new('x', 9000));
+            Assert.Equal((call, 10_000), (call, SizeReaders.FindEnd(call, reader, lab.B["copy"])));
+        }
+
+        writer.Write(new('y', 9000));
+        Assert.EndsWith("y", reader.Map(19_000), StringComparison.Ordinal);
+    }
+
+    [RootTheory]
+    [InlineData(0)]
+    [InlineData(Append)]
+    [Slow]
+    public async Task A_reader_gets_the_size_of_a_write_that_a_crash_has_interrupted(int flags)
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        using var writer = lab.A.Open("f", LibC.WriteOnly | LibC.Create | flags);
+        using var reader = lab.B.Open("f", LibC.ReadOnly);
+
+        var applied = lab.AfterNextChange(() => throw new FuseException(Errno.InputOutput));
+        var writing = Shell.InBackground(() => writer.Write("data"));
+        await applied;
+        await lab.InjectAsync(Fault.Crash);
+        await writing;
+
+        Assert.Equal(4, SizeReaders.FindEnd("copy_file_range", reader, lab.B["copy"]));
+    }
+
+    [RootFact]
+    [Slow]
+    public async Task New_permissions_reach_the_kernel_of_a_reader_before_any_growth_can_hide_them()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        using var reader = lab.B.Open("f");
+        const int CachedOnly = 0x4000; // AT_STATX_DONT_SYNC
+
+        await lab.RunAsync("chmod 600 a/f");
+
+        var path = $"/proc/self/fd/{reader.Handle.Number}";
+        Assert.Equal(0, LibC.statx(LibC.AtCurrentDirectory, path, CachedOnly, LibC.BasicStats, out var status));
+        Assert.Equal(0x180, status.Mode & 0x1FF);
+    }
+
+    [RootFact]
     public async Task A_reader_that_races_with_recalls_never_sees_an_older_state_than_the_last_completed()
     {
         await using var lab = await VolumeLab.StartAsync();

@@ -30,7 +30,7 @@ public sealed class DelegationTests
 
         var recalled = _server.BeginChange(0, Change);
         Assert.False(recalled.IsCompleted);
-        _server.Complete(1, Assert.Single(_recalls).Id, holdsOtherNames: false);
+        _server.Complete(1, Assert.Single(_recalls).Id, isKept: false);
 
         Assert.False(_server.TryGrant(1, File));
         _server.EndChange(Change);
@@ -65,7 +65,7 @@ public sealed class DelegationTests
     {
         _server.TryGrant(1, Directory);
         _ = _server.BeginChange(0, [new(Directory, Name)]);
-        _server.Complete(1, _recalls[0].Id, holdsOtherNames: true);
+        _server.Complete(1, _recalls[0].Id, isKept: true);
 
         Assert.False(_server.BeginChange(0, [new(Directory, [.. "other"u8])]).IsCompleted);
     }

@@ -122,6 +122,10 @@ public sealed class SemanticsTests
             [ $(stat -c %g a/team/f) = 99 ]; getfacl -n a/team/f | grep user:12:rw-
 
             touch a/setid; chmod 6777 a/setid; {Nobody} sh -c 'echo x >> b/setid'; [ $(stat -c %a a/setid) = 777 ]
+
+            touch a/tool; mkdir a/dir; chown 4711:99 a/tool a/dir; chmod 2775 a/tool a/dir
+            setpriv --reuid 4711 --regid 4711 --groups 99 setfacl -m u:12:r b/tool b/dir; [ -g a/tool ]; [ -g a/dir ]
+            {Nobody} setfacl -m u:13:r b/tool b/dir; [ ! -g a/tool ]; [ ! -g a/dir ]
             """
         );
     }

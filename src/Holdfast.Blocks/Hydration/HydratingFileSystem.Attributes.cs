@@ -45,12 +45,12 @@ internal sealed partial class HydratingFileSystem
         return new(file.ListXattrs());
     }
 
-    public override async ValueTask SetXattrAsync(FuseRequest request, byte[] name, byte[] value, int flags)
+    public override async ValueTask SetXattrAsync(FuseRequest request, FuseXattr xattr)
     {
         // Hydration would remove a capability, as every write does.
         var node = nodes[request.Node];
         _changed.Add(node);
-        var length = name.AsSpan().SequenceEqual("security.capability"u8) ? long.MaxValue : 0;
+        var length = xattr.Name.AsSpan().SequenceEqual("security.capability"u8) ? long.MaxValue : 0;
         if (length > 0)
         {
             await FetchAsync(request, node, 0, length);
@@ -58,7 +58,7 @@ internal sealed partial class HydratingFileSystem
         }
 
         using var file = nodes.Locate(request.Node);
-        file.SetXattr(name, value, flags, request.User, request.Group);
+        file.SetXattr(xattr.Name, xattr.Value, xattr.Flags, xattr.ClearSetGroupId);
     }
 
     public override ValueTask RemoveXattrAsync(FuseRequest request, byte[] name)

@@ -104,16 +104,10 @@ public sealed unsafe class BackingHandle : SafeHandleMinusOneIsInvalid
             return names[..(int)Check(LibC.listxattr(path, bytes, MaxXattrBytes))];
     }
 
-    /// <summary>Sets an extended attribute for a caller, who is root by default.</summary>
-    public void SetXattr(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, int flags, uint user = 0, uint group = 0)
+    public void SetXattr(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, int flags, bool clearSetGroupId = false)
     {
-        // The backing file system sees root, so it would keep a set-group-ID bit that this caller must lose.
-        if (
-            user != 0
-            && name.SequenceEqual("system.posix_acl_access"u8)
-            && Stat() is { IsRegularFile: true } stat
-            && stat.Group != group
-        )
+        // The backing file system sees root, so it would keep a set-group-ID bit that the caller must lose.
+        if (clearSetGroupId && Stat() is var stat && (stat.Mode & SetGroupId) != 0)
             SetMode(stat.Mode & ~SetGroupId);
         fixed (
             byte* path = Path,

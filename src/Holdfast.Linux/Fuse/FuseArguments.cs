@@ -41,6 +41,13 @@ public readonly record struct FuseWrite(ulong Handle, long Offset, ReadOnlyMemor
     public bool IsWriteback { get; init; }
 }
 
+/// <summary>An extended attribute to set.</summary>
+/// <param name="ClearSetGroupId">Whether it is an ACL from an unprivileged caller outside the file's group.</param>
+public readonly record struct FuseXattr(byte[] Name, byte[] Value, int Flags, bool ClearSetGroupId)
+{
+    public static bool IsAccessAcl(ReadOnlySpan<byte> name) => name.SequenceEqual("system.posix_acl_access"u8);
+}
+
 /// <summary><c>F_RDLCK</c>, <c>F_WRLCK</c> and <c>F_UNLCK</c>.</summary>
 public enum FuseLockType
 {

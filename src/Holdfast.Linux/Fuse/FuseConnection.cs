@@ -36,6 +36,7 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
             throw new IOException("The kernel did not start FUSE protocol 7.");
 
         var capabilities = Wanted() & (FuseCapabilities)init.UInt32(12);
+        _dispatcher.HasExtendedSetXattr = capabilities.HasFlag(FuseCapabilities.SetXattrExt);
         var more = capabilities.HasFlag(FuseCapabilities.InitExt)
             ? FuseCapabilities2.DirectIOAllowMmap & (FuseCapabilities2)init.UInt32(16)
             : 0;
@@ -97,6 +98,7 @@ internal sealed class FuseConnection(int device, FuseFileSystem files, FuseOptio
         | FuseCapabilities.AsyncDirectIO
         | FuseCapabilities.ParallelDirOps
         | FuseCapabilities.MaxPages
+        | FuseCapabilities.SetXattrExt
         | (options.ReadDirectoryPlus ? FuseCapabilities.ReadDirPlus | FuseCapabilities.ReadDirPlusAuto : 0)
         | (options.HandlesLocks ? FuseCapabilities.PosixLocks | FuseCapabilities.FlockLocks : 0)
         | (options.MapsDirectFiles ? FuseCapabilities.InitExt : 0)

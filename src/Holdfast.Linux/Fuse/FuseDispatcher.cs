@@ -7,6 +7,9 @@ namespace Holdfast.Linux.Fuse;
 /// <remarks>The receive buffer is reused once a handler waits, so no message is read after an await.</remarks>
 internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onError)
 {
+    /// <summary>Gets or sets whether the kernel sends the longer <c>fuse_setxattr_in</c> of Linux 5.13.</summary>
+    public bool HasExtendedSetXattr { get; set; }
+
     public async ValueTask DispatchAsync(FuseMessage message, FuseRequest request, FuseReply reply)
     {
         try
@@ -108,10 +111,7 @@ internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onE
             FuseOpcode.ReleaseDir => Send(reply, files.ReleaseDirectoryAsync(request, m.UInt64(0))),
             FuseOpcode.GetXattr => GetXattrAsync(request, m.Name(8), m.Int32(0), reply),
             FuseOpcode.ListXattr => ListXattrsAsync(request, m.Int32(0), reply),
-            FuseOpcode.SetXattr => Send(
-                reply,
-                files.SetXattrAsync(request, m.Name(8), m.From(8)[^m.Int32(0)..].ToArray(), m.Int32(4))
-            ),
+            FuseOpcode.SetXattr => Send(reply, files.SetXattrAsync(request, m.ToXattr(HasExtendedSetXattr, request.User))),
             FuseOpcode.RemoveXattr => Send(reply, files.RemoveXattrAsync(request, m.Name(0))),
             FuseOpcode.StatFs => Send(reply, files.GetSpaceAsync(request), static (to, space) => to.Value(space)),
             _ => Refuse(reply),

@@ -60,6 +60,14 @@ internal readonly struct FuseMessage(byte[] buffer, int length)
             IsWriteback = HasFlag(20, 0),
         };
 
+    /// <summary>Reads <c>fuse_setxattr_in</c>. With its short form, only root keeps a set-group-ID bit.</summary>
+    public FuseXattr ToXattr(bool isExtended, uint user)
+    {
+        var name = Name(isExtended ? 16 : 8);
+        var clearSetGroupId = FuseXattr.IsAccessAcl(name) && (isExtended ? HasFlag(8, 0) : user != 0);
+        return new(name, From(8)[^Int32(0)..].ToArray(), Int32(4), clearSetGroupId);
+    }
+
     /// <summary>Reads <c>fuse_lk_in</c>.</summary>
     public FuseLock ToLock() =>
         new(UInt64(8), Int64(16), Int64(24), (FuseLockType)Int32(32), UInt32(36), HasFlag(40, 0));

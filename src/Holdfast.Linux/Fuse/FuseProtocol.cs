@@ -62,6 +62,7 @@ internal enum FuseCapabilities : uint
     PosixAcl = 1 << 20,
     MaxPages = 1 << 22,
     HandleKillPrivV2 = 1 << 28,
+    SetXattrExt = 1 << 29,
     InitExt = 1 << 30,
 }
 

@@ -21,7 +21,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     private readonly Lock _lock = new();
     private readonly SessionState _state = new();
     private readonly Dictionary<ulong, Call> _sent = [];
-    private readonly Dictionary<ulong, FileId> _replaying = [];
+    private readonly Dictionary<ulong, (FileId File, AttributeChanges? Attributes)> _replaying = [];
     private readonly HashSet<FileId> _failedReplays = [];
     private readonly Stack<byte> _freeSlots = new(Enumerable.Range(0, Request.Slots).Select(slot => (byte)slot));
     private Queue<Call> _waitingForSlot = [];
@@ -50,6 +50,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
     /// <summary>Gets whether a server has accepted the session, even if it is still in its grace period.</summary>
     public bool IsConnected => Volatile.Read(ref _link) is not null;
 
+    /// <summary>Gets the ID of the latest request.</summary>
+    public ulong LastId => Volatile.Read(ref _lastId);
+
     private bool IsOnline => _offlineSince is null;
 
     private bool IsUnavailable => _isRefused || IsOfflineFor(OwnerTimeout);
@@ -58,6 +61,12 @@ internal sealed class CallQueue(VolumeClientOptions options)
     {
         lock (_lock)
             return use(_state);
+    }
+
+    public void WithState(Action<SessionState> use)
+    {
+        lock (_lock)
+            use(_state);
     }
 
     /// <summary>Returns the reply, or one with EIO if there can be none.</summary>
@@ -125,7 +134,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
                     : []
             )
             {
-                _replaying[++_lastId] = request.File;
+                _replaying[++_lastId] = (request.File, request.DefersAttributes ? Wire.Read<AttributeChanges>(payload.Span) : null);
                 link.Enqueue(request with { Id = _lastId }, payload);
             }
 
@@ -171,9 +180,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
                 Remove(call);
                 reply = _state.Apply(call.Request, call.Payload, reply);
             }
-            else if (_replaying.Remove(reply.Id, out var file))
+            else if (_replaying.Remove(reply.Id, out var replay))
             {
-                CompleteReplay(file, reply.Error);
+                CompleteReplay(replay.File, replay.Attributes, reply.Error);
             }
             else if (reply.Id == _resumeId)
             {
@@ -269,10 +278,13 @@ internal sealed class CallQueue(VolumeClientOptions options)
             _freeSlots.Push(call.Request.Slot);
     }
 
-    private void CompleteReplay(FileId file, int error)
+    private void CompleteReplay(FileId file, AttributeChanges? attributes, int error)
     {
-        // ESTALE means that the file was deleted.
-        if (error is not (0 or Errno.Stale) && _failedReplays.Add(file))
+        if (error == Errno.NotSupported && attributes is { } refused)
+        {
+            _state.NewFiles.AddRefused(file, refused);
+        }
+        else if (error is not (0 or Errno.Stale) && _failedReplays.Add(file)) // ESTALE: the file was deleted.
         {
             _state.LoseWrites(file);
             options.Log(
@@ -287,7 +299,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     private void ResumeAfterReplays()
     {
         if (_replaying.Count == 0)
-            _link?.Enqueue(new(Operation.Resume) { Id = _resumeId = ++_lastId, Options = RequestOptions.Delegate });
+            _link?.Enqueue(new(Operation.Resume) { Id = _resumeId = ++_lastId, Options = RequestOptions.Delegate | RequestOptions.AllRecalls });
     }
 
     private void SendWaiting()

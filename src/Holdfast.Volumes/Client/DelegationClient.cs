@@ -1,4 +1,5 @@
 using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
 
 namespace Holdfast.Volumes.Client;
@@ -7,8 +8,12 @@ namespace Holdfast.Volumes.Client;
 internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeClientOptions options) : IDisposable
 {
     private static readonly TimeSpan PageDropLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RefreshLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReleaseDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly WorkerPool _notifying = new();
+    private readonly WorkerPool _refreshing = new();
+    private readonly FileTaskQueue _sizeChanges = new();
 
     // The files of which the kernel may have pages, each with the number of its latest read.
     private readonly Dictionary<FileId, long> _paged = [];
@@ -16,14 +21,19 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
     private int _pagedSinceReturn;
     private long _returns;
     private bool _hasCached;
+    private FuseMount _mount = null!;
 
     public MetadataCache Metadata { get; } = new(nodes, options.Time);
 
-    /// <summary>Gets or sets the way to the kernel. It is set before the first connection.</summary>
-    public FuseNotifier Kernel { get; set; } = null!;
+    public MovedDirectories Moves { get; private set; } = null!;
 
     /// <summary>Gets whether the server recalls what this mount caches.</summary>
     public bool IsEnabled { get; private set; }
+
+    private FuseNotifier Kernel => _mount.Notifier;
+
+    /// <summary>Called before the first connection.</summary>
+    public void OnMounted(FuseMount mount) => (_mount, Moves) = (mount, new(mount, calls, nodes, options));
 
     /// <summary>Called when a connection has ended. The next server does not know what the last one granted.</summary>
     public void OnDisconnected()
@@ -96,32 +106,89 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
     /// </remarks>
     public async ValueTask ExtendAsync(ulong node, FileId file, FuseAttributes attributes)
     {
-        if (!IsEnabled || !attributes.IsRegularFile || !nodes.HasOnlyGrown(node, attributes))
-            return;
+        if (IsEnabled && attributes.IsRegularFile && nodes.HasOnlyGrown(node, attributes))
+            await ExtendAsync(file, attributes.Size);
+    }
+
+    /// <summary>Raises the kernel's size of a file, at which <c>copy_file_range</c> and others stop unasked.</summary>
+    public async Task ExtendAsync(FileId file, long size)
+    {
         await DropOwnPagesAsync(file); // The old last page may be waiting for its recall.
-        await _notifying.RunAsync(() => Kernel.Extend(node, attributes.Size));
-        nodes.NoteSize(node, attributes.Size, atLeast: true);
+        await _notifying.RunAsync(() =>
+        {
+            // The file may have been closed, and its node ID must not pass to another one meanwhile.
+            if (nodes.Hold(file) is not { } node)
+                return;
+            if (Kernel.Extend(node, size))
+                nodes.NoteSize(node, size, atLeast: true);
+            if (nodes.Forget(node, 1) is not null)
+                ForgetPages(file);
+        });
     }
 
     /// <summary>Starts to answer a recall. It runs on the receiving loop, and leaves it before anything waits.</summary>
     public async Task AnswerAsync(Recall recall)
     {
-        var hasOtherNames = false;
-        if (recall.IsOfPages)
+        var isKept = false;
+        switch (recall.Kind)
         {
-            await DropPagesAsync(recall.File, 0, 0);
-        }
-        else
-        {
-            (var attributesLeft, var nameLeft, hasOtherNames) = Metadata.Recall(recall.File, recall.Name);
-            calls.RegisterOpenFiles();
-            await Task.WhenAll(DropAttributesAsync(recall.File, attributesLeft), DropNameAsync(recall, nameLeft));
+            case RecallKind.Metadata:
+                (var attributesLeft, var nameLeft, isKept) = Metadata.Recall(recall.File, recall.Name);
+                calls.RegisterOpenFiles();
+                await Task.WhenAll(DropAttributesAsync(recall.File, attributesLeft), DropNameAsync(recall, nameLeft));
+                break;
+            case RecallKind.Pages:
+                await DropPagesAsync(recall.File, 0, 0);
+                break;
+            case RecallKind.Size:
+                await _sizeChanges.RunAsync(recall.File, () => ExtendAsync(recall.File, recall.Size));
+                break;
+            case RecallKind.Refresh:
+                await _sizeChanges.RunAsync(recall.File, () => RefreshAsync(recall.File));
+                break;
+            case RecallKind.Location:
+                await Moves.FollowAsync(recall, () => Metadata.IsRemovingName);
+                break;
+            case RecallKind.Mapping:
+                isKept = !await TryReleaseMappingAsync(recall.File);
+                break;
         }
 
-        calls.Post(new(Operation.RecallDone) { Offset = recall.Id, Flags = hasOtherNames ? 1 : 0 });
+        calls.Post(new(Operation.RecallDone) { Offset = recall.Id, Flags = isKept ? 1 : 0 });
     }
 
-    public void Dispose() => _notifying.Dispose();
+    public void Dispose()
+    {
+        _notifying.Dispose();
+        _refreshing.Dispose();
+        Moves.Dispose();
+    }
+
+    private async Task RefreshAsync(FileId file)
+    {
+        if (nodes.Find(file) is not { } node)
+            return;
+        var refreshed = _refreshing.RunAsync(() => _mount.Refresh(node, KernelTimeouts.GenerationOf(file)));
+
+        // The kernel may wait for a change of this node that waits for the other one.
+        await refreshed.CompletesWhileRunningAsync(RefreshLimit, options.Time);
+        if (refreshed.Exception?.InnerException is { } error and not FuseException { Number: Errno.Stale })
+            options.Log($"The size of a file that another node changed is outdated until its next stat: {error.Message}.");
+    }
+
+    /// <summary>Dropping the pages writes back those that a mapping has changed, and only that reveals them.</summary>
+    private async Task<bool> TryReleaseMappingAsync(FileId file)
+    {
+        if (IsWritten())
+            await Task.Delay(ReleaseDelay, options.Time); // The kernel releases a file after its close has returned.
+        var lastRequest = calls.LastId;
+        if (IsWritten() || !await DropPagesAsync(file, 0, 0))
+            return false;
+        calls.WithState(state => state.Mappable.NoteDrop(file, lastRequest));
+        return !IsWritten();
+
+        bool IsWritten() => calls.WithState(state => state.Mappable.IsWritten(file));
+    }
 
     private void Clear()
     {
@@ -170,18 +237,18 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task DropPagesAsync(FileId file, long offset, long length)
+    private async Task<bool> DropPagesAsync(FileId file, long offset, long length)
     {
         var lastRead = Volatile.Read(ref _reads);
         if (nodes.Find(file) is not { } node)
-            return;
+            return true;
 
         // Only dirty shared mappings of one file on two nodes can wait for each other.
         var dropped = _notifying.RunAsync(() => Kernel.DropPages(node, offset, length));
         if (!await dropped.CompletesWhileRunningAsync(PageDropLimit, options.Time))
         {
             options.Log("The kernel has not dropped the old pages of a changed file yet. A mapping may show them.");
-            return;
+            return false;
         }
 
         lock (Metadata.Lock)
@@ -189,5 +256,7 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
             if (length == 0 && _paged.GetValueOrDefault(file) <= lastRead)
                 _paged.Remove(file);
         }
+
+        return true;
     }
 }

@@ -26,7 +26,9 @@ internal sealed class KernelTimeouts(TimeProvider time)
         new(attributes with { BlockSize = PreferredTransferBytes }, mayCache ? Timeout : TimeSpan.Zero);
 
     public static FuseEntry EntryOf(ulong node, FileId file, FuseStatus status, bool mayCacheName) =>
-        new(node, status, mayCacheName ? Timeout : TimeSpan.Zero, (uint)file.Signature);
+        new(node, status, mayCacheName ? Timeout : TimeSpan.Zero, GenerationOf(file));
+
+    public static uint GenerationOf(FileId file) => (uint)file.Signature;
 
     public void GiveAttributes(FileId file) => At(file, []) = time.GetTimestamp();
 

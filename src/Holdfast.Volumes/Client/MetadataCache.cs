@@ -32,6 +32,9 @@ internal sealed class MetadataCache(NodeTable nodes, TimeProvider time)
     /// <summary>Gets a bound of the files and names that the mount or the server keep for this cache.</summary>
     public int Weight { get; private set; }
 
+    /// <summary>Gets whether one of this mount's renames or deletions of a file is unanswered.</summary>
+    public bool IsRemovingName => Volatile.Read(ref _ownRemovals) > 0;
+
     public FuseStatus? FindAttributes(FileId file)
     {
         lock (Lock)

@@ -13,6 +13,7 @@ internal sealed class NodeTable
 
     private readonly Lock _lock = new();
     private readonly List<Entry[]> _pages = [new Entry[PageSize]];
+    private readonly Dictionary<ulong, FuseAttributes> _directories = [];
     private int[] _buckets = new int[PageSize];
     private int _end = FirstNode;
     private int _free = None;
@@ -51,8 +52,43 @@ internal sealed class NodeTable
 
             At(node).Size = Math.Min(At(node).Size, attributes.Size);
             At(node).Lookups++;
+            NoteAttributes((ulong)node, attributes);
             return (ulong)node;
         }
+    }
+
+    /// <summary>Counts one lookup of a file that has a node ID, and returns that.</summary>
+    public ulong? Hold(FileId file)
+    {
+        lock (_lock)
+        {
+            var node = Find(file);
+            if (node is not null)
+                At((int)node).Lookups++;
+            return node;
+        }
+    }
+
+    /// <summary>Keeps the attributes of a directory, because the server has none once it is deleted.</summary>
+    public void NoteAttributes(ulong node, in FuseAttributes attributes)
+    {
+        if (!attributes.IsDirectory)
+            return;
+        lock (_lock)
+            _directories[node] = attributes;
+    }
+
+    /// <summary>Returns the last attributes of a directory, and null for any other file.</summary>
+    public FuseAttributes? FindDirectory(ulong node)
+    {
+        lock (_lock)
+            return _directories.TryGetValue(node, out var attributes) ? attributes : null;
+    }
+
+    public bool MayBeSmallerThan(ulong node, long size)
+    {
+        lock (_lock)
+            return At((int)node).Size < size;
     }
 
     /// <summary>Tells whether the kernel may have a smaller size than this, but has these permissions.</summary>
@@ -82,6 +118,7 @@ internal sealed class NodeTable
             ref var entry = ref At((int)node);
             if (node == FuseFileSystem.RootNode || (entry.Lookups -= lookups) > 0)
                 return null;
+            _directories.Remove(node);
             LinkTo(entry.File) = entry.Next;
             (entry.Next, _free) = (_free, (int)node);
             return entry.File;

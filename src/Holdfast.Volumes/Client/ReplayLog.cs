@@ -22,6 +22,9 @@ internal sealed class ReplayLog
 
     public bool Contains(FileId file) => _files.ContainsKey(file);
 
+    public bool ContainsAttributes(FileId file) =>
+        _files.TryGetValue(file, out var entries) && entries.Exists(entry => entry.Request.DefersAttributes);
+
     /// <summary>Takes over the payload of a change that succeeded.</summary>
     public void Add(in Request request, Payload payload, in Reply reply)
     {

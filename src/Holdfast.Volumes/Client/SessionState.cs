@@ -13,12 +13,18 @@ internal sealed class SessionState
 
     public ReplayLog Unsynced { get; } = new();
 
+    public MappableFiles Mappable { get; } = new();
+
+    public NewFiles NewFiles { get; } = new();
+
     public IEnumerable<(Request Request, Payload Payload)> Reclaims =>
         _open
             .Select(open =>
-                (new Request(Operation.ReclaimOpen, open.Value.File) { Handle = open.Key }, default(Payload))
+                (ReclaimOf(open.Key), default(Payload))
             )
             .Concat(_locks.All.Select(held => (new Request(Operation.ReclaimLock, held.File), Payload.Of(held.Lock))));
+
+    public bool HasDeferredAttributes(FileId file) => Unsynced.ContainsAttributes(file) || NewFiles.RefusedOf(file) is not [];
 
     public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) =>
         _locks.On(file).Where(held => held.HasOwnerOf(owner));
@@ -33,30 +39,26 @@ internal sealed class SessionState
     }
 
     /// <summary>Notes an open file that the server does not know.</summary>
-    public bool TryOpen(ulong handle, FileId file) => _open.TryAdd(handle, new(file)) && _unregistered.Add(handle);
+    public bool TryOpen(ulong handle, FileId file) => _open.TryAdd(handle, new(file, LibC.ReadOnly)) && _unregistered.Add(handle);
 
     /// <summary>Returns the requests that tell the server of those files.</summary>
     public Request[] TakeUnregistered()
     {
-        Request[] requests =
-        [
-            .. _unregistered.Select(handle => new Request(Operation.ReclaimOpen, _open[handle].File)
-            {
-                Handle = handle,
-            }),
-        ];
+        Request[] requests = [.. _unregistered.Select(ReclaimOf)];
         _unregistered.Clear();
         return requests;
     }
 
     /// <summary>Forgets an open file. Returns the locks that end with it, and whether the server knows it.</summary>
-    public (FileLock[] Locks, bool IsRegistered) Close(ulong handle) =>
-        (
-            _open.Remove(handle, out var open) && open.LockOwners is { } owners
-                ? [.. owners.Where(owner => LocksOf(open.File, owner).Any())]
-                : [],
+    public (FileLock[] Locks, bool IsRegistered) Close(ulong handle)
+    {
+        if (_open.Remove(handle, out var open) && open.Access == LibC.ReadWrite)
+            Mappable.Close(open.File);
+        return (
+            open?.LockOwners is { } owners ? [.. owners.Where(owner => LocksOf(open.File, owner).Any())] : [],
             !_unregistered.Remove(handle)
         );
+    }
 
     /// <summary>Takes over the payload of an answered request, and returns the reply for its caller.</summary>
     public Reply Apply(in Request request, Payload payload, Reply reply)
@@ -70,10 +72,14 @@ internal sealed class SessionState
         switch (reply.Error == 0 ? request.Operation : default)
         {
             case Operation.Open:
-                _open[request.Handle] = new(request.File);
+                AddOpen(request, request.File);
                 break;
             case Operation.MakeNode when request.Handle != 0:
-                _open[request.Handle] = new(reply.File);
+                AddOpen(request, reply.File);
+                NewFiles.Add(reply.File, request.Handle);
+                break;
+            case Operation.Read when request.Has(RequestOptions.Mappable):
+                Mappable.NoteRead(request.File, request.Id);
                 break;
             case Operation.Lock:
                 AddLock(request, Wire.Read<FileLock>(payload.Span));
@@ -83,6 +89,7 @@ internal sealed class SessionState
                 break;
             case Operation.Sync:
                 Unsynced.Remove(request.File, reply.Sequence);
+                NewFiles.NoteSync(request.File, reply.Sequence);
                 reply.Error = HasLostWrites(request.Handle) ? Errno.InputOutput : 0;
                 break;
         }
@@ -100,6 +107,24 @@ internal sealed class SessionState
             open.HasLostWrites = true;
     }
 
+    private void AddOpen(in Request request, FileId file)
+    {
+        _open[request.Handle] = new(file, request.Flags);
+        if (request.Flags == LibC.ReadWrite)
+            Mappable.Open(file);
+    }
+
+    private Request ReclaimOf(ulong handle)
+    {
+        var open = _open[handle];
+        return new(Operation.ReclaimOpen, open.File)
+        {
+            Handle = handle,
+            Flags = open.Access,
+            Options = Mappable.IsClaimed(open.File) ? RequestOptions.Mappable : 0,
+        };
+    }
+
     private void AddLock(in Request request, FileLock granted)
     {
         _locks.Set(request.File, granted);
@@ -115,9 +140,11 @@ internal sealed class SessionState
         return open.HasLostWrites;
     }
 
-    private sealed class OpenFile(FileId file)
+    private sealed class OpenFile(FileId file, int access)
     {
         public FileId File => file;
+
+        public int Access => access;
 
         public HashSet<FileLock>? LockOwners { get; set; }
 

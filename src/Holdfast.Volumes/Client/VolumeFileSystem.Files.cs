@@ -21,10 +21,17 @@ internal sealed partial class VolumeFileSystem
     {
         var isCached = delegations.IsEnabled && (flags & (AccessModeBits | DirectFlag)) == LibC.ReadOnly;
         var open = Through(NewHandle() | (isCached ? CachedHandle : 0), request, Operation.Open);
+        open.Flags = flags & AccessModeBits;
         if (!isCached)
             await delegations.DropOwnPagesAsync(open.File); // The kernel does so too. This way, writes know it.
         if (!isCached || !delegations.TryOpenLocally(open.Handle, open.File))
-            await RunAsync(request, open);
+        {
+            // Another node may have extended the file since the kernel's lookup.
+            var size = (await RunAsync(request, open)).Offset;
+            if (delegations.IsEnabled && open.Flags != LibC.WriteOnly && nodes.MayBeSmallerThan(request.Node, size))
+                await delegations.ExtendAsync(open.File, size);
+        }
+
         return isCached ? new(open.Handle, FuseCaching.DirectIO | FuseCaching.KeepCache) : Opened(open.Handle);
     }
 
@@ -37,7 +44,11 @@ internal sealed partial class VolumeFileSystem
     {
         var read = Through(handle, request, Operation.Read) with { Offset = offset, Length = buffer.Length };
         delegations.NotePages(read.File);
-        return (await FetchAsync(request, read with { Options = RequestOptions.Delegate }, buffer: buffer)).Length;
+
+        // All handles share the pages, so it does not matter which of them reads.
+        var isMappable = calls.WithState(state => state.Mappable.Contains(read.File));
+        read.Options = RequestOptions.Delegate | (isMappable ? RequestOptions.Mappable : 0);
+        return (await FetchAsync(request, read, buffer: buffer)).Length;
     }
 
     public override async ValueTask<int> ReadAsync(FuseRequest request, ulong handle, long offset, Memory<byte> buffer)
@@ -64,11 +75,15 @@ internal sealed partial class VolumeFileSystem
                 | (write.IsWriteback ? RequestOptions.Writeback : 0),
         };
         _lastWriterOfHandle[write.Handle] = write.LockOwner;
+        if (write.IsWriteback)
+            calls.WithState(state => state.Mappable.NoteWriteback(change.File));
         var reply = await RunAsync(request, change, data);
         if (!write.IsWriteback && reply.Count > 0)
         {
             nodes.NoteSize(request.Node, write.Offset + reply.Count, atLeast: true);
             await delegations.DropOwnPagesAsync(change.File, reply.Offset, reply.Count);
+            if (delegations.IsEnabled && reply.Offset > write.Offset) // It was appended after another node's data.
+                await delegations.ExtendAsync(change.File, reply.Offset + reply.Count);
         }
 
         // For direct I/O, the kernel leaves O_SYNC and O_DSYNC to the file system.
@@ -77,14 +92,16 @@ internal sealed partial class VolumeFileSystem
         return reply.Count;
     }
 
-    public override async ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly) =>
-        await RunAsync(
-            request,
-            Through(handle, request, Operation.Sync) with
-            {
-                Options = dataOnly ? RequestOptions.DataOnly : 0,
-            }
-        );
+    public override async ValueTask SyncAsync(FuseRequest request, ulong handle, bool dataOnly)
+    {
+        var sync = Through(handle, request, Operation.Sync) with { Options = dataOnly ? RequestOptions.DataOnly : 0 };
+        await RunAsync(request, sync);
+        if (calls.WithState(state => state.NewFiles.RefusedOf(sync.File)) is not { Length: > 0 } refused)
+            return;
+        foreach (var changes in refused)
+            await RunAsync(request, About(request, Operation.SetAttributes), Payload.Of(changes));
+        calls.WithState(state => state.NewFiles.ClearRefused(sync.File));
+    }
 
     public override async ValueTask AllocateAsync(FuseRequest request, ulong handle, int mode, long offset, long length)
     {
@@ -110,10 +127,16 @@ internal sealed partial class VolumeFileSystem
         // sync(2) does not reach FUSE, so a writer's close is what makes "cp; sync" safe. A mapping has no writer.
         var hasWritten =
             _lastWriterOfHandle.TryGetValue(handle, out var writer) && (writer == lockOwner || writer == 0);
-        if (hasWritten && calls.WithState(state => state.Unsynced.Contains(file)))
-            await calls.SubmitAsync(new(new(Operation.Sync, file)) { IsRelease = true });
-        if (calls.WithState(state => state.Flush(handle, file, all)))
-            await UnlockAsync(file, all);
+        try
+        {
+            if (hasWritten)
+                await SyncOnCloseAsync(request, handle, file);
+        }
+        finally
+        {
+            if (calls.WithState(state => state.Flush(handle, file, all)))
+                await UnlockAsync(file, all);
+        }
     }
 
     public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
@@ -121,10 +144,11 @@ internal sealed partial class VolumeFileSystem
         var file = nodes[request.Node];
         _lastWriterOfHandle.TryRemove(handle, out _);
         var (locks, isRegistered) = calls.WithState(state => state.Close(handle));
+        var synced = calls.WithState(state => state.NewFiles.Close(file, handle));
         foreach (var all in locks)
             _ = UnlockAsync(file, all);
         if (isRegistered)
-            _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close)));
+            _ = calls.SubmitAsync(new(Through(handle, request, Operation.Close) with { Offset = synced }));
         return default;
     }
 
@@ -202,6 +226,15 @@ internal sealed partial class VolumeFileSystem
         content = new byte[size.Value];
         var fetched = await FetchAsync(caller, read with { Offset = 0, Length = content.Length }, buffer: content);
         return fetched.Length == content.Length && Cache.StoreContent(ticket, read.File, content) ? content : null;
+    }
+
+    private async ValueTask SyncOnCloseAsync(FuseRequest request, ulong handle, FileId file)
+    {
+        calls.WithState(state => state.NewFiles.StopDeferring(file));
+        if (calls.WithState(state => state.HasDeferredAttributes(file)))
+            await SyncAsync(request, handle, dataOnly: false); // It waits for a server, as their own commits would.
+        else if (calls.WithState(state => state.Unsynced.Contains(file)))
+            await calls.SubmitAsync(new(new(Operation.Sync, file)) { IsRelease = true });
     }
 
     private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);

@@ -44,7 +44,7 @@ internal sealed partial class VolumeFileSystem
     {
         while (true)
         {
-            var create = Creation(request, Operation.MakeNode, creation) with { Handle = NewHandle() };
+            var create = Creation(request, Operation.MakeNode, creation) with { Handle = NewHandle(), Flags = flags & AccessModeBits };
             var (reply, mayCacheName) = await ChangeAsync(new(create, new(name), request), name);
             if (reply.Error != Errno.Exists || (flags & LibC.Exclusive) != 0)
                 return (EntryOf(Checked(reply), mayCacheName), Opened(create.Handle));
@@ -108,7 +108,9 @@ internal sealed partial class VolumeFileSystem
                 return;
         }
 
-        var records = await FetchAsync(request, listing);
+        var reading = new Call(listing, default, request);
+        var read = await calls.SubmitAsync(reading);
+        var records = read.Error == Errno.Stale ? default : ResultOf(reading, read); // A deleted directory is empty.
         while (!records.IsEmpty)
         {
             var record = new DirectoryRecord(records.Span);
@@ -166,11 +168,11 @@ internal sealed partial class VolumeFileSystem
             found.Attributes = Checked(truncated).Attributes;
         }
 
-        var open = new Request(Operation.Open, found.File) { Handle = NewHandle() };
+        var open = new Request(Operation.Open, found.File) { Handle = NewHandle(), Flags = flags & AccessModeBits };
         var opened = await calls.SubmitAsync(new(open, default, request));
         if (opened.Error == Errno.Stale)
             return null;
-        Checked(opened);
+        found.Attributes = found.Attributes with { Size = Math.Max(found.Attributes.Size, Checked(opened).Offset) };
         return (EntryOf(found), Opened(open.Handle));
     }
 }

@@ -26,10 +26,15 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
         if (Cache.FindAttributes(query.File) is not { } status)
         {
             var ticket = Cache.Ticket;
-            var reply = await RunAsync(request, query);
+            var reply = await calls.SubmitAsync(new(query, default, request));
+            if (reply.Error == Errno.Stale && nodes.FindDirectory(request.Node) is { } deleted)
+                return KernelTimeouts.StatusOf(deleted with { Links = 0, Size = 0, Blocks = 0 }, mayCache: false);
+            Checked(reply);
             status = KernelTimeouts.StatusOf(reply.Attributes, Cache.Store(ticket, Description.Of(query.File, reply)));
         }
 
+        nodes.NoteAttributes(request.Node, status.Attributes);
+        await delegations.Moves.WaitAsync(query.File);
         await delegations.ExtendAsync(request.Node, query.File, status.Attributes);
         return status;
     }
@@ -53,9 +58,12 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
                 return StatusOf(truncated);
         }
 
-        if (others.SetsTimes || (changes.Mode & SetIdBits) > 0)
-            await PreventReplayAsync(request);
-        return StatusOf(await RunAsync(request, About(request, Operation.SetAttributes), Payload.Of(others)));
+        if (await TryDeferAsync(request, others) is { } deferred)
+            return StatusOf(deferred);
+        await PreventReplayAsync(request, isUndoneByWrite: others.SetsTimes || (changes.Mode & SetIdBits) > 0);
+        var reply = await RunAsync(request, About(request, Operation.SetAttributes), Payload.Of(others));
+        nodes.NoteAttributes(request.Node, reply.Attributes);
+        return StatusOf(reply);
     }
 
     public override async ValueTask<byte[]?> GetXattrAsync(FuseRequest request, byte[] name)
@@ -64,7 +72,8 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
         if (Cache.LacksXattrs(call.Request.File))
             return null;
         var reply = await calls.SubmitAsync(call);
-        return reply.Error == Errno.NoData ? null : ResultOf(call, reply).ToArray();
+        var isDeletedDirectory = reply.Error == Errno.Stale && nodes.FindDirectory(request.Node) is not null;
+        return reply.Error == Errno.NoData || isDeletedDirectory ? null : ResultOf(call, reply).ToArray();
     }
 
     public override async ValueTask<byte[]> ListXattrsAsync(FuseRequest request) =>
@@ -72,11 +81,16 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
             ? []
             : (await FetchAsync(request, About(request, Operation.ListXattrs))).ToArray();
 
-    public override async ValueTask SetXattrAsync(FuseRequest request, byte[] name, byte[] value, int flags)
+    public override async ValueTask SetXattrAsync(FuseRequest request, FuseXattr xattr)
     {
-        if (name.AsSpan().SequenceEqual("security.capability"u8))
-            await PreventReplayAsync(request);
-        await RunAsync(request, About(request, Operation.SetXattr) with { Flags = flags }, Pair(name, value));
+        await PreventReplayAsync(request, isUndoneByWrite: xattr.Name.AsSpan().SequenceEqual("security.capability"u8));
+        var change = About(request, Operation.SetXattr) with
+        {
+            Flags = xattr.Flags,
+            Options = xattr.ClearSetGroupId ? RequestOptions.ClearSetId : 0,
+            User = xattr.ClearSetGroupId ? request.User : 0, // Servers of all versions let root keep the bit.
+        };
+        await RunAsync(request, change, Pair(xattr.Name, xattr.Value));
     }
 
     public override async ValueTask RemoveXattrAsync(FuseRequest request, byte[] name) =>
@@ -132,11 +146,29 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
         return ResultOf(call, await calls.SubmitAsync(call));
     }
 
-    /// <summary>Syncs before a change that a replayed write would undo: times, set-ID bits and capabilities.</summary>
-    private async ValueTask PreventReplayAsync(FuseRequest request)
+    /// <summary>
+    /// Sets the attributes of a new file without a commit, if its writer's close will make one. Returns null if they
+    /// need their own, also because another node has seen the file or the server is older.
+    /// </summary>
+    private async ValueTask<Reply?> TryDeferAsync(FuseRequest request, AttributeChanges changes)
     {
-        var sync = About(request, Operation.Sync);
-        if (calls.WithState(state => state.Unsynced.Contains(sync.File)))
-            await RunAsync(request, sync);
+        var change = About(request, Operation.Allocate) with { Flags = Request.DeferredAttributesMode };
+        var creator = calls.WithState(state => state.NewFiles.FindDeferring(change.File));
+        if (creator is not { } handle || !_lastWriterOfHandle.ContainsKey(handle))
+            return null;
+        var (reply, _) = await ChangeAsync(new(change, Payload.Of(changes), request));
+        if (reply.Error != Errno.NotSupported)
+            return Checked(reply);
+        calls.WithState(state => state.NewFiles.StopDeferring(change.File));
+        return null;
+    }
+
+    /// <summary>Syncs before a change of attributes that a replay would undo.</summary>
+    /// <param name="isUndoneByWrite">Whether it sets times, set-ID bits or capabilities.</param>
+    private async ValueTask PreventReplayAsync(FuseRequest request, bool isUndoneByWrite)
+    {
+        var file = nodes[request.Node];
+        if (calls.WithState(state => state.HasDeferredAttributes(file) || (isUndoneByWrite && state.Unsynced.Contains(file))))
+            await SyncAsync(request, handle: 0, dataOnly: false);
     }
 }

@@ -35,4 +35,17 @@ internal readonly record struct AttributeChanges(
             changes.User ?? Unchanged,
             changes.Group ?? Unchanged
         );
+
+    public unsafe void ApplyTo(BackingHandle file)
+    {
+        if (SetsOwner || IsEmpty) // chown(-1, -1) clears the set-ID bits.
+            file.SetOwner(User, Group);
+        if (Mode != Unchanged)
+            file.SetMode(Mode);
+        if (!SetsTimes)
+            return;
+        var times = stackalloc[] { Accessed, Modified };
+        fixed (byte* path = file.Path)
+            BackingHandle.Check(LibC.utimensat(LibC.AtCurrentDirectory, path, (long*)times, 0));
+    }
 }

@@ -31,6 +31,7 @@ internal enum Operation : byte
     ListXattrs = 39,
     GetSpace = 40,
     ListDirectory = 41,
+    GetPath = 42,
 
     Write = 64,
     Truncate = 65,

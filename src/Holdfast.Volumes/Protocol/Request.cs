@@ -17,6 +17,12 @@ internal enum RequestOptions : ushort
 
     /// <summary>A write from a shared mapping, which does not wait for other nodes to drop their pages.</summary>
     Writeback = 32,
+
+    /// <summary>On a resume: the client answers every <see cref="RecallKind"/>, not only the first two.</summary>
+    AllRecalls = 64,
+
+    /// <summary>The client's kernel gets or has pages of the file that a shared mapping could change.</summary>
+    Mappable = 128,
 }
 
 /// <summary>The header of a request. An operation leaves the fields that it does not use at zero.</summary>
@@ -25,6 +31,12 @@ internal record struct Request(Operation Operation, FileId File = default)
 {
     /// <summary>The number of changes that a session can have unanswered.</summary>
     public const int Slots = 8;
+
+    /// <summary>
+    /// The mode of an <see cref="Operation.Allocate"/> that sets a new file's attributes without a commit. An older
+    /// server refuses the replay of an unknown mode, but would drop the connection for that of an unknown operation.
+    /// </summary>
+    public const int DeferredAttributesMode = 1 << 30;
 
     public Operation Operation { get; set; } = Operation;
     public byte Slot { get; set; }
@@ -50,6 +62,8 @@ internal record struct Request(Operation Operation, FileId File = default)
     public uint Umask { get; set; }
     public uint User { get; set; }
     public uint Group { get; set; }
+
+    public readonly bool DefersAttributes => Operation == Operation.Allocate && Flags == DeferredAttributesMode;
 
     public readonly bool Has(RequestOptions option) => (Options & option) != 0;
 }

@@ -8,6 +8,8 @@ namespace Holdfast.Volumes.Server;
 /// <summary>Takes a change through its steps: recognize a retry, recall delegations, apply, describe.</summary>
 internal sealed class ChangeRunner(Export export, MetadataChanges metadata, RecentLookups lookups, WorkerPool workers)
 {
+    private readonly ChangeNotifier _notifier = new(export.State, export.Tree, export.Open, export.Delegations);
+
     private Delegations Delegations => export.Delegations;
 
     /// <param name="closed">Ends a wait for a recall. The client then retries on its next connection.</param>
@@ -24,25 +26,70 @@ internal sealed class ChangeRunner(Export export, MetadataChanges metadata, Rece
         if (!isRetry && export.Refuses(session, request.Operation))
             return (new() { Error = Errno.Busy }, default);
 
-        ChangeTarget[] targets = [];
-        if (session.IsAwaited) // An interrupted append. The last server made its recalls, and no client answers yet.
-            record = export.Data.Apply(seat, request, payload.Span);
-        else if (!isRetry || record.State == ChangeState.Appending)
-            (record, targets) = await ApplyAsync(seat, request, payload, closed);
-        else if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
-            export.Open.Add(seat.Number, request.Handle, record.File);
+        // An interrupted append. No client answers recalls yet, so it runs again as a retry after the grace period.
+        if (session.IsAwaited)
+            return (export.Data.Apply(seat, request, payload.Span).ToReply(), default);
 
-        if (request.Operation.ChangesData() && !session.IsAwaited)
+        ChangeTarget[] targets = [];
+        Task? resized = null;
+        if (request.Operation.ChangesData() && (!isRetry || record.State == ChangeState.Appending))
+            (record, resized) = await ChangeDataAsync(session, request, payload, closed);
+        else if (!isRetry)
+            (record, targets) = await ChangeMetadataAsync(seat, request, payload, closed);
+        else if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
+            export.Open.Add(seat.Number, request.Handle, record.File, request.Flags);
+
+        if (request.Operation.ChangesData())
         {
             var recalled = Delegations.RecallPages(seat.Number, request.File);
             if (!request.Has(RequestOptions.Writeback))
+            {
+                await WaitAsync(resized ?? _notifier.NotifyOfSize(seat, request.File, before: null), closed);
                 await WaitAsync(recalled, closed);
+            }
         }
+
+        if (request.Operation is Operation.SetAttributes or Operation.SetXattr && record.Error == 0)
+            await WaitAsync(_notifier.NotifyOfAttributes(seat, request.File), closed);
+        if (request.Operation == Operation.Rename && record.Error == 0)
+            await WaitAsync(_notifier.NotifyOfRename(seat, request, payload.Span), closed);
+        if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0 && !isRetry)
+            export.Data.AddNewFile(seat, record.File);
 
         return Describe(seat, request, record, targets);
     }
 
-    private async ValueTask<(ChangeRecord, ChangeTarget[])> ApplyAsync(
+    /// <returns>The record, and a task that completes when the file's readers have its size.</returns>
+    private async ValueTask<(ChangeRecord, Task)> ChangeDataAsync(
+        Session session,
+        Request request,
+        Payload payload,
+        CancellationToken closed
+    )
+    {
+        var seat = session.Seat;
+        ChangeTarget[] targets = [new(request.File)];
+        var recalled = Delegations.BeginChange(seat.Number, targets);
+        try
+        {
+            await WaitAsync(recalled, closed);
+            return await export.Mappings.RunUnclaimedAsync(session, request.File, Apply, closed);
+        }
+        finally
+        {
+            Delegations.EndChange(targets);
+        }
+
+        (ChangeRecord, Task) Apply()
+        {
+            // The last server may have extended the file for this request, and failed before it told anybody.
+            var before = request.Id < session.ResumeId ? null : _notifier.WatchedSize(seat, request.File);
+            var record = export.Data.Apply(seat, request, payload.Span);
+            return (record, _notifier.NotifyOfSize(seat, request.File, before));
+        }
+    }
+
+    private async ValueTask<(ChangeRecord, ChangeTarget[])> ChangeMetadataAsync(
         Seat seat,
         Request request,
         Payload payload,
@@ -57,11 +104,8 @@ internal sealed class ChangeRunner(Export export, MetadataChanges metadata, Rece
             {
                 await WaitAsync(recalled, closed);
                 NoteClientCaches(seat, request, targets);
-                var record = request.Operation.ChangesData()
-                    ? export.Data.Apply(seat, request, payload.Span)
-                    : metadata.TryApply(seat, request, payload.Span, targets);
-                if (record is not null)
-                    return (record.Value, targets);
+                if (metadata.TryApply(seat, request, payload.Span, targets) is { } record)
+                    return (record, targets);
             }
             finally
             {
@@ -98,8 +142,8 @@ internal sealed class ChangeRunner(Export export, MetadataChanges metadata, Rece
         var reply = record.ToReply();
         if (record.Error != 0)
             return (reply, default);
-        var caches = request.Operation.ChangesMetadata() && Delegations.IsAttached(seat.Number);
-        var result = request.Operation == Operation.Truncate ? request.File : record.File;
+        var caches = (request.Operation.ChangesMetadata() || request.DefersAttributes) && Delegations.IsAttached(seat.Number);
+        var result = request.Operation == Operation.Truncate || request.DefersAttributes ? request.File : record.File;
         List<Description> changed = [];
         if (result != default)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Linux.Fuse;
 using Holdfast.Linux.Native;
 using Holdfast.Volumes.Protocol;
@@ -6,7 +7,8 @@ using static Holdfast.Linux.Fuse.BackingHandle;
 namespace Holdfast.Volumes.Server;
 
 /// <summary>
-/// Writes, truncations and allocations. They are answered from the page cache, and replayed after a crash.
+/// Writes, truncations, allocations and the attributes of new files. They are answered from the page cache, and
+/// replayed after a crash.
 /// </summary>
 /// <remarks>
 /// Between two checkpoints only one session changes or syncs a file. A replay therefore never overwrites another node's
@@ -22,6 +24,9 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
     private readonly FileLocks _fileLocks = new();
     private readonly FileLocks _syncLocks = new();
     private readonly Dictionary<FileId, (Guid Session, long Sequence)> _writers = [];
+
+    // The files that only their creator has seen, each with its latest deferred change of attributes, or 0.
+    private readonly ConcurrentDictionary<FileId, (Guid Session, long Sequence)> _newFiles = [];
     private long _sequence = (long)state.Epoch << SequenceBitsPerEpoch;
 
     public ChangeRecord Apply(Seat seat, in Request request, ReadOnlySpan<byte> data)
@@ -29,6 +34,8 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
         using var lease = open.Use(request.File, write: true);
         lock (_fileLocks[request.File])
         {
+            if (request.DefersAttributes && !TryBeginDeferring(seat, request.File))
+                throw new FuseException(Errno.NotSupported);
             TakeOver(seat, request.File);
             var record = new ChangeRecord(
                 request.Id,
@@ -56,10 +63,37 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
             {
                 record = record with { Sequence = ++_sequence };
                 _writers[request.File] = (seat.Session, record.Sequence);
+                if (request.DefersAttributes)
+                    _newFiles[request.File] = (seat.Session, record.Sequence);
                 seat.Remember(request.Slot, record);
             }
 
             return record;
+        }
+    }
+
+    /// <summary>Lets a file's creator defer changes of its attributes, at most until the next checkpoint.</summary>
+    public void AddNewFile(Seat creator, FileId file) => _newFiles.TryAdd(file, (creator.Session, 0));
+
+    /// <summary>Ends that, unless the creator could still replay such a change.</summary>
+    public void RemoveNewFile(FileId file, long syncedThrough)
+    {
+        if (_newFiles.TryGetValue(file, out var last) && last.Sequence <= syncedThrough)
+            _newFiles.TryRemove(new(file, last));
+    }
+
+    /// <summary>
+    /// Precedes a session's use of a file. Attributes that another one has deferred become durable, so a power cut
+    /// cannot take back what this session sees, and no replay can undo what it changes.
+    /// </summary>
+    public void Reveal(Seat seat, FileId file)
+    {
+        if (!_newFiles.TryGetValue(file, out var last) || last.Session == seat.Session)
+            return;
+        lock (_fileLocks[file])
+        {
+            CheckpointThrough(_newFiles.GetValueOrDefault(file).Sequence);
+            _newFiles.TryRemove(file, out _);
         }
     }
 
@@ -80,6 +114,7 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
         {
             TakeOver(seat, file);
             covered = Volatile.Read(ref _sequence);
+            dataOnly &= _newFiles.GetValueOrDefault(file).Sequence == 0;
         }
 
         // Of two concurrent syncs, only one would be told of a failure.
@@ -103,6 +138,12 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
 
     private static int Change(BackingHandle file, in Request request, ReadOnlySpan<byte> data)
     {
+        if (request.DefersAttributes)
+        {
+            Wire.Read<AttributeChanges>(data).ApplyTo(file);
+            return data.Length;
+        }
+
         if (request.Has(RequestOptions.ClearSetId))
             file.ClearSetId();
         if (request.Operation == Operation.Write)
@@ -115,6 +156,12 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
             throw new FuseException(Errno.NotSupported);
         return 0;
     }
+
+    // Until the change has its sequence number, no checkpoint or close may remove the file's entry.
+    private bool TryBeginDeferring(Seat seat, FileId file) =>
+        _newFiles.TryGetValue(file, out var last)
+        && last.Session == seat.Session
+        && _newFiles.TryUpdate(file, (seat.Session, long.MaxValue), last);
 
     private void TakeOver(Seat seat, FileId file)
     {
@@ -135,6 +182,8 @@ internal sealed class DataChanges(VolumeState state, OpenFiles open, Action befo
             lock (_lock)
                 sequence = _sequence;
             state.WriteCheckpoint(sequence);
+            foreach (var file in _newFiles.Keys)
+                RemoveNewFile(file, sequence);
             lock (_lock)
             {
                 foreach (var (file, last) in _writers)

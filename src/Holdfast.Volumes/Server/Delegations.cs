@@ -22,17 +22,19 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
     private readonly int[] _runningChanges = new int[Stripes];
     private readonly long?[] _recalledAt = new long?[Stripes];
     private ulong _holdersOfEverything;
+    private ulong _answeringAllKinds;
     private long _lastId = (long)epoch << RecallBitsPerEpoch;
 
     public bool IsAttached(int seat) => Volatile.Read(ref _senders[seat]) is not null;
 
     /// <summary>Takes a session's new connection. Its kernel may still cache anything from the last one.</summary>
-    public void Attach(int seat, Action<Recall> send)
+    public void Attach(int seat, Action<Recall> send, bool answersAllKinds = false)
     {
         List<Pending> unanswered;
         lock (_lock)
         {
             _senders[seat] = send;
+            _answeringAllKinds |= answersAllKinds ? Bit(seat) : 0;
             ReturnAll(seat);
             unanswered = _pending.FindAll(pending => pending.Seat == seat);
         }
@@ -67,7 +69,8 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
             ReturnAll(seat);
             CachesDropped(seat);
             _senders[seat] = null;
-            _pending.FindAll(pending => pending.Seat == seat).ForEach(Finish);
+            _answeringAllKinds &= ~Bit(seat);
+            _pending.FindAll(pending => pending.Seat == seat).ForEach(pending => Finish(pending, isKept: false));
         }
     }
 
@@ -121,16 +124,39 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
     /// </summary>
     public Task RecallPages(int seat, FileId file) => RecallFromOthers(seat, [new(file)], isOfPages: true);
 
-    /// <param name="holdsOtherNames">Whether the session's kernel may still cache other names of the directory.</param>
-    public void Complete(int seat, long id, bool holdsOtherNames)
+    /// <summary>Sends a recall that needs no delegation. It skips older clients, which know no such kind.</summary>
+    /// <returns>Whether any session has kept what was recalled.</returns>
+    public async Task<bool> SendAsync(ulong seats, Recall recall)
+    {
+        List<Pending> awaited = [];
+        lock (_lock)
+        {
+            for (seats &= _answeringAllKinds; seats != 0; seats &= seats - 1)
+                awaited.Add(AddPending(BitOperations.TrailingZeroCount(seats), recall));
+        }
+
+        return (await Deliver(awaited)).Contains(true);
+    }
+
+    /// <summary>Returns a task for the answers to the recalls of one kind that a file has now.</summary>
+    public Task WhenAnswered(FileId file, RecallKind kind)
+    {
+        lock (_lock)
+            return Task.WhenAll(_pending.Where(pending => pending.Concerns(file, kind)).Select(pending => pending.Task));
+    }
+
+    /// <param name="isKept">
+    /// Whether the session keeps its mapping claim, or its kernel may still cache other names of the directory.
+    /// </param>
+    public void Complete(int seat, long id, bool isKept)
     {
         lock (_lock)
         {
             if (_pending.Find(pending => pending.Seat == seat && pending.Recall.Id == id) is not { } answered)
                 return;
-            if (holdsOtherNames)
+            if (isKept && answered.Recall.Kind == RecallKind.Metadata)
                 Add(seat, answered.Recall.File, isOfPages: false);
-            Finish(answered);
+            Finish(answered, isKept);
         }
     }
 
@@ -141,12 +167,13 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
             return [.. _pending.Where(one => time.GetElapsedTime(one.SentAt) >= duration).Select(one => one.Seat)];
     }
 
-    private static ulong Bit(int seat) => 1ul << seat;
+    public static ulong Bit(int seat) => 1ul << seat;
 
     private static int StripeOf(FileId file) => (int)(file.Signature % Stripes);
 
     private Task RecallFromOthers(int changer, ChangeTarget[] targets, bool isOfPages)
     {
+        var kind = isOfPages ? RecallKind.Pages : RecallKind.Metadata;
         List<Pending>? awaited = null;
         lock (_lock)
         {
@@ -156,18 +183,21 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
                 var holders = TakeHolders(target.File, ~Bit(changer), isOfPages);
                 var seats = holders | _holdersOfEverything;
                 foreach (var pending in _pending)
-                    seats |= pending.Concerns(target.File, isOfPages) ? Bit(pending.Seat) : 0;
+                    seats |= pending.Concerns(target.File, kind) ? Bit(pending.Seat) : 0;
                 for (seats &= ~Bit(changer); seats != 0; seats &= seats - 1)
                 {
                     var seat = BitOperations.TrailingZeroCount(seats);
-                    var earlier = (holders & Bit(seat)) == 0 ? FindPending(seat, target, isOfPages) : null;
-                    (awaited ??= []).Add(earlier ?? AddPending(seat, target, isOfPages));
+                    var earlier = (holders & Bit(seat)) == 0 ? FindPending(seat, target, kind) : null;
+                    (awaited ??= []).Add(earlier ?? AddPending(seat, new(kind, target.File) { Name = target.Name ?? [] }));
                 }
             }
         }
 
-        if (awaited is null)
-            return Task.CompletedTask;
+        return awaited is null ? Task.CompletedTask : Deliver(awaited);
+    }
+
+    private Task<bool[]> Deliver(List<Pending> awaited)
+    {
         foreach (var pending in awaited.Where(pending => pending.TryClaimSending()))
             Volatile.Read(ref _senders[pending.Seat])?.Invoke(pending.Recall);
         return Task.WhenAll(awaited.Select(pending => pending.Task));
@@ -192,29 +222,29 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
             _files.Remove(file);
     }
 
-    private Pending? FindPending(int seat, ChangeTarget target, bool isOfPages) =>
+    private Pending? FindPending(int seat, ChangeTarget target, RecallKind kind) =>
         _pending.FindLast(pending =>
             pending.Seat == seat
-            && pending.Concerns(target.File, isOfPages)
+            && pending.Concerns(target.File, kind)
             && pending.Recall.Name.AsSpan().SequenceEqual(target.Name)
         );
 
-    private Pending AddPending(int seat, ChangeTarget target, bool isOfPages)
+    private Pending AddPending(int seat, Recall recall)
     {
-        _pending.Add(new(seat, new(++_lastId, target.File, isOfPages, target.Name ?? []), time.GetTimestamp()));
+        _pending.Add(new(seat, recall with { Id = ++_lastId }, time.GetTimestamp()));
         return _pending[^1];
     }
 
-    private void Finish(Pending pending)
+    private void Finish(Pending pending, bool isKept)
     {
         _pending.Remove(pending);
-        pending.SetResult();
+        pending.SetResult(isKept);
     }
 
     private readonly record struct Holders(ulong Metadata, ulong Pages);
 
     private sealed class Pending(int seat, Recall recall, long sentAt)
-        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+        : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         private int _isSent;
 
@@ -224,7 +254,7 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
 
         public long SentAt => sentAt;
 
-        public bool Concerns(FileId file, bool isOfPages) => recall.File == file && recall.IsOfPages == isOfPages;
+        public bool Concerns(FileId file, RecallKind kind) => recall.File == file && recall.Kind == kind;
 
         public bool TryClaimSending() => Interlocked.Exchange(ref _isSent, 1) == 0;
     }

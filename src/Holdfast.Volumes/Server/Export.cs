@@ -23,7 +23,14 @@ internal sealed class Export : IDisposable
             _metadata = new(State, Tree, Open, _orphans, options.BeforeRecord);
             Data = new(State, Open, options.BeforeRecord);
             Delegations = new(State.Epoch, options.PauseAfterRecall, options.Time);
-            Queries = new(Tree, Open, _orphans, _metadata, Delegations);
+            Queries = new(Tree, Open, _orphans, _metadata, Data, Delegations);
+            Mappings = new(Delegations, Open, workers, options.Time, (holder, file) =>
+                options.Log(
+                    $"A program on {holder.Member.Node} has mapped the file with inode number "
+                        + $"{Queries.Describe(file, null).Attributes.Inode} into memory. Other nodes cannot write or "
+                        + "lock it until it is closed there. Run the programs that use it on one node."
+                )
+            );
             _changes = new(this, _metadata, _orphans.Lookups, workers);
             if (options.HasFormat3)
                 EnableFormat3();
@@ -49,6 +56,8 @@ internal sealed class Export : IDisposable
 
     public Delegations Delegations { get; }
 
+    public MappingClaims Mappings { get; }
+
     public bool HasFormat3 { get; private set; }
 
     public LockService Locks { get; } = new();
@@ -68,7 +77,17 @@ internal sealed class Export : IDisposable
     /// <summary>Turns on what a server before record format 3 could not take over: delegations and lanes.</summary>
     public void EnableFormat3() => HasFormat3 = _metadata.UsesAllLanes = true;
 
-    /// <summary>Runs a request on the calling thread. Only a change that waits for a recall leaves it.</summary>
+    /// <summary>Tells whether a request that is no change may have to recall a mapping claim first.</summary>
+    public bool MayAwaitMapping(Session session, in Request request) =>
+        request switch
+        {
+            { Operation: Operation.Read } => request.Has(RequestOptions.Mappable),
+            { Operation: Operation.Lock or Operation.TestLock } or { Operation: Operation.Open, Flags: LibC.ReadWrite } =>
+                Mappings.IsClaimedByOther(session, request.File),
+            _ => false,
+        };
+
+    /// <summary>Runs a request on the calling thread. Only one that waits for a recall leaves it.</summary>
     /// <exception cref="DiskFailedException">The request must not be answered.</exception>
     public async ValueTask<(Reply Reply, Payload Result)> ExecuteAsync(
         Session session,
@@ -81,6 +100,9 @@ internal sealed class Export : IDisposable
         Payload result;
         try
         {
+            Data.Reveal(session.Seat, request.File);
+            if (MayAwaitMapping(session, request))
+                await AwaitMappingAsync(session, request, closed);
             if (request.Operation.IsChange() && !request.Has(RequestOptions.Replay))
                 (reply, result) = await _changes.RunAsync(session, request, payload, closed);
             else
@@ -111,6 +133,18 @@ internal sealed class Export : IDisposable
         State.Dispose();
     }
 
+    /// <summary>
+    /// A refused read of a page ends its program with SIGBUS, so the open and the locks that precede it fail too.
+    /// SQLite would also take a lock as proof that its index in shared memory is current.
+    /// </summary>
+    private async ValueTask AwaitMappingAsync(Session session, Request request, CancellationToken closed)
+    {
+        if (request.Operation == Operation.Read)
+            await Mappings.ClaimAsync(session, request.File, closed);
+        else if (await Mappings.IsWrittenByOtherAsync(session, request.File, closed))
+            throw new FuseException(request.Operation == Operation.Lock ? Errno.WouldBlock : Errno.Busy);
+    }
+
     private Reply Dispatch(Session session, in Request request, ReadOnlySpan<byte> payload, out Payload result)
     {
         result = default;
@@ -122,9 +156,11 @@ internal sealed class Export : IDisposable
         else if (request.Operation == Operation.Checkpoint)
             Data.Checkpoint();
         else if (request.Operation == Operation.Open)
-            _metadata.Open(seat, request.Handle, request.File);
+            return new() { Offset = _metadata.Open(seat, request) };
         else if (request.Operation == Operation.Close)
-            Close(seat, request);
+            Close(session, request);
+        else if (request.Operation is Operation.Lock or Operation.TestLock)
+            return Lock(seat, request, payload, out result);
         else
             return Query(seat, request, payload, out result);
         return default;
@@ -138,9 +174,19 @@ internal sealed class Export : IDisposable
         return reply;
     }
 
-    private void Close(Seat seat, in Request request)
+    private Reply Lock(Seat seat, in Request request, ReadOnlySpan<byte> payload, out Payload result)
     {
-        Open.Remove(seat.Number, request.Handle);
+        (Reply Reply, Payload Held) answer = default;
+        Locks.Handle(request.Operation, request.File, FileLock.Read(payload, seat.Number), (reply, held) => answer = (reply, held));
+        result = answer.Held;
+        return answer.Reply;
+    }
+
+    private void Close(Session session, in Request request)
+    {
+        Open.Remove(session.Seat.Number, request.Handle);
+        Mappings.RemoveIfClosed(session, request.File);
+        Data.RemoveNewFile(request.File, syncedThrough: request.Offset);
         _metadata.RemoveIfUnused(request.File);
     }
 }

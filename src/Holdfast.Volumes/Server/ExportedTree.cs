@@ -18,6 +18,7 @@ internal sealed unsafe class ExportedTree
 {
     private const int MaxHandleBytes = 14;
     private const int HandleHeaderBytes = 8;
+    private const int MaxPathBytes = 4096;
 
     // Setting a key up costs more than a signature, and a lookup needs two.
     [ThreadStatic]
@@ -79,6 +80,26 @@ internal sealed unsafe class ExportedTree
         return located.Stat().IsRegularFile
             ? located.Reopen(access | LibC.NoAccessTime)
             : throw new FuseException(Errno.InvalidArgument);
+    }
+
+    /// <summary>Returns the path of a directory below the root. A deleted one fails with ESTALE.</summary>
+    public byte[] PathOf(BackingHandle directory)
+    {
+        byte[] prefix = [.. AbsolutePathOf(_root).AsSpan().TrimEnd((byte)'/'), (byte)'/'];
+        var path = AbsolutePathOf(directory);
+        return directory.Stat().Links > 0 && path.AsSpan().StartsWith(prefix)
+            ? path[prefix.Length..]
+            : throw new FuseException(Errno.Stale);
+    }
+
+    private static byte[] AbsolutePathOf(BackingHandle file)
+    {
+        var path = stackalloc byte[MaxPathBytes];
+        fixed (byte* link = file.Path)
+        {
+            var length = (int)Check(LibC.readlinkat(LibC.AtCurrentDirectory, link, path, MaxPathBytes));
+            return new ReadOnlySpan<byte>(path, length).ToArray();
+        }
     }
 
     private ulong Sign(ReadOnlySpan<byte> handle)

@@ -19,8 +19,9 @@ internal sealed class MetadataChanges(
     Action beforeRecord
 )
 {
+    public const int RenameExchange = 2;
+
     private const int RenameNoReplace = 1;
-    private const int RenameExchange = 2;
 
     private readonly FileLocks _locks = new();
     private readonly GroupCommit _journal = new();
@@ -99,15 +100,18 @@ internal sealed class MetadataChanges(
     /// <summary>
     /// Registers an open file. For a deleted one, ESTALE makes the client's kernel look the path up again.
     /// </summary>
-    public void Open(Seat seat, ulong handle, FileId id)
+    /// <returns>The file's size. The session is told of any later growth.</returns>
+    public long Open(Seat seat, in Request request)
     {
-        using var file = tree.Locate(id);
-        lock (_locks[id])
+        using var file = tree.Locate(request.File);
+        lock (_locks[request.File])
         {
             if (file.Stat().Links == 0)
                 throw new FuseException(Errno.Stale);
-            open.Add(seat.Number, handle, id);
+            open.Add(seat.Number, request.Handle, request.File, request.Flags);
         }
+
+        return (long)file.Stat().Size;
     }
 
     public void RemoveIfUnused(FileId orphan)
@@ -173,7 +177,7 @@ internal sealed class MetadataChanges(
             if (!isCtimeOnly)
                 _journal.Record(seat, request.Slot, record);
             if (request is { Operation: Operation.MakeNode, Handle: not 0 } && record.Error == 0)
-                open.Add(seat.Number, request.Handle, record.File);
+                open.Add(seat.Number, request.Handle, record.File, request.Flags);
             return record;
         }
     }
@@ -261,15 +265,14 @@ internal sealed class MetadataChanges(
             switch (request.Operation)
             {
                 case Operation.SetAttributes:
-                    SetAttributes(subject, Wire.Read<AttributeChanges>(payload));
+                    Wire.Read<AttributeChanges>(payload).ApplyTo(subject);
                     return new(request.Id, File: request.File, Mode: subject.Stat().Mode);
                 case Operation.SetXattr:
                     subject.SetXattr(
                         name.AsSpan(..^1),
                         Names.Second(payload),
                         request.Flags,
-                        request.User,
-                        request.Group
+                        ClearsSetGroupId(request, subject, name.AsSpan(..^1))
                     );
                     return new(request.Id);
                 case Operation.RemoveXattr:
@@ -357,16 +360,8 @@ internal sealed class MetadataChanges(
         }
     }
 
-    private static unsafe void SetAttributes(BackingHandle file, AttributeChanges changes)
-    {
-        if (changes.SetsOwner || changes.IsEmpty) // chown(-1, -1) clears the set-ID bits.
-            file.SetOwner(changes.User, changes.Group);
-        if (changes.Mode != AttributeChanges.Unchanged)
-            file.SetMode(changes.Mode);
-        if (!changes.SetsTimes)
-            return;
-        var times = stackalloc[] { changes.Accessed, changes.Modified };
-        fixed (byte* path = file.Path)
-            BackingHandle.Check(LibC.utimensat(LibC.AtCurrentDirectory, path, (long*)times, 0));
-    }
+    // An older client does not pass on its kernel's decision, and sends only the caller's primary group.
+    private static bool ClearsSetGroupId(in Request request, BackingHandle file, ReadOnlySpan<byte> name) =>
+        request.Has(RequestOptions.ClearSetId)
+        || (request.User != 0 && FuseXattr.IsAccessAcl(name) && file.Stat() is { IsRegularFile: true } status && status.Group != request.Group);
 }

@@ -8,7 +8,7 @@ namespace Holdfast.Volumes.Server;
 internal sealed class OpenFiles(ExportedTree tree) : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(int Seat, ulong Handle), FileId> _handles = [];
+    private readonly Dictionary<(int Seat, ulong Handle), (FileId File, int Access)> _handles = [];
     private readonly Dictionary<FileId, Entry> _files = [];
 
     public bool Contains(FileId file)
@@ -17,15 +17,23 @@ internal sealed class OpenFiles(ExportedTree tree) : IDisposable
             return _files.ContainsKey(file);
     }
 
-    public void Add(int seat, ulong handle, FileId file)
+    /// <summary>Returns one bit for each seat that has a file open for reading.</summary>
+    public ulong ReadersOf(FileId file)
+    {
+        lock (_lock)
+            return _files.GetValueOrDefault(file)?.ReadingSeats ?? 0;
+    }
+
+    /// <param name="access">The access mode of <c>open</c>. An older client always sends read-only.</param>
+    public void Add(int seat, ulong handle, FileId file, int access)
     {
         lock (_lock)
         {
-            if (!_handles.TryAdd((seat, handle), file))
+            if (!_handles.TryAdd((seat, handle), (file, access)))
                 return;
             if (!_files.TryGetValue(file, out var entry))
                 _files[file] = entry = new();
-            entry.Handles++;
+            entry.CountHandle(seat, access, +1);
         }
     }
 
@@ -34,18 +42,18 @@ internal sealed class OpenFiles(ExportedTree tree) : IDisposable
         Entry? closed = null;
         lock (_lock)
         {
-            if (_handles.Remove((seat, handle), out var file) && --_files[file].Handles == 0)
-                _files.Remove(file, out closed);
+            if (_handles.Remove((seat, handle), out var open) && _files[open.File].CountHandle(seat, open.Access, -1) == 0)
+                _files.Remove(open.File, out closed);
         }
 
         closed?.Close();
     }
 
     /// <summary>Sets the open files of a session. One that stays open is never missing in between.</summary>
-    public void Replace(int seat, IReadOnlyDictionary<ulong, FileId> handles)
+    public void Replace(int seat, IReadOnlyDictionary<ulong, Request> handles)
     {
-        foreach (var (handle, file) in handles)
-            Add(seat, handle, file);
+        foreach (var (handle, reclaim) in handles)
+            Add(seat, handle, reclaim.File, reclaim.Flags);
         (int Seat, ulong Handle)[] closed;
         lock (_lock)
             closed = [.. _handles.Keys.Where(key => key.Seat == seat && !handles.ContainsKey(key.Handle))];
@@ -113,9 +121,25 @@ internal sealed class OpenFiles(ExportedTree tree) : IDisposable
 
     private sealed class Entry
     {
-        public int Handles;
         public BackingHandle? Reader;
         public BackingHandle? Writer;
+
+        private readonly Dictionary<int, int> _readingHandlesOfSeat = [];
+        private int _handles;
+
+        public ulong ReadingSeats { get; private set; }
+
+        /// <summary>Counts an open or a close, and returns the number of handles.</summary>
+        public int CountHandle(int seat, int access, int step)
+        {
+            if (access != LibC.WriteOnly)
+            {
+                var count = _readingHandlesOfSeat[seat] = _readingHandlesOfSeat.GetValueOrDefault(seat) + step;
+                ReadingSeats = count > 0 ? ReadingSeats | Delegations.Bit(seat) : ReadingSeats & ~Delegations.Bit(seat);
+            }
+
+            return _handles += step;
+        }
 
         public void Close()
         {

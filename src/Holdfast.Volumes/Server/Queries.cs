@@ -12,6 +12,7 @@ internal sealed unsafe class Queries(
     OpenFiles open,
     Orphans orphans,
     MetadataChanges metadata,
+    DataChanges data,
     Delegations delegations
 )
 {
@@ -43,11 +44,12 @@ internal sealed unsafe class Queries(
 
         using var file = tree.Locate(request.File);
         if (request.Operation == Operation.Lookup)
-            return Lookup(request.File, file, Names.Component(name), grantee);
+            return Lookup(seat, request.File, file, Names.Component(name), grantee);
         if (request.Operation == Operation.ListDirectory)
             return List(request, file, seat, out result);
         var bytes = request.Operation switch
         {
+            Operation.GetPath => tree.PathOf(file),
             Operation.ReadLink => ReadLink(file),
             Operation.ReadDirectory => ReadDirectory(request, file),
             Operation.GetXattr => file.GetXattr(name),
@@ -126,13 +128,15 @@ internal sealed unsafe class Queries(
             : new(id, attributes, Grants.Metadata | (file.HasXattrs() ? Grants.None : Grants.NoXattrs));
     }
 
-    private Reply Lookup(FileId directoryId, BackingHandle directory, byte[] name, Seat? grantee)
+    private Reply Lookup(Seat seat, FileId directoryId, BackingHandle directory, byte[] name, Seat? grantee)
     {
         using var file = tree.IsHidden(directoryId, name) ? null : directory.Find(name);
         if (file is null)
             return new() { Error = Errno.NoSuchFile };
         metadata.CommitIfNew(directoryId, directory, name);
-        return Describe(tree.Identify(file), file, grantee).ToReply();
+        var id = tree.Identify(file);
+        data.Reveal(seat, id);
+        return Describe(id, file, grantee).ToReply();
     }
 
     /// <summary>Returns <c>linux_dirent64</c> records. Their offsets are the disk's, so they survive a move.</summary>
@@ -164,7 +168,7 @@ internal sealed unsafe class Queries(
     {
         try
         {
-            var found = Lookup(directoryId, directory, name, grantee);
+            var found = Lookup(grantee, directoryId, directory, name, grantee);
             return Description.Of(found.File, found);
         }
         catch (FuseException)

@@ -25,7 +25,7 @@ internal sealed class ServerConnection(
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _closed = new();
-    private readonly Dictionary<ulong, FileId> _reclaimedFiles = [];
+    private readonly Dictionary<ulong, Request> _reclaimedFiles = [];
     private readonly List<(FileId, FileLock)> _reclaimedLocks = [];
     private List<(Request Request, Payload Payload)>? _deferred = [];
     private WriteBatches? _writes;
@@ -81,11 +81,6 @@ internal sealed class ServerConnection(
         _ = _closed.CancelAsync();
     }
 
-    private static FileLock ValidLock(FileLock wanted) =>
-        wanted.Start >= 0 && wanted.Start <= wanted.End
-            ? wanted
-            : throw new InvalidDataException("A lock has no valid range.");
-
     private FileId OrRoot(FileId file) => file == default ? export.Tree.Root : file;
 
     /// <summary>
@@ -117,9 +112,9 @@ internal sealed class ServerConnection(
             if (request.Operation == Operation.Ping)
                 Send(request.Id, new() { Sequence = sessions.FenceRevision }, default);
             else if (request.Operation == Operation.ReclaimOpen && !_hasResumed)
-                _reclaimedFiles[request.Handle] = request.File;
+                _reclaimedFiles[request.Handle] = request;
             else if (request.Operation == Operation.ReclaimOpen)
-                export.Open.Add(session.Seat.Number, request.Handle, request.File);
+                export.Open.Add(session.Seat.Number, request.Handle, request.File, request.Flags);
             else if (request.Operation is >= Operation.ReturnDelegations and <= Operation.RecallDone)
                 ReceiveAboutDelegations(request);
             else if (request.Operation == Operation.ReclaimLock && !_hasResumed)
@@ -145,21 +140,24 @@ internal sealed class ServerConnection(
         else if (request.Operation == Operation.CachesDropped)
             export.Delegations.CachesDropped(session.Seat.Number);
         else
-            export.Delegations.Complete(session.Seat.Number, request.Offset, holdsOtherNames: request.Flags != 0);
+            export.Delegations.Complete(session.Seat.Number, request.Offset, isKept: request.Flags != 0);
     }
 
     private void SendRecall(Recall recall) =>
-        SendNow(Recall.ReplyId, recall.ToReply() with { File = export.Tree.ForClient(recall.File) }, new(recall.Name));
+        SendNow(Recall.ReplyId, recall.ToReply() with { File = export.Tree.ForClient(recall.File) }, recall.ToPayload());
 
     private void Resume(in Request request)
     {
         _hasResumed = true;
+        session.ResumeId = request.Id;
         export.Open.Replace(session.Seat.Number, _reclaimedFiles);
         export.Locks.Replace(session.Seat.Number, _reclaimedLocks);
+        if (request.Has(RequestOptions.Delegate) && export.HasFormat3)
+            export.Delegations.Attach(session.Seat.Number, SendRecall, request.Has(RequestOptions.AllRecalls));
+        foreach (var reclaim in _reclaimedFiles.Values.Where(reclaim => reclaim.Has(RequestOptions.Mappable)))
+            export.Mappings.Add(session, reclaim.File);
         _reclaimedFiles.Clear();
         _reclaimedLocks.Clear();
-        if (request.Has(RequestOptions.Delegate) && export.HasFormat3)
-            export.Delegations.Attach(session.Seat.Number, SendRecall);
         sessions.MarkResumed(session);
         _ = StartDeferredAsync(request.Id);
     }
@@ -232,6 +230,8 @@ internal sealed class ServerConnection(
             _ = sessions.EndAsync(session, "it unmounted the volume");
         else if (!request.Operation.IsChange() && export.Refuses(session, request.Operation))
             Send(id, new() { Error = Errno.Busy }, default);
+        else if (export.MayAwaitMapping(session, request))
+            return false;
         else if (request.Operation.IsLocking())
             export.Locks.Handle(request.Operation, request.File, LockOf(payload), (reply, held) =>
                 SendNow(id, reply, held)
@@ -248,7 +248,7 @@ internal sealed class ServerConnection(
 
     private FileLock LockOf(Payload payload)
     {
-        var wanted = ValidLock(Wire.Read<FileLock>(payload.Span)) with { Seat = session.Seat.Number };
+        var wanted = FileLock.Read(payload.Span, session.Seat.Number);
         payload.Release();
         return wanted;
     }
@@ -256,16 +256,26 @@ internal sealed class ServerConnection(
     private async Task RunInOrderAsync(Request request, Payload payload)
     {
         await workers.SwitchTo();
-        await AnswerAsync(request, payload);
+        if (request.Has(RequestOptions.Replay))
+        {
+            await AnswerAsync(request, payload);
+        }
+        else
+        {
+            // An interrupted append is answered only when the other sessions can be told of the new size.
+            await AnswerAsync(request, payload.Borrow(), sendsReply: false);
+            Receive(request, payload);
+        }
+
         _link.Flush();
     }
 
     /// <summary>Runs a request and queues its reply.</summary>
-    private async ValueTask AnswerAsync(Request request, Payload payload)
+    private async ValueTask AnswerAsync(Request request, Payload payload, bool sendsReply = true)
     {
         try
         {
-            if (!_isClosed && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer)
+            if (!_isClosed && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer && sendsReply)
                 Send(request.Id, answer.Reply, answer.Result);
         }
         catch (OperationCanceledException) when (_isClosed)

@@ -16,6 +16,9 @@ internal sealed class Session(Seat seat, VolumeMember member)
         set => _isAwaited = value;
     }
 
+    /// <summary>Gets or sets the ID of its latest resume. A request with a lower one may have run before.</summary>
+    public ulong ResumeId { get; set; }
+
     public ServerConnection? Connection { get; set; }
 
     /// <summary>Closes the connection, and waits until none of its requests is running.</summary>

@@ -206,7 +206,8 @@ internal sealed class SessionManager
             await _workers.RunAsync(session.Seat.Free);
             _sessions = _sessions.Remove(session);
             _export.Locks.Replace(session.Seat.Number, []);
-            _export.Open.Replace(session.Seat.Number, ImmutableDictionary<ulong, FileId>.Empty);
+            _export.Open.Replace(session.Seat.Number, ImmutableDictionary<ulong, Request>.Empty);
+            _export.Mappings.RemoveAll(session);
             _export.Delegations.Detach(session.Seat.Number);
             _options.Log($"The session of {session.Member.Node} was ended because {reason}.");
         }

@@ -107,8 +107,8 @@ internal sealed class RecordingFileSystem : FuseFileSystem
         FuseDirectoryBuffer entries
     ) => default;
 
-    public override ValueTask SetXattrAsync(FuseRequest request, byte[] name, byte[] value, int flags) =>
-        Record($"setxattr {Text(name)} {Text(value)} {flags}");
+    public override ValueTask SetXattrAsync(FuseRequest request, FuseXattr xattr) =>
+        Record($"setxattr {Text(xattr.Name)} {Text(xattr.Value)} {xattr.Flags}");
 
     public override ValueTask RemoveXattrAsync(FuseRequest request, byte[] name) => Record($"removexattr {Text(name)}");
 

@@ -24,6 +24,8 @@ internal sealed partial class LabNode : IAsyncDisposable
         {
             if (!_isCutOff && server() is { } current)
                 _ = current.ServeAsync(_stream = new(stream), Member);
+            else if (ServeWithRelease is { } serve)
+                _ = serve(stream, name);
             else
                 stream.Dispose();
         });
@@ -31,21 +33,26 @@ internal sealed partial class LabNode : IAsyncDisposable
 
     public VolumeMember Member { get; }
 
+    /// <summary>Gets or sets what serves this node while the lab has no server of its own.</summary>
+    public Func<Stream, string, Task>? ServeWithRelease { get; set; }
+
     public string this[string name] => $"{_path}/{name}";
 
     public static ChildProcess StartProgram(params string[] arguments) =>
         ChildProcess.Start(new("dotnet", [typeof(Program).Assembly.Location, .. arguments]));
 
-    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout, int maxCacheWeight = 5000)
+    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout, int maxCacheWeight = 5000, string? release = null)
     {
-        var process = _process = StartProgram(
+        string[] build = release is null ? [] : [ReleasedBuild.Command, release];
+        var process = _process = StartProgram([
+            .. build,
             "mount",
             _path,
             $"{_path}.sock",
             $"{ownerTimeout}",
             $"{silenceTimeout}",
-            $"{maxCacheWeight}"
-        );
+            $"{maxCacheWeight}",
+        ]);
         _ = Shell.InBackground(() =>
         {
             while (process.StandardError.ReadLine() is { } line)

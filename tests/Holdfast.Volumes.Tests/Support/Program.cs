@@ -22,6 +22,10 @@ internal static class Program
             using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
             await ReadLineAsync();
         }
+        else if (args is [ReleasedBuild.Command, var release, .. var arguments])
+        {
+            await new ReleasedBuild(release).RunProgramAsync(arguments);
+        }
         else if (args is [MappingProcess.Command])
         {
             MappingProcess.Serve();

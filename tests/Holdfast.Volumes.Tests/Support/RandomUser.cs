@@ -15,13 +15,21 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
 
     private readonly Random _random = new(seed);
     private readonly PosixFile?[] _files = new PosixFile?[6];
+    private readonly string[] _rootOfFile = new string[6];
+    private readonly PosixFile?[] _directories = new PosixFile?[6];
 
     /// <summary>Runs one operation, and describes its result.</summary>
     public string Step()
     {
-        var (kind, root, slot) = (_random.Next(44), Pick(roots), _random.Next(_files.Length));
+        var (kind, root, slot) = (_random.Next(54), Pick(roots), _random.Next(_files.Length));
         try
         {
+            if (kind == 53)
+                return $"{kind}: {Unpack($"{root}/{Pick(Directories)}/{Pick(Entries[..4])}")}";
+            if (kind >= 50)
+                return $"{kind}: {UseDirectory(kind, root, slot)}";
+            if (kind >= 44)
+                return $"{kind}: {FindEnd(SizeReaders.Calls[kind - 44], slot)}";
             if (kind >= 34)
                 return $"{kind}: {Observe(kind, $"{root}/{Pick(Directories)}", Pick(Entries))}";
             return $"{kind}: {(kind < 14 || _files[slot] is null ? UseName(kind, root, slot) : UseFile(kind, _files[slot]!))}";
@@ -32,27 +40,12 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
         }
     }
 
-    public void Dispose() => Array.ForEach(_files, file => file?.Dispose());
+    public void Dispose() => Array.ForEach([.. _files, .. _directories], file => file?.Dispose());
 
     private static byte[] Terminated(string name) => Encoding.ASCII.GetBytes($"{name}\0");
 
     private static string Describe(LibC.Statx status) =>
         $"{status.Mode:x} {status.User} {(status.IsRegularFile ? (status.Links, status.Size) : default)}";
-
-    // The kernel cannot follow another node's move of a directory during a rename. See the limits in the README.
-    private static void Rename(BackingHandle top, string root, string name, string other, int flags)
-    {
-        try
-        {
-            top.Rename(Terminated(name), top, Terminated(other), flags);
-        }
-        catch (FuseException error) when (error.Number == Errno.Stale && (IsDirectory(name) | IsDirectory(other)))
-        {
-            top.Rename(Terminated(name), top, Terminated(other), flags);
-        }
-
-        bool IsDirectory(string path) => Directory.Exists($"{root}/{path}");
-    }
 
     /// <summary>Reads in the ways that fill a node's caches.</summary>
     private static string Observe(int kind, string directory, string name)
@@ -85,6 +78,36 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
 
     private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
 
+    private long? FindEnd(string call, int slot) =>
+        _files[slot] is { } file ? SizeReaders.FindEnd(call, file, $"{_rootOfFile[slot]}/copy") : null;
+
+    /// <summary>Creates a file as an archiver does.</summary>
+    private string Unpack(string path)
+    {
+        using var file = new PosixFile(path, LibC.WriteOnly | LibC.Create | LibC.Exclusive);
+        file.Write($"{_random.Next()}");
+        file.Handle.SetOwner((uint)_random.Next(3), null);
+        file.Handle.SetMode((uint)_random.Next(0x200));
+        return Describe(file.Handle.Stat());
+    }
+
+    /// <summary>Keeps a directory open while it is moved or deleted, and lists its parent.</summary>
+    private string? UseDirectory(int kind, string root, int slot)
+    {
+        if (kind > 50 && _directories[slot] is { } directory)
+        {
+            if (directory.Handle.Stat() is { Links: 0 } deleted)
+                return Describe(deleted);
+            using var parent = new PosixFile($"/proc/self/fd/{directory.Handle.Number}/..", LibC.Directory);
+            return Observe(34, $"/proc/self/fd/{parent.Handle.Number}", "");
+        }
+
+        var next = new PosixFile($"{root}/{Pick(Directories)}/{Pick(Entries)}", LibC.Directory);
+        _directories[slot]?.Dispose();
+        _directories[slot] = next;
+        return null;
+    }
+
     private object? UseName(int kind, string root, int slot)
     {
         var (name, other) = ($"{Pick(Directories)}/{Pick(Entries)}", $"{Pick(Directories)}/{Pick(Entries)}");
@@ -101,7 +124,7 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
                 top.Handle.Remove(Terminated(name));
                 return null;
             case 4 or 5:
-                Rename(top.Handle, root, name, other, Pick([0, 0, 1, 2]));
+                top.Handle.Rename(Terminated(name), top.Handle, Terminated(other), Pick([0, 0, 1, 2]));
                 return null;
             case 6:
                 return BackingHandle.Check(LibC.link($"{root}/{name}", $"{root}/{other}"));
@@ -138,6 +161,7 @@ internal sealed class RandomUser(int seed, string[] roots) : IDisposable
                     LibC.Create | LibC.Truncate,
                 ]);
                 _files[slot] = new($"{root}/{name}", LibC.ReadWrite | flags | Pick([0, 0, PosixFile.Append]));
+                _rootOfFile[slot] = root;
                 return null;
         }
     }
