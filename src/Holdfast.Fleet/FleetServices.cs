@@ -14,7 +14,7 @@ internal sealed class FleetServices : IDisposable
         Authority = new(options, Secret);
         Machines = new(options.DataDirectory, options.Time, StartupWarnings);
         Jobs = new(options.DataDirectory, options.Time, StartupWarnings);
-        Vaults = new(Secret, new(options.MaxBlobBytes), options.Time);
+        Vaults = new(Secret, new(options.MaxBlobBytes), Path.Join(options.DataDirectory, "cache"), options.Time);
         Runs = new(Jobs, Vaults, options.Time);
         Enrollment = new(Machines, Vaults, Authority, Runs, options.Time);
     }

@@ -24,7 +24,7 @@ public sealed class ReadLockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_prune_is_refused_while_somebody_reads()
+    public async Task A_repair_is_refused_while_somebody_reads()
     {
         var pipe = _scratch["pipe"];
         _scratch.Run("mkfifo", pipe);
@@ -34,8 +34,8 @@ public sealed class ReadLockTests : IAsyncLifetime
         Assert.True(await Task.WhenAny(opening, reading) == opening, "Nobody wrote.");
         await using (var output = await opening)
         {
-            var prune = await _scratch.RunAsync("vault", "prune");
-            Assert.Contains("[lock.held]", prune.Error, StringComparison.Ordinal);
+            var repair = await _scratch.RunAsync("vault", "repair", "index", "--apply");
+            Assert.Contains("[lock.held]", repair.Error, StringComparison.Ordinal);
             await output.CopyToAsync(Stream.Null);
         }
 
@@ -52,7 +52,7 @@ public sealed class ReadLockTests : IAsyncLifetime
     [InlineData("diff", "latest", "latest")]
     [InlineData("restore", "latest", "--target", "restored")]
     [InlineData("vault", "check")]
-    public async Task Nobody_begins_to_read_beside_a_prune(params string[] command)
+    public async Task Nobody_begins_to_read_beside_an_exclusive_lock(params string[] command)
     {
         using var password = new Holdfast.Vault.Crypto.VaultPassword("secret");
         await using var backend = new Holdfast.Vault.Backends.DirectoryBackend(_scratch.Vault);

@@ -29,6 +29,8 @@ internal sealed partial class JobLoop
         Checkpoint = checkpoint is null ? null : JsonDocument.Parse(checkpoint.Data).RootElement.Clone(),
         Party = _desk.Feed.Current?.View.Settings is { } cluster ? new AttemptName(cluster.Id, Job, row.Id, attempt.Epoch, attempt.Nonce).ToString() : null,
         Cluster = _desk.Feed.Current?.View.Settings?.Id,
+        Predecessors = _desk.Feed.Current?.View.Settings?.Predecessors,
+        PrunedBy = _desk.Feed.Current is { } now ? PruneDelegation.FindLaterJob(now.View, Job, row) : null,
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

@@ -8,7 +8,7 @@ using Holdfast.Vault.Repository;
 namespace Holdfast.Fleet.Machines;
 
 /// <summary>Creates and opens the vaults of machines.</summary>
-internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, TimeProvider time)
+internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string cacheDirectory, TimeProvider time)
 {
     // The password is 256 random bits, so a costly key derivation would add nothing.
     private static readonly VaultInitOptions InitOptions = new() { KeyDerivation = new(1024, 8, 1) };
@@ -26,7 +26,8 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, TimePro
             throw FleetErrors.MachineDamaged(machine.Name);
         using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
         var backend = new DirectoryBackend(machine.Vault.Directory);
-        return await VaultRepository.OpenAsync(backend, password, new() { ReadLimits = limits }, cancellationToken);
+        VaultOptions options = new() { ReadLimits = limits, IndexCache = new(cacheDirectory) };
+        return await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
     }
 
     /// <summary>Records an upload. A snapshot that is uploaded again keeps its first arrival.</summary>

@@ -33,7 +33,7 @@ internal static class IndexRebuild
 
         // Without a header, only the old index leads to a pack's blobs.
         if (sound.Count < lengths.Count)
-            await vault.LoadIndexAsync((_, _) => { }, stop);
+            await vault.ReloadIndexAsync(cache: null, (_, _) => { }, stop);
         var suspect = vault
             .Index.All.Where(blob => !sound.ContainsKey(blob.Pack))
             .Where(blob => (long)blob.Offset + blob.Length <= lengths.GetValueOrDefault(blob.Pack))

@@ -73,8 +73,7 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
             await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, stop);
             await IndexRebuild.RunAsync(vault, held, stop);
             await ForgetAsync(machine, vault, stop);
-            var pruner = new Pruner(vault, TimeProvider.System);
-            await pruner.RunAsync(await PlanAsync(pruner, vault, stop), held, stop);
+            await FreeSpaceAsync(vault, held, stop);
             machine.Vault.UploadError = null;
         }
         finally
@@ -103,12 +102,12 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
         ids.ForEach(id => ServerLog.Forgot(logger, id, machine.Name));
     }
 
-    /// <summary>Plans the prune, or names the snapshots that prevent it.</summary>
-    private static async Task<PreparedPrune> PlanAsync(Pruner pruner, VaultRepository vault, CancellationToken stop)
+    /// <summary>Prunes, or names the snapshots that prevent it.</summary>
+    private static async Task FreeSpaceAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
     {
         try
         {
-            return await pruner.PlanAsync(new(), [], stop);
+            await new Pruner(vault, TimeProvider.System).PruneAsync(new(), held, stop);
         }
         catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {

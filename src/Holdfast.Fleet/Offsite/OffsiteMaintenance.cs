@@ -2,9 +2,9 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -50,13 +50,14 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
 
         if (machine.Record.IsRevoked)
             return;
-        await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, stop);
+        var forgetter = new Forgetter(vault, found => PlanForget(machine, found.Readable), TimeProvider.System)
+        {
+            OnRemoved = (copy, _) => ServerLog.ForgotCopy(logger, copy.Id, vault.Backend.Location),
+        };
         try
         {
-            if (await ForgetAsync(machine, vault, stop) == 0 && report.UnusedBlobs == 0)
-                return;
-            var pruner = new Pruner(vault, TimeProvider.System);
-            await pruner.RunAsync(await pruner.PlanAsync(new(), [], stop), held, stop);
+            if ((await forgetter.RunAsync(stop)).Forget.Count > 0 || report.UnusedBlobs != 0)
+                await new Pruner(vault, TimeProvider.System).PruneAsync(new(), stop);
         }
         catch (HoldfastException error) when (error.Code == "vault.read-only")
         {
@@ -65,9 +66,8 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
     }
 
     // The rules judge the copies themselves, so neither a loss on this server nor failed copies can empty the vault.
-    private async Task<int> ForgetAsync(Machine machine, VaultRepository vault, CancellationToken stop)
+    private ForgetPlan PlanForget(Machine machine, IReadOnlyList<Snapshot> copies)
     {
-        var copies = await SnapshotFiles.ListForRemovalAsync(vault, stop);
         var arrivals = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().Distinct();
         var expired = ArrivalRetention
             .Expired(
@@ -82,12 +82,6 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
         var removable = copies
             .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)
             .ToList();
-        foreach (var copy in removable)
-        {
-            await SnapshotFiles.RemoveAsync(vault, copy, stop);
-            ServerLog.ForgotCopy(logger, copy.Id, vault.Backend.Location);
-        }
-
-        return removable.Count;
+        return new([], removable, [], DeleteAfter: null);
     }
 }

@@ -26,9 +26,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
     {
         await CheckKeysAsync(cancellationToken);
         await CheckLocksAsync(cancellationToken);
+        // Before the index, which then covers a backup that ends meanwhile.
+        var snapshots = await SnapshotFiles.ListAsync(vault, (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error), cancellationToken);
         await LoadIndexAsync(cancellationToken);
         var packs = await CheckPacksAsync(cancellationToken);
-        var snapshots = await SnapshotFiles.ListAsync(vault, (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error), cancellationToken);
         var (read, bytes, trusted) = await CheckTreesAndDataAsync(snapshots, packs, options, cancellationToken);
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
@@ -124,7 +125,7 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         {
             if (!listed.TryGetValue(blob.Pack, out var usage)) listed[blob.Pack] = usage = new();
             usage.Note(blob);
-            usage.Use(blob);
+            usage.Use(blob.Length);
         }
 
         foreach (var (pack, usage) in listed)

@@ -18,6 +18,8 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
 
     private readonly string _directory = Path.Join(options.Root, vault.Config.Id);
 
+    public IndexCacheOptions Options => options;
+
     public string Root => options.Root;
 
     /// <summary>Opens the tables for a listing, and removes from it the index files that they answer for.</summary>
@@ -70,7 +72,11 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
 
     private static long CostOf(Dictionary<string, long> files) => files.Values.Sum() + (files.Count * FileCostBytes);
 
-    private static IEnumerable<IndexEntry> MergeEntries(List<IndexTable> tables)
+    /// <summary>Returns the live entries in order, with the live files of all tables numbered in sequence.</summary>
+    public static IEnumerable<IndexEntry> MergeEntries(List<IndexTable> tables) =>
+        tables is [var only] ? only.ReadLive(0) : Interleave(tables);
+
+    private static IEnumerable<IndexEntry> Interleave(List<IndexTable> tables)
     {
         PriorityQueue<IEnumerator<IndexEntry>, ulong> readers = new();
         var firstFile = 0;

@@ -19,7 +19,8 @@ public static class ForgetPlanner
         var subject = snapshots.Where(snapshot => snapshot.DeleteAfter() is null && filter.Matches(snapshot));
         List<ForgetGroup> groups = [.. grouping.Group(subject).Select(group => new ForgetGroup(group.Key, KeepPlanner.Decide(group.Snapshots, rules, now)))];
         foreach (var group in groups) RequireMatch(group, rules);
-        return new(groups, [.. groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep).Select(decision => decision.Snapshot)], Due(snapshots, now), Until(now, delay));
+        var own = snapshots.Where(snapshot => filter.Owner?.IsOfOtherCluster(snapshot) != true);
+        return new(groups, [.. groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep).Select(decision => decision.Snapshot)], Due(own, now), Until(now, delay));
     }
 
     /// <summary>By name.</summary>

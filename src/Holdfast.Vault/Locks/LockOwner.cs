@@ -21,6 +21,9 @@ internal static class LockOwner
     /// <summary>Whether a process runs. Asked with a signal that does nothing: /proc may hide the processes of others.</summary>
     public static bool IsRunning(int pid) => pid > 0 && (LibC.kill(pid, 0) == 0 || Marshal.GetLastPInvokeError() != NoSuchProcess);
 
+    public static bool IsThisProcess(LockRecord record) =>
+        record.Hostname == Host && record.Pid == Environment.ProcessId;
+
     public static LockRecord Record(bool exclusive, DateTimeOffset now) => new()
     {
         Time = now,

@@ -59,7 +59,9 @@ public static class SnapshotPins
         var pins = (await ListAsync(vault, cancellationToken))
             .SelectMany(pin => pin.Snapshots, (pin, snapshot) => (pin, snapshot))
             .ToLookup(entry => entry.snapshot, entry => entry.pin);
-        return [.. snapshots.Select(snapshot => snapshot with { Pin = pins[snapshot.LastingId].FirstOrDefault() })];
+        return [.. snapshots.Select(snapshot => Mark(snapshot, pins[snapshot.LastingId].FirstOrDefault()))];
+
+        static Snapshot Mark(Snapshot one, SnapshotPin? pin) => one.Pin == pin ? one : one with { Pin = pin };
     }
 
     /// <exception cref="HoldfastException"><c>snapshot.in-use</c>.</exception>

@@ -30,6 +30,7 @@ public sealed class VaultLock : IAsyncDisposable
     private VaultLock(VaultRepository vault, TimeProvider time, LockRecord record, string name, long refreshed)
     {
         (_vault, _time, _record, _name, _refreshed) = (vault, time, record, name, refreshed);
+        Written = refreshed;
         _refreshing = new(LockRules.RefreshEvery, time);
         _keeping = KeepAsync();
     }
@@ -37,29 +38,28 @@ public sealed class VaultLock : IAsyncDisposable
     /// <summary>Gets the token that is cancelled when the lock is lost: nothing may be removed or recorded any more.</summary>
     public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Takes a lock that is shared with others that read or add.</summary>
-    /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
-    public static Task<VaultLock> ShareAsync(VaultRepository vault, TimeProvider time, CancellationToken cancellationToken) => TakeAsync(vault, exclusive: false, party: null, time, cancellationToken);
+    internal LockKind Kind => _record.Kind;
+
+    internal string Name => _name;
+
+    /// <summary>Gets the timestamp from which others could see it.</summary>
+    internal long Written { get; }
 
     /// <summary>Takes a lock that is shared with others that read or add.</summary>
-    /// <param name="vault">The vault.</param>
-    /// <param name="party">Who takes it, where others can find out that it is gone; null for anybody.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
-    public static Task<VaultLock> ShareAsync(VaultRepository vault, LockParty? party, TimeProvider time, CancellationToken cancellationToken) => TakeAsync(vault, exclusive: false, party, time, cancellationToken);
+    public static Task<VaultLock> ShareAsync(VaultRepository vault, TimeProvider time, CancellationToken token) =>
+        new LockRequest(vault, LockKind.Shared, time).TakeAsync(token);
 
     /// <summary>Takes a lock that nobody shares, to remove or rewrite.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
-    public static Task<VaultLock> ExcludeAsync(VaultRepository vault, TimeProvider time, CancellationToken cancellationToken) => TakeAsync(vault, exclusive: true, party: null, time, cancellationToken);
+    public static Task<VaultLock> ExcludeAsync(VaultRepository vault, TimeProvider time, CancellationToken token) =>
+        new LockRequest(vault, LockKind.Exclusive, time).TakeAsync(token);
 
-    /// <summary>Takes a lock that nobody shares, to remove or rewrite.</summary>
-    /// <param name="vault">The vault.</param>
-    /// <param name="party">Who takes it, where others can find out that it is gone; null for anybody.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Takes an exclusive lock to change a few snapshots. Others wait for it, and a prune goes on.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
-    public static Task<VaultLock> ExcludeAsync(VaultRepository vault, LockParty? party, TimeProvider time, CancellationToken cancellationToken) => TakeAsync(vault, exclusive: true, party, time, cancellationToken);
+    public static Task<VaultLock> ExcludeBrieflyAsync(
+        VaultRepository vault, TimeProvider time, CancellationToken token) =>
+        new LockRequest(vault, LockKind.Brief, time) { Patience = LockRules.BriefPatience }.TakeAsync(token);
 
     /// <summary>Removes locks whose owner is gone, or all of them. Pins are kept.</summary>
     /// <returns>How many were removed.</returns>
@@ -176,60 +176,20 @@ public sealed class VaultLock : IAsyncDisposable
     private HoldfastException LostError() => new(ErrorKind.Conflict, "lock.lost",
         $"The lock on the vault {_vault.Backend.Location} was lost: it was removed or damaged, or could not be refreshed for {LockRules.LostAfter.TotalMinutes:0} minutes.", "Run the command again. Data that is already in the vault is reused.");
 
-    private static Task<VaultLock> TakeAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken) =>
-        vault.Locking.TakeAsync(() => TakeOnceAsync(vault, exclusive, party, time, cancellationToken), time, cancellationToken);
-
-    private static async Task<VaultLock> TakeOnceAsync(VaultRepository vault, bool exclusive, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Writes a lock without looking for others.</summary>
+    internal static async Task<VaultLock> WriteAsync(
+        VaultRepository vault, LockKind kind, TimeProvider time, CancellationToken token)
     {
-        await RefuseConflictAsync(vault, exclusive, own: null, party, time, cancellationToken);
         // Before the lock is there: somebody may ask at once.
         using var asking = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         var asked = time.GetTimestamp();
-        var record = LockOwner.Record(exclusive, time.GetUtcNow()) with { Party = party?.Name };
-        var name = await LockFiles.SaveAsync(vault, record, cancellationToken);
-        try
-        {
-            // Of two who each write and then look, one at least sees the other, when a list shows at once what was written. Elsewhere time must pass.
-            // A backup in which nothing changed would take twice as long for it; who removes takes long anyway.
-            if (exclusive || !vault.Backend.ShowsAtOnce) await Task.Delay(LockRules.SettleTime, time, cancellationToken);
-            await RefuseConflictAsync(vault, exclusive, name, party, time, cancellationToken);
-            return new(vault, time, record, name, asked);
-        }
-        catch
-        {
-            await LockFiles.RemoveAsync(vault, name, CancellationToken.None);
-            throw;
-        }
+        var record = LockOwner.Record(exclusive: false, time.GetUtcNow()).As(kind)
+            with { Party = vault.Locking.Party?.Name };
+        return new(vault, time, record, await LockFiles.SaveAsync(vault, record, token), asked);
     }
 
-    private static async Task RefuseConflictAsync(VaultRepository vault, bool exclusive, string? own, LockParty? party, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var (locks, unreadable) = await LockFiles.ScanAsync(vault, cancellationToken);
-        foreach (var (name, other) in locks)
-        {
-            if (name == own || !LockRules.Conflict(exclusive, other)) continue;
-            if (IsStale(other, time) || (party is not null && other.Party is { } holder && await party.IsOverAsync(holder, cancellationToken)))
-            {
-                // Its owner, should it live after all, finds it gone and records nothing.
-                await LockFiles.RemoveAsync(vault, name, cancellationToken);
-                continue;
-            }
-
-            throw new HoldfastException(ErrorKind.Conflict, "lock.held",
-                $"The vault {vault.Backend.Location} is locked{(other.Exclusive ? " exclusively" : "")} by process {other.Pid} on {other.Hostname} (user {other.Username}), last refreshed at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.",
-                "Wait for it to finish. If it is no longer running: holdfast vault unlock");
-        }
-
-        // It may belong to a running backup. Backups and restores themselves go ahead (ADR 50).
-        if (exclusive && unreadable is [var file, ..])
-        {
-            throw new HoldfastException(ErrorKind.Conflict, "lock.unreadable",
-                $"The lock {file} of the vault {vault.Backend.Location} cannot be read and may belong to a running backup.",
-                "When nothing is using the vault, run: holdfast vault unlock --remove-all");
-        }
-    }
-
-    private static bool IsStale(LockRecord record, TimeProvider time) => LockRules.IsStale(record, time.GetUtcNow(), LockOwner.Host, LockOwner.IsRunning);
+    internal static bool IsStale(LockRecord record, TimeProvider time) =>
+        LockRules.IsStale(record, time.GetUtcNow(), LockOwner.Host, LockOwner.IsRunning);
 
     private async Task KeepAsync()
     {

@@ -1,11 +1,40 @@
+using System.Runtime.InteropServices;
 using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Vault.Pruning;
 
-/// <summary>How often each used blob is there, and what of each pack is used.</summary>
-internal sealed class BlobUsage(IReadOnlySet<BlobHandle> used)
+/// <summary>Adds up what is used of each pack, in one pass over the index.</summary>
+internal sealed class BlobUsage
 {
-    private readonly Dictionary<BlobHandle, int> _copies = new(used.Count);
+    private readonly List<(PackUsage Pack, uint Length)[]> _duplicates = [];
+
+    /// <exception cref="HoldfastException"><c>prune.blobs-missing</c>.</exception>
+    public BlobUsage(PruneInput input)
+    {
+        input.Used.ClearFound();
+        List<(PackUsage Pack, uint Length)> present = [];
+        foreach (var copies in CopiesOfEachBlob(input.Index))
+        {
+            present.Clear();
+            foreach (var blob in copies)
+            {
+                ref var pack = ref CollectionsMarshal.GetValueRefOrAddDefault(Packs, blob.Pack, out _);
+                pack ??= new() { FileLength = input.Packs.TryGetValue(blob.Pack, out var length) ? length : null };
+                pack.Note(blob);
+
+                // An entry of a pack that is gone is no copy.
+                if (pack.FileLength is not null)
+                    present.Add((pack, blob.Length));
+            }
+
+            if (present.Count > 0)
+                Count(present, input.Used.MarkFound(copies[0].Kind, copies[0].Id));
+        }
+
+        foreach (var (kind, prefix) in input.Used.NotFound())
+            throw PruneErrors.BlobsMissing(input.Used.NotFound().Count(), kind, $"{prefix:x16}");
+        _duplicates.ForEach(ChooseCopy);
+    }
 
     public BlobTotal Used { get; private set; }
 
@@ -13,71 +42,54 @@ internal sealed class BlobUsage(IReadOnlySet<BlobHandle> used)
 
     public BlobTotal Unused { get; private set; }
 
-    public void Count(PackedBlob blob)
-    {
-        var size = new BlobTotal(1, blob.Length);
-        var handle = new BlobHandle(blob.Kind, blob.Id);
-        if (!used.Contains(handle))
-        {
-            Unused += size;
-            return;
-        }
+    /// <summary>Gets every pack that the index lists, also those that are missing.</summary>
+    public Dictionary<BlobId, PackUsage> Packs { get; } = [];
 
-        var copies = _copies[handle] = _copies.GetValueOrDefault(handle) + 1;
-        if (copies == 1) Used += size;
-        else Duplicate += size;
+    /// <summary>Groups <see cref="PruneInput.Index"/> into each blob's distinct entries. The list is reused.</summary>
+    public static IEnumerable<List<PackedBlob>> CopiesOfEachBlob(IEnumerable<PackedBlob> index)
+    {
+        List<PackedBlob> run = [];
+        using var entries = index.GetEnumerator();
+        for (var hasMore = entries.MoveNext(); hasMore; run.Clear())
+        {
+            var prefix = entries.Current.Id.Prefix;
+            for (; hasMore && entries.Current is var entry && entry.Id.Prefix == prefix; hasMore = entries.MoveNext())
+                run.Add(entry);
+            if (run.Count == 1)
+            {
+                yield return run;
+                continue;
+            }
+
+            foreach (var copies in run.Distinct().GroupBy(blob => new BlobHandle(blob.Kind, blob.Id)))
+                yield return [.. copies];
+        }
     }
 
-    /// <summary>Refuses to go on when a used blob is in no index.</summary>
-    public void RefuseMissing()
+    private void Count(List<(PackUsage Pack, uint Length)> copies, bool isUsed)
     {
-        if (_copies.Count == used.Count) return;
-
-        var first = used.First(blob => !_copies.ContainsKey(blob));
-        throw new HoldfastException(ErrorKind.Conflict, "prune.blobs-missing",
-            $"{used.Count - _copies.Count} blobs that snapshots need are missing from the index or the packs, including {(first.Kind == BlobKind.Tree ? "tree" : "data")} {first.Id}. Nothing was removed.",
-            "Check the vault: holdfast vault check; then: holdfast vault repair");
+        if (!isUsed)
+        {
+            foreach (var (pack, length) in copies)
+                Unused += pack.Waste(length);
+        }
+        else if (copies is [var (pack, length)])
+        {
+            Used += pack.Use(length);
+        }
+        else
+        {
+            _duplicates.Add([.. copies]);
+        }
     }
 
-    /// <summary>Adds up each pack. Of a blob that is there several times one copy counts as used: one in a pack that is needed anyway, or else the last.</summary>
-    public Dictionary<BlobId, PackUsage> PerPack(IEnumerable<PackedBlob> index)
+    // A pack without waste comes first, so that the packs that an interrupted prune wrote are not written again.
+    private void ChooseCopy((PackUsage Pack, uint Length)[] copies)
     {
-        Dictionary<BlobId, PackUsage> packs = [];
-        foreach (var blob in index)
-        {
-            if (!packs.TryGetValue(blob.Pack, out var pack)) packs[blob.Pack] = pack = new();
-            pack.Note(blob);
-            var copies = _copies.GetValueOrDefault(new(blob.Kind, blob.Id));
-            if (copies == 0) pack.Waste(blob);
-            else if (copies == 1) pack.Use(blob);
-        }
-
-        Dictionary<BlobHandle, int> left = [];
-        foreach (var (handle, copies) in _copies)
-        {
-            if (copies > 1) left[handle] = copies;
-        }
-
-        if (left.Count == 0) return packs;
-
-        foreach (var blob in index)
-        {
-            var handle = new BlobHandle(blob.Kind, blob.Id);
-            if (!left.TryGetValue(handle, out var copies)) continue;
-
-            var pack = packs[blob.Pack];
-            if (copies > 0 && (pack.UsedBlobs > 0 || copies == 1))
-            {
-                pack.Use(blob);
-                left[handle] = 0;
-            }
-            else
-            {
-                pack.Waste(blob);
-                if (copies > 0) left[handle] = copies - 1;
-            }
-        }
-
-        return packs;
+        var best = copies.MaxBy(copy => (copy.Pack.UnusedBlobs == 0, copy.Pack.UsedBlobs > 0, copy.Pack.FileLength));
+        var chosen = Array.IndexOf(copies, best);
+        Used += best.Pack.Use(best.Length);
+        foreach (var (pack, length) in copies.Where((_, at) => at != chosen))
+            Duplicate += pack.Waste(length);
     }
 }

@@ -70,9 +70,9 @@ internal sealed class PackChoices(PruneInput input, PruneOptions options, BlobUs
     /// <summary>Leaves packs out of the index that are gone; what was used of them is elsewhere too, or the plan was refused before.</summary>
     public void ForgetMissing()
     {
-        foreach (var blob in input.Index)
+        foreach (var (pack, usage) in blobs.Packs)
         {
-            if (!input.Packs.ContainsKey(blob.Pack)) Forget.Add(blob.Pack);
+            if (usage.FileLength is null) Forget.Add(pack);
         }
     }
 

@@ -7,6 +7,9 @@ internal sealed class PackUsage
 {
     private BlobKind? _kind;
 
+    /// <summary>Gets the length of its file; null if that is missing.</summary>
+    public long? FileLength { get; init; }
+
     public long UsedBlobs { get; private set; }
 
     public long UnusedBlobs { get; private set; }
@@ -40,15 +43,17 @@ internal sealed class PackUsage
         _kind ??= blob.Kind;
     }
 
-    public void Use(PackedBlob blob)
+    public BlobTotal Use(uint length)
     {
         UsedBlobs++;
-        UsedBytes += blob.Length;
+        UsedBytes += length;
+        return new(1, length);
     }
 
-    public void Waste(PackedBlob blob)
+    public BlobTotal Waste(uint length)
     {
         UnusedBlobs++;
-        UnusedBytes += blob.Length;
+        UnusedBytes += length;
+        return new(1, length);
     }
 }

@@ -3,12 +3,12 @@ using Holdfast.Vault.Blobs;
 namespace Holdfast.Vault.Pruning;
 
 /// <summary>What a prune is planned from.</summary>
-public sealed record PruneInput
+internal sealed record PruneInput
 {
     /// <summary>Gets every blob that a snapshot needs.</summary>
-    public required IReadOnlySet<BlobHandle> Used { get; init; }
+    public required UsedBlobs Used { get; init; }
 
-    /// <summary>Gets the entries of all indexes, the same one at most once. It is gone through several times.</summary>
+    /// <summary>Gets all index entries, sorted by the prefixes of their IDs. It is read up to twice.</summary>
     public required IEnumerable<PackedBlob> Index { get; init; }
 
     /// <summary>Gets the packs that are there, with their lengths in bytes.</summary>

@@ -1,9 +1,10 @@
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Pruning;
 
-/// <summary>What a prune does, in this order: remove <see cref="Unreferenced"/>, repack, write an index without <see cref="Obsolete"/>, remove those packs.</summary>
-public sealed record PrunePlan
+/// <summary>What a prune does, unless a backup comes to need one of the packs first.</summary>
+internal sealed record PrunePlan
 {
     /// <summary>Gets the packs that no index lists.</summary>
     public required IReadOnlySet<BlobId> Unreferenced { get; init; }
@@ -18,7 +19,10 @@ public sealed record PrunePlan
     public required IReadOnlySet<BlobId> Forget { get; init; }
 
     /// <summary>Gets the blobs to take from <see cref="Repack"/>: used, and in no pack that stays. Each is taken once.</summary>
-    public required IReadOnlySet<BlobHandle> Keep { get; init; }
+    public required IReadOnlyDictionary<BlobId, List<PackEntry>> Keep { get; init; }
+
+    /// <summary>Gets what is used of the packs in <see cref="Remove"/> and <see cref="Repack"/>.</summary>
+    public required IReadOnlyDictionary<BlobId, PackUsage> Usage { get; init; }
 
     public required PruneStatistics Statistics { get; init; }
 

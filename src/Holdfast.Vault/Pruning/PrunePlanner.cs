@@ -1,9 +1,10 @@
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Pruning;
 
 /// <summary>Decides which packs stay, go, or are written anew: restic's rules, so that both leave the same.</summary>
-public static class PrunePlanner
+internal static class PrunePlanner
 {
     private const int FewSmallPacks = 10;
 
@@ -11,13 +12,8 @@ public static class PrunePlanner
     /// <exception cref="HoldfastException"><c>prune.blobs-missing</c>, <c>prune.pack-size</c>: something used is not there whole; pruning would make it worse.</exception>
     public static PrunePlan Plan(PruneInput input, PruneOptions options)
     {
-        // What an index says of a pack that is gone is no copy of anything.
-        var there = input.Index.Where(blob => input.Packs.ContainsKey(blob.Pack));
-        var found = new BlobUsage(input.Used);
-        foreach (var blob in there) found.Count(blob);
-        found.RefuseMissing();
-
-        var packs = found.PerPack(there);
+        var found = new BlobUsage(input);
+        var packs = found.Packs;
         var decided = new PackChoices(input, options, found);
         foreach (var (pack, length) in input.Packs) decided.Sort(pack, length, packs.GetValueOrDefault(pack));
         decided.ForgetMissing();
@@ -29,6 +25,7 @@ public static class PrunePlanner
             Repack = decided.Repack,
             Forget = decided.Forget,
             Keep = ToKeep(input, decided),
+            Usage = decided.Remove.Concat(decided.Repack).ToDictionary(pack => pack, pack => packs[pack]),
             Statistics = decided.Statistics,
         };
     }
@@ -38,21 +35,21 @@ public static class PrunePlanner
 
     internal static bool WorthGathering(int smallPacks) => smallPacks >= FewSmallPacks;
 
-    private static HashSet<BlobHandle> ToKeep(PruneInput input, PackChoices decided)
+    private static Dictionary<BlobId, List<PackEntry>> ToKeep(PruneInput input, PackChoices decided)
     {
-        HashSet<BlobHandle> keep = [];
-        if (decided.Repack.Count == 0) return keep;
+        var keep = decided.Repack.ToDictionary(pack => pack, _ => new List<PackEntry>());
+        if (keep.Count == 0) return keep;
 
-        foreach (var blob in input.Index)
+        Predicate<PackedBlob> moves = blob => keep.ContainsKey(blob.Pack);
+        Predicate<PackedBlob> stays = blob =>
+            !moves(blob) && !decided.Remove.Contains(blob.Pack) && !decided.Forget.Contains(blob.Pack);
+        foreach (var copies in BlobUsage.CopiesOfEachBlob(input.Index))
         {
-            var handle = new BlobHandle(blob.Kind, blob.Id);
-            if (decided.Repack.Contains(blob.Pack) && input.Used.Contains(handle)) keep.Add(handle);
-        }
-
-        // A copy in a pack that stays is enough.
-        foreach (var blob in input.Index)
-        {
-            if (input.Packs.ContainsKey(blob.Pack) && !decided.Repack.Contains(blob.Pack) && !decided.Remove.Contains(blob.Pack)) keep.Remove(new(blob.Kind, blob.Id));
+            // A copy in a pack that stays is enough.
+            var at = copies.FindIndex(moves);
+            if (at < 0 || copies.Exists(stays)) continue;
+            var (kind, id, pack, offset, length, uncompressedLength) = copies[at];
+            if (input.Used.MarkFound(kind, id)) keep[pack].Add(new(kind, id, offset, length, uncompressedLength));
         }
 
         return keep;

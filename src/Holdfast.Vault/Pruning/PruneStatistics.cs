@@ -38,9 +38,28 @@ public sealed record PruneStatistics
 
     public int PacksUnreferenced { get; init; }
 
+    /// <summary>Gets the packs that were to go, but stay because a backup used them during the prune.</summary>
+    public int PacksReused { get; init; }
+
+    /// <summary>Gets how long the vault was locked exclusively in all; 0 in a preview.</summary>
+    public long ExclusiveMilliseconds { get; init; }
+
+    /// <summary>Gets the longest time for which it was locked exclusively without a break.</summary>
+    public long LongestExclusiveMilliseconds { get; init; }
+
     /// <summary>Gets the bytes the vault gets smaller by.</summary>
     public long Freed => Remove.Bytes + RepackRemove.Bytes + UnreferencedBytes;
 
     /// <summary>Gets the unused bytes that stay.</summary>
     public long UnusedAfter => Duplicate.Bytes + Unused.Bytes - Remove.Bytes - RepackRemove.Bytes;
+
+    /// <summary>Adds what an earlier pass removed without repacking.</summary>
+    internal PruneStatistics Including(PruneStatistics earlier) => this with
+    {
+        Unused = Unused + earlier.Remove,
+        Remove = Remove + earlier.Remove,
+        UnreferencedBytes = UnreferencedBytes + earlier.UnreferencedBytes,
+        PacksRemoved = PacksRemoved + earlier.PacksRemoved,
+        PacksUnreferenced = PacksUnreferenced + earlier.PacksUnreferenced,
+    };
 }

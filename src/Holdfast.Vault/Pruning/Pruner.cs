@@ -1,120 +1,185 @@
-using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Locks;
+using Holdfast.Vault.Packs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
-using Holdfast.Vault.Walking;
 
 namespace Holdfast.Vault.Pruning;
 
-/// <summary>Removes what no snapshot needs. Needs an exclusive lock.</summary>
-/// <remarks>
-/// Can stop anywhere: a pack goes only when no index file lists it any more, and an index file only when others list all that is used of it. What a
-/// stopped prune leaves are packs that nobody lists or that are listed twice, and blobs that are there twice; the next one removes them.
-/// </remarks>
+/// <summary>Removes what no snapshot needs, beside backups and restores. It can stop anywhere (README.md).</summary>
 public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<PruneProgress>? progress = null)
 {
-    private const int FilesAtOnce = 4;
     private const int PacksReadAtOnce = 2;
+    private const int LeastPatienceMinutes = 2;
 
-    /// <summary>Finds out what is used and plans. Reads the index anew; changes nothing.</summary>
-    /// <param name="options">How much is repacked.</param>
-    /// <param name="gone">Snapshots that count as removed, for the preview of a forget; not for carrying it out.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="HoldfastException">What <see cref="PrunePlanner"/> refuses, or a snapshot or tree that cannot be read: what it needs is not known.</exception>
-    public async Task<PreparedPrune> PlanAsync(PruneOptions options, IReadOnlyCollection<Snapshot> gone, CancellationToken cancellationToken)
+    private readonly ExclusiveTurns _turns = new(vault, time);
+    private readonly long _started = time.GetTimestamp();
+
+    public Action<string>? Warn { get; init; }
+
+    // The more work would be repeated, the longer the commit waits for running jobs.
+    private TimeSpan Patience =>
+        TimeSpan.FromMinutes(LeastPatienceMinutes + (long)time.GetElapsedTime(_started).TotalMinutes);
+
+    /// <summary>Locks the vault, plans and prunes. The caller holds no lock.</summary>
+    /// <returns>What was done.</returns>
+    public async Task<PruneStatistics> PruneAsync(PruneOptions options, CancellationToken cancellationToken)
     {
-        progress?.Report(new(PruneStage.Plan, 0, 0));
-        var glance = await VaultGlance.TakeAsync(vault, cancellationToken);
-        await vault.LoadWholeIndexAsync(cancellationToken);
-        var without = gone.Select(snapshot => snapshot.Id).ToHashSet();
-        var snapshots = await SnapshotFiles.ListAsync(vault, unreadable: null, cancellationToken);
-        var roots = snapshots.Where(snapshot => !without.Contains(snapshot.Id)).Select(snapshot => snapshot.Tree);
-        var used = await TreeWalker.FindUsedAsync(vault, roots, cancellationToken);
-        var packs = await ListPacksAsync(vault, cancellationToken);
-        if (snapshots.Count == 0 && packs.Count > 0) RcloneBackend.RequireReliableEmptyListing(vault.Backend);
-        var plan = PrunePlanner.Plan(new() { Used = used, Index = IndexEntries.Once(vault.Index), Packs = packs, Version = vault.Config.Version }, options);
-        return new(plan, packs, glance);
+        try
+        {
+            await using var held = await new LockRequest(vault, LockKind.Prune, time).TakeAsync(
+                cancellationToken
+            );
+            return await PruneAsync(options, held, cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.full")
+        {
+            throw PruneErrors.Full(error);
+        }
     }
 
-    /// <summary>Carries a plan out.</summary>
-    /// <exception cref="HoldfastException"><c>lock.lost</c>, <c>prune.vault-changed</c>, or what the back end says; nothing that is used is lost.</exception>
-    public Task RunAsync(PreparedPrune prune, VaultLock held, CancellationToken cancellationToken) => held.WhileHeldAsync(async going =>
+    /// <summary>Plans under a shared lock, unless locking is off, and changes nothing.</summary>
+    /// <param name="gone">Snapshots that count as removed, for the preview of a forget.</param>
+    public async Task<PruneStatistics> PreviewAsync(
+        PruneOptions options,
+        IEnumerable<Snapshot> gone,
+        CancellationToken token
+    )
     {
-        // Whoever wrote these held a lock then and holds none now, or has lost it and must give up anyway.
-        await vault.Backend.RemoveLeftoversAsync(time.GetUtcNow(), going);
-        await RemovePacksAsync(prune, PruneStage.RemoveUnreferenced, prune.Plan.Unreferenced, held, going);
-        await RepackAsync(prune, going);
-        await ReplaceIndexAsync(prune, held, going);
-        await RemovePacksAsync(prune, PruneStage.RemovePacks, [.. prune.Plan.Remove, .. prune.Plan.Repack], held, going);
-    }, cancellationToken);
+        await using var held = vault.Locking.IsDisabled ? null : await VaultLock.ShareAsync(vault, time, token);
+        return (await PlanAsync(options, gone, token)).Plan.Statistics;
+    }
 
-    internal static async Task<Dictionary<BlobId, long>> ListPacksAsync(VaultRepository vault, CancellationToken cancellationToken)
+    internal static async Task<Dictionary<BlobId, long>> ListPacksAsync(VaultRepository vault, CancellationToken token)
     {
         Dictionary<BlobId, long> packs = [];
-        await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Pack, cancellationToken))
+        await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Pack, token))
         {
-            if (BlobId.TryParse(entry.File.Name, out var pack)) packs[pack] = entry.Length;
+            if (BlobId.TryParse(entry.File.Name, out var pack))
+                packs[pack] = entry.Length;
         }
 
         return packs;
     }
 
-    private async Task RepackAsync(PreparedPrune prune, CancellationToken cancellationToken)
-    {
-        var packs = prune.Plan.Repack;
-        if (packs.Count == 0) return;
+    /// <param name="held">The lock of a prune, or an exclusive one.</param>
+    internal Task<PruneStatistics> PruneAsync(PruneOptions options, VaultLock held, CancellationToken stop) =>
+        held.WhileHeldAsync(
+            async token =>
+                await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token),
+            stop
+        );
 
-        var wanted = new ConcurrentDictionary<BlobHandle, bool>(prune.Plan.Keep.Select(blob => KeyValuePair.Create(blob, true)));
-        var blobs = IndexEntries.Once(vault.Index).Where(blob => packs.Contains(blob.Pack)).ToLookup(blob => blob.Pack);
-        var done = 0;
-        await using var writer = vault.Rewrite(new() { Time = time });
-        await Parallel.ForEachAsync(packs, new ParallelOptions { MaxDegreeOfParallelism = PacksReadAtOnce, CancellationToken = cancellationToken }, async (pack, token) =>
+    /// <summary>Returns null if the vault has too little space.</summary>
+    private async Task<PruneStatistics?> TryPruneAsync(PruneOptions options, VaultLock held, CancellationToken token)
+    {
+        var prune = await PlanAsync(options, [], token);
+        var written = prune.Plan.Statistics.Repack - prune.Plan.Statistics.RepackRemove;
+        try
         {
-            // Whoever comes first takes a blob that several packs have.
-            var take = blobs[pack].Where(blob => wanted.TryRemove(new(blob.Kind, blob.Id), out _)).ToList();
-            await vault.ReadPackAsync(pack, take, async (blob, content) => await writer.SaveAsync(blob.Kind, content, token), token);
-            progress?.Report(new(PruneStage.Repack, Interlocked.Increment(ref done), packs.Count));
-        });
-        await writer.FlushAsync(cancellationToken);
-        if (prune.Plan.Keep.FirstOrDefault(blob => !writer.Index.TryFind(blob.Kind, blob.Id, out _)) is { Id.IsNone: false } lost)
+            return written.Bytes > await RoomAsync(token) ? null : await RunAsync(prune, held, token);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.full")
         {
-            throw new InvalidOperationException($"The blob {lost.Id} was not repacked. Nothing was removed.");
+            return null;
+        }
+    }
+
+    /// <summary>Frees first what needs no writing, then what needs only index files, and repacks last.</summary>
+    private async Task<PruneStatistics> PruneFullVaultAsync(PruneOptions options, VaultLock held, CancellationToken stop)
+    {
+        Warn?.Invoke("The vault is short of space, so unused packs are removed first, and less may be repacked.");
+        var prune = await PlanAsync(options with { MaxRepackBytes = 0 }, [], stop);
+        var unindexed = new PruneRecheck(vault, prune, []);
+        unindexed.Deletable.IntersectWith(prune.Plan.Unreferenced);
+        await new PruneCommit(vault, unindexed, held, _turns, time, progress).RunAsync(prune.Plan, [], Patience, stop);
+        var first = unindexed.GetStatistics();
+        var second = await RunAsync(await PlanAsync(options with { MaxRepackBytes = 0 }, [], stop), held, stop);
+        options = options with { MaxRepackBytes = Math.Min(options.MaxRepackBytes, await RoomAsync(stop)) };
+        return (await RunAsync(await PlanAsync(options, [], stop), held, stop)).Including(first).Including(second);
+    }
+
+    // The other half is for the backups that run meanwhile.
+    private async Task<long> RoomAsync(CancellationToken token) =>
+        (await vault.Backend.FreeBytesAsync(token) ?? long.MaxValue) / 2;
+
+    // Backups write packs, then index files, then the snapshot. Listing in reverse order covers every snapshot.
+    private async Task<PreparedPrune> PlanAsync(PruneOptions options, IEnumerable<Snapshot> gone, CancellationToken stop)
+    {
+        progress?.Report(new(PruneStage.Plan, 0, 0));
+        var (snapshots, used) = (new SnapshotScan(vault), new UsedBlobs());
+        var names = await snapshots.ListNewAsync(stop);
+        await vault.LoadIndexAsync(stop);
+        await vault.VerifyCachedIndexFilesAsync(stop);
+        await snapshots.WalkAsync(names.Except(gone.Select(snapshot => snapshot.Id)), used.Add, stop);
+        try
+        {
+            return await DecideAsync();
+        }
+        catch (IOException)
+        {
+            await vault.LoadWholeIndexAsync(stop); // A table of the cache is damaged.
+            return await DecideAsync();
         }
 
-        prune.Glance.AddIndexes(writer.IndexFiles);
+        async Task<PreparedPrune> DecideAsync()
+        {
+            var packs = await ListPacksAsync(vault, stop);
+            if (names.Count == 0 && packs.Count > 0)
+                RcloneBackend.RequireReliableEmptyListing(vault.Backend);
+            var index = new IndexScan(vault.Index);
+            PruneInput input = new()
+            {
+                Used = used,
+                Index = index.Entries(stop),
+                Packs = packs,
+                Version = vault.Config.Version,
+            };
+            return new(PrunePlanner.Plan(input, options), packs, index, snapshots);
+        }
     }
 
-    /// <summary>Writes anew what the index files that list an obsolete or repeated pack say of the packs that stay, then removes those files.</summary>
-    private async Task ReplaceIndexAsync(PreparedPrune prune, VaultLock held, CancellationToken cancellationToken)
+    private async Task<PruneStatistics> RunAsync(PreparedPrune prune, VaultLock held, CancellationToken token)
     {
-        var obsolete = prune.Plan.Obsolete.ToHashSet();
-        var repeated = IndexEntries.RepeatedPacks(vault.Index);
-        var names = vault.Index.Files.Where(file => file.Packs.Any(pack => obsolete.Contains(pack) || repeated.Contains(pack))).Select(file => file.Name).ToList();
-        if (names.Count == 0) return;
-        var packs = await IndexEntries.PacksOfAsync(vault, names, pack => !obsolete.Contains(pack), cancellationToken);
-        prune.Glance.AddIndexes(await vault.SaveIndexAsync(packs, names, cancellationToken));
-        await held.EnsureHeldAsync(cancellationToken);
-        await RemoveAsync(PruneStage.Index, [.. names.Select(name => new VaultFile(VaultFileKind.Index, name))], cancellationToken);
+        var repacked = await RepackAsync(prune.Plan, token);
+        var rewrite = new IndexRewrite(vault, prune, time);
+        await rewrite.RunAsync(token);
+        var recheck = new PruneRecheck(vault, prune, rewrite.Written) { Repacked = repacked };
+        var commit = new PruneCommit(vault, recheck, held, _turns, time, progress);
+        await commit.RunAsync(prune.Plan, rewrite.Replaced, Patience, token);
+        return recheck.GetStatistics() with
+        {
+            ExclusiveMilliseconds = (long)_turns.Total.TotalMilliseconds,
+            LongestExclusiveMilliseconds = (long)_turns.Longest.TotalMilliseconds,
+        };
     }
 
-    private async Task RemovePacksAsync(PreparedPrune prune, PruneStage stage, IReadOnlyCollection<BlobId> packs, VaultLock held, CancellationToken cancellationToken)
-    {
-        if (packs.Count == 0) return;
-        await held.EnsureHeldAsync(cancellationToken);
-        await prune.Glance.RefuseChangesAsync(vault, cancellationToken);
-        await RemoveAsync(stage, [.. packs.Where(prune.Packs.ContainsKey).Select(pack => new VaultFile(VaultFileKind.Pack, pack.ToString()))], cancellationToken);
-    }
-
-    private Task RemoveAsync(PruneStage stage, IReadOnlyList<VaultFile> files, CancellationToken cancellationToken)
+    /// <returns>The index files of the new packs.</returns>
+    private async Task<HashSet<string>> RepackAsync(PrunePlan plan, CancellationToken token)
     {
         var done = 0;
-        return Parallel.ForEachAsync(files, new ParallelOptions { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken }, async (file, token) =>
+        await using var writer = vault.Rewrite(new() { Time = time });
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = PacksReadAtOnce, CancellationToken = token };
+        await Parallel.ForEachAsync(plan.Repack, parallel, CopyAsync);
+        await writer.FlushAsync(token);
+        foreach (var blob in plan.Keep.Values.SelectMany(blobs => blobs))
         {
-            await vault.Backend.RemoveAsync(file, token);
-            progress?.Report(new(stage, Interlocked.Increment(ref done), files.Count));
-        });
+            if (!writer.Index.TryFind(blob.Kind, blob.Id, out _))
+                throw new InvalidOperationException($"The blob {blob.Id} was not repacked. Nothing was removed.");
+        }
+
+        return [.. writer.IndexFiles];
+
+        async ValueTask CopyAsync(BlobId pack, CancellationToken stop)
+        {
+            await vault.ReadPackAsync(
+                pack,
+                new PackedBlobList(pack, plan.Keep[pack]),
+                async (blob, content) => await writer.SaveAsync(blob.Kind, content, stop),
+                stop
+            );
+            progress?.Report(new(PruneStage.Repack, Interlocked.Increment(ref done), plan.Repack.Count));
+        }
     }
 }

@@ -25,6 +25,13 @@ public sealed partial class VaultIndex
         }
     }
 
+    /// <summary>Returns the tables, and the files and the number of the entries that are in memory.</summary>
+    internal (List<IndexTable> Tables, List<IndexFile> Files, int Count) GetParts()
+    {
+        lock (_lock)
+            return ([.. _tables], [.. _files], _blobs.Count);
+    }
+
     /// <summary>Closes the present tables, and takes ownership of others.</summary>
     internal void SetTables(List<IndexTable> tables)
     {
@@ -72,7 +79,7 @@ public sealed partial class VaultIndex
         table.Dispose();
     }
 
-    // A prune that saw only the part in memory would delete the packs of the rest.
+    // A repair that saw only the part in memory would drop the packs of the rest.
     private T Whole<T>(T inMemory) =>
         HasTables ? throw new InvalidOperationException("Call LoadWholeIndexAsync to enumerate the index.") : inMemory;
 }

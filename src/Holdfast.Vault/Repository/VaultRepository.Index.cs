@@ -29,7 +29,16 @@ public sealed partial class VaultRepository
     public Task LoadWholeIndexAsync(CancellationToken cancellationToken) =>
         ReloadIndexAsync(cache: null, unreadable: null, cancellationToken);
 
-    private async Task ReloadIndexAsync(
+    /// <summary>Compares the index files that the cache answers for with their checksums.</summary>
+    /// <exception cref="HoldfastException"><c>vault.damaged</c>.</exception>
+    internal Task VerifyCachedIndexFilesAsync(CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            Index.GetParts().Tables.SelectMany(table => table.LiveFiles),
+            new ParallelOptions { MaxDegreeOfParallelism = IndexesReadAtOnce, CancellationToken = cancellationToken },
+            async (entry, token) => RequireChecksum(entry.File, await Backend.LoadAsync(entry.File, token))
+        );
+
+    internal async Task ReloadIndexAsync(
         IndexCache? cache,
         Action<VaultFile, HoldfastException>? unreadable,
         CancellationToken cancellationToken
@@ -65,7 +74,7 @@ public sealed partial class VaultRepository
         }
     }
 
-    private async Task<Dictionary<string, long>> ListIndexFilesAsync(CancellationToken cancellationToken)
+    internal async Task<Dictionary<string, long>> ListIndexFilesAsync(CancellationToken cancellationToken)
     {
         Dictionary<string, long> lengths = [];
         await foreach (var entry in Backend.ListAsync(VaultFileKind.Index, cancellationToken))

@@ -35,7 +35,10 @@ public sealed partial class VaultRepository
         var names = files.Keys.ToHashSet();
         if (names.SetEquals(_refreshedFiles) && await FindRestoredFileAsync() is { } restored)
             _refreshedFiles.Remove(restored);
-        while (!names.SetEquals(_refreshedFiles))
+
+        // A running prune adds files for hours, so those that arrive during a second reading are left for later.
+        var last = IndexGeneration + 2;
+        while (IndexGeneration != last && !names.SetEquals(_refreshedFiles))
         {
             var fresh = Index.CreateEmpty();
             if (_indexCache is not null)

@@ -205,9 +205,15 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         }
     }
 
+    private void RequireChecksum(VaultFile file, byte[] box)
+    {
+        if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(SHA256.HashData(box)) != file.Name)
+            throw VaultErrors.Damaged(Backend, file, "its SHA-256 checksum does not match its name");
+    }
+
     private ReadOnlyMemory<byte> Open(VaultFile file, byte[] box, out byte[]? lent)
     {
-        if (file.Kind != VaultFileKind.Config && Convert.ToHexStringLower(SHA256.HashData(box)) != file.Name) throw VaultErrors.Damaged(Backend, file, "its SHA-256 checksum does not match its name");
+        RequireChecksum(file, box);
         var maxBytes = ReadLimits is null ? UnpackedCodec.MaxBytes : ReadLimits.MaxFileBytes(file.Kind, box.Length);
         return _unpacked.Open(box, out var plain, out lent, maxBytes) is { } wrong ? throw VaultErrors.Damaged(Backend, file, wrong) : plain;
     }

@@ -18,6 +18,9 @@ public sealed record SnapshotFilter
     /// <summary>Gets the volumes of which one must match.</summary>
     public IReadOnlyList<string> Volumes { get; init; } = [];
 
+    /// <summary>Gets what tells the snapshots of other clusters, which are left out; null to include them.</summary>
+    public SnapshotSelector? Owner { get; init; }
+
     /// <summary>Gets whether forgotten snapshots whose time has not come are chosen too. The default is no.</summary>
     public bool Trash { get; init; }
 
@@ -32,6 +35,7 @@ public sealed record SnapshotFilter
     public bool Matches(Snapshot snapshot) =>
         (Trash || snapshot.DeleteAfter() is null)
         && (Hosts.Count == 0 || Hosts.Contains(snapshot.Hostname, StringComparer.Ordinal))
+        && Owner?.IsOfOtherCluster(snapshot) != true
         && (Volumes.Count == 0 || Volumes.Any(volume => snapshot.Facts.Volumes.Contains(volume, StringComparer.Ordinal)))
         && Paths.All(path => path.Length > 0 && snapshot.Paths.Any(own => own.TrimEnd('/') == path.TrimEnd('/')))
         && (TagLists.Count == 0 || TagLists.Any(list => HasAll(snapshot, list)));

@@ -22,7 +22,18 @@ public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOn
             (file, error) => damaged.Enqueue(VaultErrors.IsLoss(error) ? file : throw error),
             cancellationToken
         );
-        var pins = damaged.IsEmpty ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
+        return await WithPinsAsync(vault, readable, damaged, cancellationToken);
+    }
+
+    /// <summary>Adds the present pins to snapshot files that were read already.</summary>
+    internal static async Task<SnapshotInventory> WithPinsAsync(
+        VaultRepository vault,
+        IReadOnlyList<Snapshot> readable,
+        IReadOnlyCollection<VaultFile> damaged,
+        CancellationToken cancellationToken
+    )
+    {
+        var pins = damaged.Count == 0 ? [] : await SnapshotPins.ListAsync(vault, cancellationToken);
         return new(
             await SnapshotPins.MarkAsync(vault, readable, cancellationToken),
             [.. damaged.OrderBy(file => file.Name, StringComparer.Ordinal)]

@@ -31,17 +31,23 @@ public sealed record SnapshotSelector(DateTimeOffset Now)
 
     public bool IsInFuture(Snapshot snapshot) => snapshot.Time - Now > ClockSkew;
 
+    /// <summary>A predecessor that still runs after the restore has its own data from then on.</summary>
+    public bool IsOfOtherCluster(Snapshot snapshot) =>
+        Cluster is not null
+        && snapshot.Facts.Cluster is { } other
+        && other != Cluster
+        && !(Predecessors.TryGetValue(other, out var restored) && snapshot.Time <= restored);
+
     public bool Accepts(Snapshot snapshot) => !Objections(snapshot).Any();
 
     /// <summary>Why a snapshot is not eligible, as clauses such as <c>it is in the trash</c>.</summary>
     public IEnumerable<string> Objections(Snapshot snapshot)
     {
-        if (Cluster is not null && snapshot.Facts.Cluster is { } other && other != Cluster)
+        if (IsOfOtherCluster(snapshot) && snapshot.Facts.Cluster is { } other)
         {
-            // A predecessor that still runs after the restore has its own data from then on.
-            if (!Predecessors.TryGetValue(other, out var restored))
+            if (!Predecessors.ContainsKey(other))
                 yield return $"it belongs to another cluster (ID {other})";
-            else if (snapshot.Time > restored)
+            else
                 yield return $"it belongs to another cluster (ID {other}), which made it after this one was restored from it";
         }
 

@@ -1,8 +1,6 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Protection.Reporting;
-using Holdfast.Store;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
@@ -21,6 +19,9 @@ internal enum VaultUse
 
     /// <summary>A shared lock if the vault can store one. A full or read-only vault must still be readable.</summary>
     Read,
+
+    /// <summary>No lock, because the work takes its own.</summary>
+    None,
 }
 
 /// <summary>The vault of a job, opened and locked for its worker.</summary>
@@ -28,19 +29,18 @@ internal sealed class WorkerVault : IAsyncDisposable
 {
     // A lock whose owner lost power is stale after half an hour, where no ledger says so sooner: a worker that gave up before would fail for nothing.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(40);
-    private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
-    private readonly IVaultBackend _backend;
+    private readonly OpenedVault _opened;
     private readonly VaultLock? _lock;
     private readonly CancellationTokenSource _working;
 
-    private WorkerVault(IVaultBackend backend, VaultRepository repository, VaultLock? held, CancellationToken stop)
+    private WorkerVault(OpenedVault opened, VaultLock? held, CancellationToken stop)
     {
-        (_backend, Repository, _lock) = (backend, repository, held);
+        (_opened, _lock) = (opened, held);
         _working = CancellationTokenSource.CreateLinkedTokenSource(stop, held?.Lost ?? default);
     }
 
-    public VaultRepository Repository { get; }
+    public VaultRepository Repository => _opened.Repository;
 
     public VaultLock Lock => _lock ?? throw new InvalidOperationException("The vault was opened for reading without a lock.");
 
@@ -56,28 +56,39 @@ internal sealed class WorkerVault : IAsyncDisposable
     {
         var place = vault.Location;
         var url = VaultUrl.Parse(place);
-        using var password = PasswordFiles.Read(vault.PasswordFile, assignment.Logins);
         var cache = asItIs ? null : VaultCache.FolderIn(assignment.Cache);
         var backend = VaultCache.Before(VaultBackends.Open(url, new VaultConnectOptions
         {
             UploadBytesPerSecond = assignment.BytesPerSecond, DownloadBytesPerSecond = assignment.ReadBytesPerSecond, Time = time, Environment = VaultLogin.EnvironmentOf(assignment.Logins, place, Environment.GetEnvironmentVariable),
         }), url, cache, time);
-        VaultRepository? repository = null;
+        VaultOptions options = new()
+        {
+            KeyCache = KeyCaching.Of(vault.KeyCache),
+            IndexCache = VaultCache.IndexIn(cache),
+            Locking = new()
+            {
+                RetryFor = LongestWait,
+                OnWait = (held, _) => talk.Log($"waiting: {held.Message}"),
+                Party = assignment.Party is { } name ? new(name, talk.IsOverAsync) : null,
+            },
+        };
+        var password = () => PasswordFiles.Read(vault.PasswordFile, assignment.Logins);
+        var warn = (string warning) => talk.Log($"warning: {warning}");
+        var opened = await OpenedVault.OpenAsync(backend, password, options, warn, stop);
         try
         {
-            VaultOptions options = new()
+            var held = use switch
             {
-                KeyCache = KeyCaching.Of(vault.KeyCache),
-                IndexCache = VaultCache.IndexIn(cache),
+                VaultUse.Shared => await VaultLock.ShareAsync(opened.Repository, time, stop),
+                VaultUse.Exclusive => await VaultLock.ExcludeAsync(opened.Repository, time, stop),
+                VaultUse.Read => await ReadLock.TakeAsync(opened.Repository, warn, time, stop),
+                _ => null,
             };
-            repository = await VaultRepository.OpenAsync(backend, password, options, stop);
-            VaultCache.Use(backend, repository);
-            return new WorkerVault(backend, repository, await LockAsync(repository, use, assignment.Party is { } name ? new LockParty(name, talk.IsOverAsync) : null, talk, time, stop), stop);
+            return new(opened, held, stop);
         }
         catch
         {
-            if (repository is not null) await repository.DisposeAsync();
-            await backend.DisposeAsync();
+            await opened.DisposeAsync();
             throw;
         }
     }
@@ -92,7 +103,7 @@ internal sealed class WorkerVault : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_lock is { Lost.IsCancellationRequested: true })
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {_backend.Location} was lost.", "The run resumes from its checkpoint.");
+            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {Repository.Backend.Location} was lost.", "The run resumes from its checkpoint.");
         }
     }
 
@@ -100,31 +111,6 @@ internal sealed class WorkerVault : IAsyncDisposable
     {
         _working.Dispose();
         if (_lock is not null) await _lock.DisposeAsync();
-        await Repository.DisposeAsync();
-        await _backend.DisposeAsync();
-    }
-
-    private static async Task<VaultLock?> LockAsync(VaultRepository repository, VaultUse use, LockParty? party, WorkerTalk talk, TimeProvider time, CancellationToken stop)
-    {
-        string? told = null;
-        for (var begun = time.GetTimestamp(); ;)
-        {
-            try
-            {
-                return use == VaultUse.Exclusive ? await VaultLock.ExcludeAsync(repository, party, time, stop) : await VaultLock.ShareAsync(repository, party, time, stop);
-            }
-            catch (HoldfastException refused) when (use == VaultUse.Read && VaultWarnings.ForMissingLock(refused) is { } warning)
-            {
-                talk.Log($"warning: {warning}");
-                return null;
-            }
-            catch (HoldfastException held) when (held.Code == "lock.held" && time.GetElapsedTime(begun) < LongestWait)
-            {
-                if (told is null) talk.Log($"waiting: {told = held.Message}");
-            }
-
-            await time.PauseAsync(LookPause, stop);
-            stop.ThrowIfCancellationRequested();
-        }
+        await _opened.DisposeAsync();
     }
 }

@@ -35,25 +35,17 @@ internal static class MaintenancePreviews
             throw new UsageException("forget-nothing", "No retention rule or snapshot was given.", RulesHint);
 
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Hosts = work.Host is { } host ? [host] : [] };
-        var plan = work.Snapshots is [_, ..] names
-            ? SnapshotChanges.PlanForget(
-                await SnapshotInventory.ReadAsync(vault.Repository, stop),
-                filter,
-                [.. names],
-                TimeSpan.Zero,
-                now
-            )
-            : DatabaseForget.ByRules(
-                await SnapshotFiles.ListForRemovalAsync(vault.Repository, stop),
-                filter,
-                SnapshotGrouping.Parse(work.GroupBy ?? "host,paths"),
-                rules,
-                now,
-                TimeSpan.Zero
-            );
+        string[] names = [.. work.Snapshots ?? []];
+        var grouping = SnapshotGrouping.Parse(work.GroupBy ?? "host,paths");
+        var forgetter = new Forgetter(vault.Repository, Decide, context.Time) { ToleratesDamage = names.Length > 0 };
+        var plan = await forgetter.PlanAsync(stop);
         return plan.ToLine(dryRun: true, pruned: null, [.. ForgetPlanner.Warnings(plan, rules)]);
+
+        ForgetPlan Decide(SnapshotInventory found) =>
+            names.Length > 0
+                ? SnapshotChanges.PlanForget(found, filter, names, TimeSpan.Zero, now)
+                : DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, TimeSpan.Zero);
     }
 
     private static async Task<PruneLine> PreviewPruneAsync(
@@ -64,9 +56,8 @@ internal static class MaintenancePreviews
     {
         var options = request.Work.MaxUnused is { } limit ? new PruneOptions().WithMaxUnused(limit) : new();
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
-        var prune = await new Pruner(vault.Repository, context.Time).PlanAsync(options, [], stop);
-        return prune.Plan.Statistics.ToLine(dryRun: true);
+        var prune = await new Pruner(vault.Repository, context.Time).PreviewAsync(options, [], stop);
+        return prune.ToLine(dryRun: true);
     }
 
     private static async Task<SeedLine> PreviewSeedAsync(

@@ -1,6 +1,7 @@
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -9,21 +10,21 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>A vault that a command or a helper has opened, with the back end that it is on.</summary>
 internal sealed class OpenedVault(IVaultBackend backend, VaultRepository repository, Action<string> warn, TimeProvider time) : IAsyncDisposable
 {
-    private IAsyncDisposable? _held;
+    private VaultLock? _held;
 
     public VaultRepository Repository { get; } = repository;
 
     /// <summary>Opens the vault without locking it or reading its index. A failure disposes the back end.</summary>
-    public static async Task<OpenedVault> OpenAsync(
+    public static async Task<OpenedVault> PromptAndOpenAsync(
         IVaultBackend backend,
-        Func<VaultPassword> readPassword,
+        Func<Task<VaultPassword>> readPassword,
         VaultOptions options,
         Action<string> warn,
         CancellationToken cancellationToken)
     {
         try
         {
-            using var password = readPassword();
+            using var password = await readPassword();
             var vault = await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
             VaultCache.Use(backend, vault);
             return new(backend, vault, warn, options.Time);
@@ -34,6 +35,15 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
             throw;
         }
     }
+
+    /// <inheritdoc cref="PromptAndOpenAsync"/>
+    public static Task<OpenedVault> OpenAsync(
+        IVaultBackend backend,
+        Func<VaultPassword> readPassword,
+        VaultOptions options,
+        Action<string> warn,
+        CancellationToken cancellationToken) =>
+        PromptAndOpenAsync(backend, () => Task.FromResult(readPassword()), options, warn, cancellationToken);
 
     /// <summary>Takes a shared lock until this is disposed, so that no prune removes what is being read; then as <see cref="LoadedAsync"/>.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c>, or what the back end says.</exception>

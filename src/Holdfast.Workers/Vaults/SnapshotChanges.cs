@@ -7,7 +7,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Vaults;
 
-/// <summary>Tags, forgets and undeletes snapshots, in a vault that is locked exclusively.</summary>
+/// <summary>Tags, forgets and undeletes snapshots. Tagging and undeleting need an exclusive lock.</summary>
 internal static class SnapshotChanges
 {
     public static HelperHandler[] Handlers() =>
@@ -77,24 +77,6 @@ internal static class SnapshotChanges
         return ForgetPlanner.ByName(inventory.Readable, snapshots, now, delay) with { Damaged = damaged };
     }
 
-    public static async Task ForgetAsync(
-        VaultRepository vault,
-        VaultLock held,
-        ForgetPlan plan,
-        CancellationToken cancellationToken
-    )
-    {
-        await held.EnsureHeldAsync(cancellationToken);
-        foreach (var file in plan.Damaged)
-            await vault.Backend.RemoveAsync(file, cancellationToken);
-        foreach (var snapshot in plan.Gone)
-            await SnapshotFiles.RemoveAsync(vault, snapshot, cancellationToken);
-        if (plan.DeleteAfter is not { } time)
-            return;
-        foreach (var snapshot in plan.Forget)
-            await SnapshotFiles.ReplaceAsync(vault, snapshot, ForgetPlanner.ToTrash(snapshot, time), cancellationToken);
-    }
-
     private static async Task<SnapshotChange[]> TagSnapshotAsync(
         SnapshotChangeRequest request,
         HelperContext context,
@@ -110,7 +92,7 @@ internal static class SnapshotChanges
             throw new UsageException("tag-nothing", "There is nothing to change.");
 
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
+        await using var held = await VaultLock.ExcludeBrieflyAsync(vault.Repository, context.Time, stop);
         var chosen = SnapshotSelection.Choose(
             await vault.SnapshotsAsync(stop),
             [request.Snapshot],
@@ -126,16 +108,10 @@ internal static class SnapshotChanges
     )
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
-        var inventory = await SnapshotInventory.ReadAsync(vault.Repository, stop);
-        var plan = PlanForget(
-            inventory,
-            SnapshotSelection.Any(context.Time),
-            [request.Snapshot],
-            request.Delay,
-            context.Time.GetUtcNow()
-        );
-        await ForgetAsync(vault.Repository, held, plan, stop);
+        var (filter, now) = (SnapshotSelection.Any(context.Time), context.Time.GetUtcNow());
+        var decide = (SnapshotInventory found) => PlanForget(found, filter, [request.Snapshot], request.Delay, now);
+        var forgetter = new Forgetter(vault.Repository, decide, context.Time) { ToleratesDamage = true };
+        var plan = await forgetter.RunAsync(stop);
         return plan.ToLine(dryRun: false, pruned: null, [.. ForgetPlanner.Warnings(plan, new())]);
     }
 
@@ -146,7 +122,7 @@ internal static class SnapshotChanges
     )
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        await using var held = await VaultLock.ExcludeAsync(vault.Repository, context.Time, stop);
+        await using var held = await VaultLock.ExcludeBrieflyAsync(vault.Repository, context.Time, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Trash = true };
         var chosen = SnapshotSelection.Choose(await vault.SnapshotsAsync(stop), [request.Snapshot], filter);
         return await UndeleteAsync(vault.Repository, chosen, dryRun: false, stop);

@@ -66,26 +66,21 @@ internal sealed class ConnectionOptions
     /// <summary>Opens a vault; its index is not read yet.</summary>
     public async Task<OpenedVault> OpenAsync(Invocation run, SelectedVault selected, Func<Task<VaultPassword>> ask, VaultOptions options, CancellationToken cancellationToken, bool asItIs = false)
     {
-        var backend = Open(run, selected, asItIs);
+        options = options with
+        {
+            IndexCache = asItIs ? null : VaultCache.IndexIn(CacheFolder(run)),
+            KeyCache = run.Get(_noCache) ? null : KeyCaching.Of(run.Surroundings.Environment(KeyCaching.Variable)),
+        };
         try
         {
-            using var password = await ask();
-            options = options with { IndexCache = asItIs ? null : VaultCache.IndexIn(CacheFolder(run)) };
-            var vault = await VaultRepository.OpenAsync(backend, password, options with { KeyCache = run.Get(_noCache) ? null : KeyCaching.Of(run.Surroundings.Environment(KeyCaching.Variable)) }, cancellationToken);
-            VaultCache.Use(backend, vault);
-            return new OpenedVault(backend, vault, run.Report.Warn, run.Surroundings.Time);
+            var backend = Open(run, selected, asItIs);
+            return await OpenedVault.PromptAndOpenAsync(backend, ask, options, run.Report.Warn, cancellationToken);
         }
-        catch (Exception error)
+        catch (HoldfastException wrong) when (wrong.Code == "vault.wrong-password"
+            && selected is { SealedAs: { } name, Password.Reference: { } reference }
+            && SealedPassword.IsReference(reference))
         {
-            await backend.DisposeAsync();
-            if (error is HoldfastException { Code: "vault.wrong-password" } wrong
-                && selected is { SealedAs: { } name, Password.Reference: { } reference }
-                && SealedPassword.IsReference(reference))
-            {
-                throw SealedPassword.Rejected(name, wrong);
-            }
-
-            throw;
+            throw SealedPassword.Rejected(name, wrong);
         }
     }
 

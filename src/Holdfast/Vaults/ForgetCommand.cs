@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -28,51 +29,55 @@ internal static class ForgetCommand
                 var (rules, options, chosen) = (keep.Read(run), settings.Read(run), run.Get(names));
                 if (rules.IsEmpty && chosen.Length == 0 && !run.Get(undo)) throw new UsageException("forget-nothing", "No retention rule or snapshot was given.", "Give rules such as --keep-daily 7, or name snapshots.");
 
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.Get(dryRun));
+                await using var vault = await access.OpenAsync(run, cancellationToken);
+                var (time, now) = (run.Surroundings.Time, run.Surroundings.Time.GetUtcNow());
                 if (run.Get(undo))
                 {
+                    await using var held = run.Get(dryRun) ? null
+                        : await VaultLock.ExcludeBrieflyAsync(vault.Repository, time, cancellationToken);
                     var readable = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
                     await UndoAsync(run, vault, choice.Choose(run, readable, chosen, trash: true), run.Get(dryRun), cancellationToken);
                     return;
                 }
 
                 // Rules, "latest" and prune depend on every snapshot; only removal by ID can ignore a damaged one.
-                var inventory = chosen.Length == 0 || chosen.Any(name => SnapshotChoice.Parse(name).IsLatest) || run.Get(prune)
-                    ? new(await SnapshotFiles.ListForRemovalAsync(vault.Repository, cancellationToken), [])
-                    : await SnapshotInventory.ReadAsync(vault.Repository, cancellationToken);
-                if (chosen.Length == 0) ForgetHostGuards.Check(run, inventory.Readable);
-                var plan = chosen.Length > 0
-                    ? SnapshotChanges.PlanForget(inventory, choice.Read(run), chosen, run.Get(delay), run.Surroundings.Time.GetUtcNow())
-                    : DatabaseForget.ByRules(inventory.Readable, choice.Read(run), SnapshotGrouping.Parse(run.Get(groupBy)), rules, run.Surroundings.Time.GetUtcNow(), run.Get(delay));
+                var byId = chosen.Length > 0 && !chosen.Any(name => SnapshotChoice.Parse(name).IsLatest);
+                var forget = new Forgetter(vault.Repository, Decide, time)
+                    { ToleratesDamage = byId && !run.Get(prune) };
+                if (chosen.Length == 0) ForgetHostGuards.WarnOfIgnoredHost(run);
+                var plan = run.Get(dryRun)
+                    ? await forget.PlanAsync(cancellationToken)
+                    : await forget.RunAsync(cancellationToken);
                 if (chosen.Length > 0 && !rules.IsEmpty) run.Report.Warn("Keep rules do not apply to snapshots given by name.");
                 List<string> warnings = [.. ForgetPlanner.Warnings(plan, rules)];
                 foreach (var warning in warnings) run.Report.Warn(warning);
-                if (!run.Get(dryRun)) await SnapshotChanges.ForgetAsync(vault.Repository, vault.Lock, plan, cancellationToken);
                 PruneStatistics? pruned = null;
                 try
                 {
                     // Without snapshots all data looks unused, but they may be lost or still being copied here.
-                    if (run.Get(prune) && inventory.Readable.Count == 0)
+                    if (run.Get(prune) && forget.Inventory.Readable.Count == 0)
                         run.Report.Warn("The vault has no snapshots, so it was not pruned.");
                     else if (run.Get(prune))
-                        pruned = await PruneAsync(run, vault, plan, options, run.Get(dryRun), cancellationToken);
+                        pruned = await PruneCommand.RunAsync(
+                            run, vault, options, [.. plan.Gone], run.Get(dryRun), cancellationToken);
                 }
                 finally
                 {
                     Show(run, plan, run.Get(dryRun), pruned, warnings); // The snapshots are gone even if prune fails.
                 }
+
+                ForgetPlan Decide(SnapshotInventory found)
+                {
+                    var (filter, trash) = (choice.Read(run), run.Get(delay));
+                    if (chosen.Length > 0) return SnapshotChanges.PlanForget(found, filter, chosen, trash, now);
+                    ForgetHostGuards.Check(run, found.Readable);
+                    var grouping = SnapshotGrouping.Parse(run.Get(groupBy));
+                    return DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, trash);
+                }
             });
     }
 
-    private static async Task<PruneStatistics> PruneAsync(
-        Invocation run, LockedVault vault, ForgetPlan plan, PruneOptions options, bool dryRun, CancellationToken token)
-    {
-        if (!dryRun) return await PruneCommand.RunAsync(run, vault, options, dryRun: false, token);
-        var pruner = new Pruner(vault.Repository, run.Surroundings.Time);
-        return (await pruner.PlanAsync(options, [.. plan.Gone], token)).Plan.Statistics;
-    }
-
-    private static async Task UndoAsync(Invocation run, LockedVault vault, IReadOnlyList<Snapshot> chosen, bool dryRun, CancellationToken cancellationToken)
+    private static async Task UndoAsync(Invocation run, OpenedVault vault, IReadOnlyList<Snapshot> chosen, bool dryRun, CancellationToken cancellationToken)
     {
         run.Report.Result(await SnapshotChanges.UndeleteAsync(vault.Repository, chosen, dryRun, cancellationToken), KeepingJson.Default.SnapshotChangeArray, changes =>
         {

@@ -24,7 +24,10 @@ internal static class ForgetHostGuards
                 );
             }
         }
+    }
 
+    public static void WarnOfIgnoredHost(Invocation run)
+    {
         if (
             run.Typed("--host") is null
             && run.Variable(ResticDefaults.HostVariable) is { } host

@@ -30,6 +30,6 @@ internal sealed class LockOptions
         {
             IsDisabled = IsDisabled(run),
             RetryFor = run.Get(_retry),
-            OnWait = held => log($"{held.Message} Waiting up to {Durations.Format(run.Get(_retry))}."),
+            OnWait = (held, limit) => log($"{held.Message} Waiting up to {Durations.Format(limit)}."),
         };
 }

@@ -9,18 +9,17 @@ using Holdfast.Workers.Vaults;
 namespace Holdfast.Cli.Vaults;
 
 /// <summary>A vault that a command has opened and locked.</summary>
-internal sealed class LockedVault(OpenedVault opened, VaultLock? held) : IAsyncDisposable
+internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDisposable
 {
     public VaultRepository Repository => opened.Repository;
 
-    public VaultLock Lock => held ?? throw new InvalidOperationException("The vault was opened for a dry run without a lock.");
+    public VaultLock Lock => held;
 
     /// <summary>Opens and locks: exclusively to remove or rewrite, shared to read what must not be removed meanwhile, or to add.</summary>
-    /// <remarks>Only a dry run accepts <c>--no-lock</c>.</remarks>
-    public static async Task<LockedVault> OpenAsync(Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false, bool dryRun = false)
+    public static async Task<LockedVault> OpenAsync(Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false)
     {
         var opened = await access.OpenAsync(run, cancellationToken, asItIs);
-        return dryRun && opened.Repository.Locking.IsDisabled ? new(opened, null) : await LockAsync(run, opened, exclusive, cancellationToken);
+        return await LockAsync(run, opened, exclusive, cancellationToken);
     }
 
     /// <summary>Opens the destination of a copy, and takes a shared lock.</summary>
@@ -50,7 +49,7 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock? held) : IAsyncD
 
     public async ValueTask DisposeAsync()
     {
-        if (held is not null) await held.DisposeAsync();
+        await held.DisposeAsync();
         await opened.DisposeAsync();
     }
 }

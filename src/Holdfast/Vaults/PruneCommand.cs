@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Pruning;
+using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
@@ -19,8 +20,8 @@ internal static class PruneCommand
             .Does(async (run, cancellationToken) =>
             {
                 var options = settings.Read(run);
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.Get(dryRun));
-                var statistics = await RunAsync(run, vault, options, run.Get(dryRun), cancellationToken);
+                await using var vault = await access.OpenAsync(run, cancellationToken);
+                var statistics = await RunAsync(run, vault, options, [], run.Get(dryRun), cancellationToken);
                 run.Report.Result(statistics.ToLine(run.Get(dryRun)), KeepingJson.Default.PruneLine, _ => Write(run.Report, statistics, run.Get(dryRun)));
             });
     }
@@ -32,16 +33,16 @@ internal static class PruneCommand
         return dryRun;
     }
 
-    public static async Task<PruneStatistics> RunAsync(Invocation run, LockedVault vault, PruneOptions options, bool dryRun, CancellationToken cancellationToken)
+    /// <param name="gone">The snapshots that a dry run counts as removed.</param>
+    public static async Task<PruneStatistics> RunAsync(
+        Invocation run, OpenedVault vault, PruneOptions options, Snapshot[] gone, bool dryRun, CancellationToken token)
     {
-        PreparedPrune prune = null!;
-        await ProgressView.RunAsync(run.Report, "Pruning", async say =>
-        {
-            var pruner = new Pruner(vault.Repository, run.Surroundings.Time, new StageProgress(say));
-            prune = await pruner.PlanAsync(options, [], cancellationToken);
-            if (!dryRun) await pruner.RunAsync(prune, vault.Lock, cancellationToken);
-        });
-        return prune.Plan.Statistics;
+        PruneStatistics done = null!;
+        var prune = new VaultPrune(vault.Repository, run.Report.Warn, run.Surroundings.Time);
+        await ProgressView.RunAsync(run.Report, "Pruning", async say => done = dryRun
+            ? await new Pruner(vault.Repository, run.Surroundings.Time).PreviewAsync(options, gone, token)
+            : await prune.RunAsync(options, new StageProgress(say), token));
+        return done;
     }
 
     public static void Write(Report report, PruneStatistics statistics, bool dryRun)
@@ -51,6 +52,9 @@ internal static class PruneCommand
         report.Line($"unused:   {SizeText.Format(statistics.Unused.Bytes + statistics.Duplicate.Bytes)}, of which {SizeText.Format(statistics.UnusedAfter)} {(dryRun ? "would stay" : "stay")} within the limit");
         report.Line($"{(dryRun ? "to repack:" : "repacked:")} {Phrases.Count(statistics.PacksRepacked, "pack", "packs")}, {SizeText.Format(statistics.Repack.Bytes)}");
         report.Line($"{(dryRun ? "to remove:" : "removed: ")} {Phrases.Count(statistics.PacksRemoved + statistics.PacksUnreferenced, "unused pack", "unused packs")}");
+        if (statistics.PacksReused is > 0 and var reused)
+            report.Line($"kept:     {Phrases.Count(reused, "pack", "packs")} that backups used during the prune");
+        if (!dryRun) report.Line($"locked:   exclusively for {statistics.ExclusiveMilliseconds / 1000.0:0.0} s");
         report.Line(dryRun ? $"This would free {SizeText.Format(statistics.Freed)}." : $"Freed {SizeText.Format(statistics.Freed)}.");
     }
 

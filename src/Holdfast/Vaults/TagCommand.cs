@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -24,7 +25,9 @@ internal static class TagCommand
                 if (change is { Set: null, Add: [], Remove: [] }) throw new UsageException("tag-nothing", "There is nothing to change.", "Give --set, --add or --remove.");
                 if (change is { Set: not null, Add.Count: > 0 } or { Set: not null, Remove.Count: > 0 }) throw new UsageException("tag-both", "--set cannot be combined with --add or --remove.");
 
-                await using var vault = await LockedVault.OpenAsync(run, access, exclusive: true, cancellationToken, dryRun: run.IsDryRun);
+                await using var vault = await access.OpenAsync(run, cancellationToken);
+                await using var held = run.IsDryRun ? null
+                    : await VaultLock.ExcludeBrieflyAsync(vault.Repository, run.Surroundings.Time, cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
                 if (run.IsDryRun)
                 {

@@ -40,7 +40,7 @@ public sealed class MountTests
         );
         (await workspace.TryShellAsync("touch mnt/snapshots/latest/data/one")).FailedWith("Read-only file system");
         (await workspace.TryShellAsync($"{Nobody} ls mnt")).FailedWith("Permission denied");
-        (await workspace.HoldfastAsync("vault", "prune")).FailedWith("lock.held");
+        (await workspace.HoldfastAsync("vault", "repair", "index", "--apply")).FailedWith("lock.held");
         await workspace.ShellAsync("echo newer > data/new; $1 backup data");
         await Wait.ForDataAsync(
             async () => (await workspace.TryShellAsync("cat mnt/snapshots/latest/data/new")).Output == "newer\n",

@@ -33,7 +33,7 @@ public sealed class RcloneBackendTests : BackendContract, IDisposable
         Directory.Move(_vault["vault/snapshots"], _vault["elsewhere"]);
 
         var error = await Assert.ThrowsAsync<HoldfastException>(() =>
-            new Pruner(vault, TimeProvider.System).PlanAsync(new(), [], Never)
+            new Pruner(vault, TimeProvider.System).PreviewAsync(new(), [], Never)
         );
 
         Assert.Equal("prune.no-snapshots", error.Code);

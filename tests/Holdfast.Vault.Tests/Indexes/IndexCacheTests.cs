@@ -4,7 +4,6 @@ using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.IndexCaching;
-using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -96,19 +95,45 @@ public sealed class IndexCacheTests : IAsyncLifetime, IDisposable
         Assert.Equal([TestVault.Piece(1)], await TestVault.ReadAllAsync(_plain));
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(0)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task A_prune_is_exact_with_a_stale_or_damaged_table(int damagedPage)
+    {
+        var pieces = Enumerable.Range(0, 300).Select(number => TestVault.Piece(number, 20)).ToArray();
+        await SnapshotFiles.RemoveAsync(_plain, await TestVault.BackUpAsync(_plain, Some.Noon, pieces[..200]), default);
+        await (await OpenAsync()).DisposeAsync();
+        await TestVault.BackUpAsync(_plain, Some.Noon, pieces[100..]);
+        await using var vault = await OpenAsync(Options with { MinTableBytes = long.MaxValue });
+        Assert.Throws<InvalidOperationException>(() => vault.Index.All.Count());
+        Assert.Throws<InvalidOperationException>(() => vault.Index.Files);
+        var table = await File.ReadAllBytesAsync(Tables.Single());
+        if (damagedPage >= 0)
+            table[damagedPage * IndexTable.SealedPageBytes] ^= 1;
+        await File.WriteAllBytesAsync(Tables.Single(), table);
+
+        var done = await new Pruner(vault, new StillClock(Some.Noon)).PruneAsync(new(), default);
+
+        Assert.Equal((202, 102, 0), (done.Used.Blobs, done.Unused.Blobs, done.UnusedAfter));
+        Assert.Equal(damagedPage < 0, vault.Index.HasTables);
+        Assert.Equal(200, (await TestVault.ReadAllAsync(_plain)).Count);
+        Assert.Equal(202, _plain.Index.Count);
+    }
+
     [Fact]
-    public async Task A_prune_never_plans_with_the_part_of_the_index_that_is_in_memory()
+    public async Task A_prune_notices_a_damaged_index_file_that_the_cache_answers_for()
     {
         await TestVault.BackUpAsync(_plain, Some.Noon, TestVault.Piece(1));
         await using var vault = await OpenAsync();
-        Assert.Throws<InvalidOperationException>(() => vault.Index.All.Count());
-        Assert.Throws<InvalidOperationException>(() => vault.Index.Files);
+        var entry = await _plain.Backend.ListAsync(VaultFileKind.Index, default).SingleAsync();
+        await ReplaceAsync(entry.File, new byte[entry.Length]);
 
-        await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, default);
-        var pruner = new Pruner(vault, TimeProvider.System);
-        await pruner.RunAsync(await pruner.PlanAsync(new(), [], default), held, default);
+        var pruner = new Pruner(vault, new StillClock(Some.Noon));
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => pruner.PruneAsync(new(), default));
 
-        Assert.Equal([TestVault.Piece(1)], await TestVault.ReadAllAsync(vault));
+        Assert.Equal("vault.damaged", error.Code);
     }
 
     [Fact]

@@ -13,10 +13,10 @@ public class LockRulesTests
     {
         var exclusive = Shared with { Exclusive = true };
 
-        Assert.True(LockRules.Conflict(wantExclusive: true, Shared));
-        Assert.True(LockRules.Conflict(wantExclusive: true, exclusive));
-        Assert.True(LockRules.Conflict(wantExclusive: false, exclusive));
-        Assert.False(LockRules.Conflict(wantExclusive: false, Shared));
+        Assert.True(LockRules.Conflict(LockKind.Exclusive, Shared));
+        Assert.True(LockRules.Conflict(LockKind.Exclusive, exclusive));
+        Assert.True(LockRules.Conflict(LockKind.Shared, exclusive));
+        Assert.False(LockRules.Conflict(LockKind.Shared, Shared));
     }
 
     [Theory]

@@ -22,12 +22,14 @@ public sealed class VaultLockTests : IAsyncLifetime
     [Fact]
     public async Task A_lock_of_a_party_that_is_known_to_be_gone_is_taken_away_at_once_and_no_other_is()
     {
-        var left = await VaultLock.ExcludeAsync(_vault, new LockParty("lost", (_, _) => Task.FromResult(false)), _clock, default);
-        LockParty Asking(string gone) => new("next", (name, _) => Task.FromResult(name == gone));
+        await using VaultRepository lost = As("lost", ""), unsure = As("next", "another"), sure = As("next", "lost");
+        var left = await VaultLock.ExcludeAsync(lost, _clock, default);
+        VaultRepository As(string own, string gone) =>
+            _vault.Reopen(new() { Locking = new() { Party = new(own, (name, _) => Task.FromResult(name == gone)) } });
 
         await Assert.ThrowsAsync<HoldfastException>(() => VaultLock.ShareAsync(_vault, _clock, default));
-        await Assert.ThrowsAsync<HoldfastException>(() => VaultLock.ShareAsync(_vault, Asking("another"), _clock, default));
-        await using var next = await VaultLock.ShareAsync(_vault, Asking("lost"), _clock, default);
+        await Assert.ThrowsAsync<HoldfastException>(() => VaultLock.ShareAsync(unsure, _clock, default));
+        await using var next = await VaultLock.ShareAsync(sure, _clock, default);
 
         var late = await Assert.ThrowsAsync<HoldfastException>(() => left.EnsureHeldAsync(default)); // Should it live after all, it removes nothing more.
         Assert.Equal("lock.lost", late.Code);

@@ -38,7 +38,7 @@ public class PrunePlannerTests
         var plan = Plan(used: [1], index: [Blob(1, pack: 100), Blob(2, pack: 100)]);
 
         Assert.Equal([Some.Id(100)], plan.Repack);
-        Assert.Equal([new BlobHandle(BlobKind.Data, Some.Id(1))], plan.Keep);
+        Assert.Equal(Some.Id(1), Assert.Single(plan.Keep[Some.Id(100)]).Id);
     }
 
     [Fact]
@@ -62,6 +62,27 @@ public class PrunePlannerTests
 
         Assert.Equal([Some.Id(101)], plan.Remove);
         Assert.Empty(plan.Repack);
+    }
+
+    [Fact]
+    public void Blobs_whose_ids_begin_alike_are_not_taken_for_copies()
+    {
+        var twin = new BlobId(Convert.FromHexString(Some.Id(1).ToString()[..^1] + "f"));
+
+        Assert.Empty(Plan([1], [Blob(1, pack: 100), Blob(1, pack: 101) with { Id = twin }]).Obsolete);
+    }
+
+    [Fact]
+    public void The_set_of_used_blobs_loses_none_as_it_grows()
+    {
+        var random = new Random(1);
+        int[] numbers = [.. Enumerable.Range(0, 5000).Select(_ => random.Next(3000) << 16)];
+        var used = Used(BlobKind.Data, numbers);
+
+        Assert.Equal(numbers.Distinct().Count(), used.NotFound().Count());
+        Assert.All(numbers, number => Assert.True(used.MarkFound(BlobKind.Data, Some.Id(number))));
+        Assert.False(used.MarkFound(BlobKind.Tree, Some.Id(numbers[0])));
+        Assert.Empty(used.NotFound());
     }
 
     [Fact]
@@ -109,7 +130,7 @@ public class PrunePlannerTests
     public void Uncompressed_trees_are_compressed_where_the_format_can()
     {
         PackedBlob[] index = [Blob(1, pack: 100, kind: BlobKind.Tree) with { UncompressedLength = 0, Length = 900 }];
-        var input = Input([], index) with { Used = new HashSet<BlobHandle> { new(BlobKind.Tree, Some.Id(1)) }, Packs = new Dictionary<BlobId, long> { [Some.Id(100)] = Header + 37 + 900 } };
+        var input = Input([], index) with { Used = Used(BlobKind.Tree, [1]), Packs = new Dictionary<BlobId, long> { [Some.Id(100)] = Header + 37 + 900 } };
 
         Assert.Single(PrunePlanner.Plan(input, new()).Repack);
         Assert.Empty(PrunePlanner.Plan(input with { Version = 1 }, new()).Repack);
@@ -141,7 +162,7 @@ public class PrunePlannerTests
             }
 
             var stays = index.Where(entry => packs.ContainsKey(entry.Pack) && !plan.Obsolete.Contains(entry.Pack) && !plan.Unreferenced.Contains(entry.Pack)).Select(entry => entry.Id).ToHashSet();
-            var kept = plan.Keep.Select(blob => blob.Id).ToHashSet();
+            var kept = plan.Keep.Values.SelectMany(blobs => blobs).Select(blob => blob.Id).ToHashSet();
             var repackable = index.Where(entry => plan.Repack.Contains(entry.Pack)).Select(entry => entry.Id).ToHashSet();
             return isThere && vault.used.All(blob => stays.Contains(Some.Id(blob)) ^ kept.Contains(Some.Id(blob))) && kept.IsSubsetOf(repackable);
         }).Check(Config.QuickThrowOnFailure.WithMaxTest(2000));
@@ -171,11 +192,18 @@ public class PrunePlannerTests
 
     private static PruneInput Input(int[] used, PackedBlob[] index) => new()
     {
-        Used = used.Select(blob => new BlobHandle(BlobKind.Data, Some.Id(blob))).ToHashSet(),
-        Index = index,
+        Used = Used(BlobKind.Data, used),
+        Index = index.OrderBy(blob => blob.Id),
         Packs = index.GroupBy(blob => blob.Pack).ToDictionary(pack => pack.Key, pack => Header + pack.Sum(blob => Entry + (long)blob.Length)),
         Version = 2,
     };
+
+    private static UsedBlobs Used(BlobKind kind, int[] numbers)
+    {
+        UsedBlobs used = new();
+        foreach (var number in numbers) used.Add(kind, Some.Id(number));
+        return used;
+    }
 
     private static PackedBlob Blob(int number, int pack, uint length = 500, BlobKind kind = BlobKind.Data) => new(kind, Some.Id(number), Some.Id(pack), 0, length, length * 2);
 }

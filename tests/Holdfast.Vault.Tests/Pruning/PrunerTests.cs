@@ -53,7 +53,7 @@ public class PrunerTests
                 var pruner = new Pruner(vault, _clock);
                 try
                 {
-                    await pruner.RunAsync(await pruner.PlanAsync(Everything, [], default), held, default);
+                    await pruner.PruneAsync(Everything, held, default);
                     died = false;
                 }
                 catch (HoldfastException error)
@@ -85,9 +85,9 @@ public class PrunerTests
         var second = await TestVault.BackUpAsync(vault, Some.Noon.AddDays(1), TestVault.Piece(2));
         var files = await TestVault.FilesAsync(backend, VaultFileKind.Pack);
 
-        var prune = await new Pruner(vault, _clock).PlanAsync(Everything, [second], default);
+        var prune = await new Pruner(vault, _clock).PreviewAsync(Everything, [second], default);
 
-        Assert.Equal(3, prune.Plan.Statistics.Unused.Blobs); // Its piece and its two trees.
+        Assert.Equal(3, prune.Unused.Blobs); // Its piece and its two trees.
         Assert.Equal(files.ToHashSet(), (await TestVault.FilesAsync(backend, VaultFileKind.Pack)).ToHashSet());
     }
 
@@ -105,51 +105,13 @@ public class PrunerTests
     }
 
     [Fact]
-    public async Task What_a_backup_recorded_after_its_lock_was_taken_away_is_not_removed()
-    {
-        var backend = await HalfForgottenAsync();
-        await using var vault = await TestVault.OpenAsync(backend);
-        await using var held = await VaultLock.ExcludeAsync(vault, _clock, default);
-        var pruner = new Pruner(vault, _clock);
-        var prune = await pruner.PlanAsync(Everything, [], default);
-        var packs = await TestVault.FilesAsync(backend, VaultFileKind.Pack);
-
-        await using (var other = await TestVault.OpenAsync(backend))
-        {
-            await other.LoadIndexAsync(default);
-            await TestVault.BackUpAsync(other, Some.Noon.AddDays(9), TestVault.Piece(1)); // A piece that was to go.
-        }
-
-        var error = await Assert.ThrowsAsync<HoldfastException>(() => pruner.RunAsync(prune, held, default));
-        Assert.Equal("prune.vault-changed", error.Code);
-        Assert.Subset((await TestVault.FilesAsync(backend, VaultFileKind.Pack)).ToHashSet(), packs.ToHashSet());
-    }
-
-    [Fact]
-    public async Task A_prune_whose_lock_was_taken_away_stops_before_it_removes_anything()
-    {
-        var backend = await HalfForgottenAsync();
-        await using var vault = await TestVault.OpenAsync(backend);
-        await using var held = await VaultLock.ExcludeAsync(vault, _clock, default);
-        var pruner = new Pruner(vault, _clock);
-        var prune = await pruner.PlanAsync(Everything, [], default);
-        var packs = await TestVault.FilesAsync(backend, VaultFileKind.Pack);
-        await VaultLock.UnlockAsync(vault, all: true, _clock, default);
-
-        Assert.Equal("lock.lost", (await Assert.ThrowsAsync<HoldfastException>(() => pruner.RunAsync(prune, held, default))).Code);
-
-        Assert.Subset((await TestVault.FilesAsync(backend, VaultFileKind.Pack)).ToHashSet(), packs.ToHashSet());
-        Assert.True(held.Lost.IsCancellationRequested);
-    }
-
-    [Fact]
     public async Task A_snapshot_that_cannot_be_read_stops_a_prune()
     {
         var backend = await HalfForgottenAsync();
         await backend.SaveAsync(new(VaultFileKind.Snapshot, new string('a', 64)), new byte[100], default);
         await using var vault = await TestVault.OpenAsync(backend);
 
-        Assert.Equal("vault.damaged", (await Assert.ThrowsAsync<HoldfastException>(() => new Pruner(vault, _clock).PlanAsync(Everything, [], default))).Code);
+        Assert.Equal("vault.damaged", (await Assert.ThrowsAsync<HoldfastException>(() => new Pruner(vault, _clock).PreviewAsync(Everything, [], default))).Code);
     }
 
     [Fact]
@@ -165,16 +127,14 @@ public class PrunerTests
             await File.WriteAllBytesAsync(file, [1]);
         }
 
-        await using var held = await VaultLock.ExcludeAsync(restic.Vault, TimeProvider.System, default);
-        var pruner = new Pruner(restic.Vault, TimeProvider.System);
-        await pruner.RunAsync(await pruner.PlanAsync(Everything, [], default), held, default);
+        await new Pruner(restic.Vault, TimeProvider.System).PruneAsync(Everything, default);
 
         Assert.DoesNotContain(left, File.Exists);
         Assert.All(fresh, file => Assert.True(File.Exists(file)));
     }
 
     /// <summary>Three backups with common pieces, of which the middle one is forgotten; a pack that nobody lists; a blob that is there twice.</summary>
-    private static async Task<MemoryBackend> HalfForgottenAsync()
+    internal static async Task<MemoryBackend> HalfForgottenAsync()
     {
         var backend = new MemoryBackend();
         Snapshot middle;
@@ -209,12 +169,8 @@ public class PrunerTests
         await SnapshotFiles.RemoveAsync(vault, forgotten, default);
     }
 
-    private async Task PruneAsync(VaultRepository vault)
-    {
-        await using var held = await VaultLock.ExcludeAsync(vault, _clock, default);
-        var pruner = new Pruner(vault, _clock);
-        await pruner.RunAsync(await pruner.PlanAsync(Everything, [], default), held, default);
-    }
+    private async Task PruneAsync(VaultRepository vault) =>
+        await new Pruner(vault, _clock).PruneAsync(Everything, default);
 
     private static class Keeping
     {

@@ -91,13 +91,8 @@ public class ResticSideBySideTests
         await restic.RunAsync("backup", restic.WriteFiles("b", 4, 7, 8));
         await restic.RunAsync("forget", "latest");
 
-        await using (var held = await VaultLock.ExcludeAsync(restic.Vault, TimeProvider.System, default))
-        {
-            var pruner = new Pruner(restic.Vault, TimeProvider.System);
-            var prune = await pruner.PlanAsync(new PruneOptions().WithMaxUnused("0"), [], default);
-            Assert.NotEmpty(prune.Plan.Obsolete);
-            await pruner.RunAsync(prune, held, default);
-        }
+        var pruner = new Pruner(restic.Vault, TimeProvider.System);
+        Assert.True((await pruner.PruneAsync(new PruneOptions().WithMaxUnused("0"), default)).Freed > 0);
 
         Assert.DoesNotContain("unused", await restic.RunAsync("check", "--read-data", "--check-unused"), StringComparison.Ordinal);
         await restic.RunAsync("restore", "latest", "--target", restic["restored"]);

@@ -260,8 +260,9 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
         await own.InitializeAsync();
         using var password = VaultPassword.FromFile(own.Folder.PasswordFile);
         await using var backend = VaultBackends.Open(VaultUrl.Parse(own.Folder.Vault));
-        await using var vault = await VaultRepository.OpenAsync(backend, password, new VaultOptions(), default);
-        await using var left = await VaultLock.ExcludeAsync(vault, new LockParty("tidy", (_, _) => Task.FromResult(false)), TimeProvider.System, default);
+        VaultOptions options = new() { Locking = new() { Party = new("tidy", (_, _) => Task.FromResult(false)) } };
+        await using var vault = await VaultRepository.OpenAsync(backend, password, options, default);
+        await using var left = await VaultLock.ExcludeAsync(vault, TimeProvider.System, default);
         var asked = new List<string>();
         var (_, assignment) = new JobOfTest("next", own.Folder.Properties(("paths", PropertyValue.Of([own.Folder.PasswordFile])))).Begin("b", 2);
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Helpers.Jobs;
@@ -28,6 +29,12 @@ public sealed record WorkerAssignment
 
     /// <summary>Gets the cluster's ID, which its snapshots record.</summary>
     public string? Cluster { get; init; }
+
+    /// <summary>Gets the clusters that this one was restored from; null for none.</summary>
+    public IReadOnlyList<ClusterPredecessor>? Predecessors { get; init; }
+
+    /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
+    public string? PrunedBy { get; init; }
 
     /// <summary>Gets the last checkpoint of an attempt before this one, as that wrote it; null when it begins anew.</summary>
     public JsonElement? Checkpoint { get; init; }

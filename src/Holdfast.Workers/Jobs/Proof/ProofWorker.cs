@@ -52,6 +52,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
             await opened.Repository.LoadIndexAsync(opened.Working); // After the list, so that it covers a backup that has just finished.
             var filter = new SnapshotFilter
             {
+                Owner = ClusterSelection.ForReading(assignment, all),
                 Hosts = job.Host is { } host ? [host] : [],
                 TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [],
             };
@@ -60,7 +61,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                     ErrorKind.NotFound,
                     "proof.nothing",
                     "The vault has no snapshot to verify.",
-                    "Run a backup first, or check the job's host and tags."
+                    "Run a backup first, or check the job's host and tags. Snapshots of other clusters do not count."
                 );
             talk.Log(
                 $"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"

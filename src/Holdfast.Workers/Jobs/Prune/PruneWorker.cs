@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -7,12 +6,13 @@ using Holdfast.Protection.Databases;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Workers.Jobs;
 
 /// <summary>
-/// Forgets what the keep rules let go, then frees its space. Can be ended anywhere and needs no checkpoint: what is forgotten is forgotten, and the next prune removes what one that was
-/// cut off left.
+/// Forgets snapshots by the keep rules, then frees their space. It needs no checkpoint, because the next prune reuses
+/// what an interrupted one wrote.
 /// </summary>
 internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob.Kind)
 {
@@ -28,49 +28,67 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
     protected override async Task<WorkerMessage.Result> RunAsync(PruneJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
         var rules = KeepText.Read(job.Keep) with { Zone = time.LocalTimeZone };
-        var (options, grouping, delay) = (OptionsOf(job), GroupingOf(job), DelayOf(job));
-        var filter = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [] };
-        var begun = time.GetTimestamp();
-        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Exclusive, talk, time, stop);
-        return await opened.WhileLockedAsync(async () =>
+        var (begun, now) = (time.GetTimestamp(), time.GetUtcNow());
+        var ofHost = new SnapshotFilter { Hosts = job.Host is { } host ? [host] : [] };
+        await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.None, talk, time, stop);
+        var forgetter = new Forgetter(opened.Repository, Decide, time)
         {
-            var (vault, working) = (opened.Repository, opened.Working);
-            // What cannot be read cannot be judged: that ends it.
-            var all = await SnapshotFiles.ListForRemovalAsync(vault, working);
-            // Rules always leave one. Where there is none, somebody lost them or is still copying them, and all that they need would go.
-            if (all.Count == 0) return new WorkerMessage.Result(Completed: true, "the vault has no snapshot, so nothing was removed");
+            OnRemoved = (snapshot, isInTrash) => talk.Log(Describe(snapshot, isInTrash)),
+        };
+        var plan = await forgetter.RunAsync(stop);
+        var all = forgetter.Inventory.Readable;
 
-            var plan = DatabaseForget.ByRules(all, filter, grouping, rules, time.GetUtcNow(), delay);
-            foreach (var warning in ForgetPlanner.Warnings(plan, rules)) talk.Log($"warning: {warning}");
-            await opened.Lock.EnsureHeldAsync(working);
-            foreach (var snapshot in plan.Gone)
-            {
-                await SnapshotFiles.RemoveAsync(vault, snapshot, working);
-                talk.Log($"forgot snapshot {snapshot.ShortId} of {snapshot.Hostname}, {snapshot.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z");
-            }
+        // Rules always leave one. Without any, they are lost or still being copied, and all their data would go.
+        if (all.Count == 0)
+            return new(Completed: true, "the vault has no snapshot, so nothing was removed");
+        foreach (var warning in ForgetPlanner.Warnings(plan, rules))
+            Warn(warning);
+        var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(FilterFor(all).Matches));
+        var figures = ImmutableSortedDictionary<string, long>
+            .Empty.Add("snapshots", all.Count)
+            .Add("forgotten", plan.Forget.Count)
+            .Add("purged", plan.Purge.Count);
+        if (assignment.PrunedBy is { } later)
+            return Result($"{summary}; job {later} prunes the vault", figures.Add("bytesFreed", 0));
+        var done = await new VaultPrune(opened.Repository, Warn, time).RunAsync(OptionsOf(job), new Stages(talk), stop);
+        return Result($"{summary}, {SizeText.Format(done.Freed)} freed", figures.AddRange(FiguresOf(done)));
 
-            if (plan.DeleteAfter is { } after)
-            {
-                foreach (var snapshot in plan.Forget)
-                {
-                    await SnapshotFiles.ReplaceAsync(vault, snapshot, ForgetPlanner.ToTrash(snapshot, after), working);
-                    talk.Log($"moved snapshot {snapshot.ShortId} of {snapshot.Hostname} to the trash");
-                }
-            }
+        void Warn(string warning) => talk.Log($"warning: {warning}");
 
-            var pruner = new Pruner(vault, time, new Stages(talk));
-            var prune = await pruner.PlanAsync(options, [], working);
-            await pruner.RunAsync(prune, opened.Lock, working);
-            var done = prune.Plan.Statistics;
-            var pinned = plan.Groups.SelectMany(group => group.Decisions).Count(one => one is { Reasons.Count: 1, Snapshot.Pin: not null });
-            var kept = pinned == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {pinned} kept by pins");
-            return new WorkerMessage.Result(
-                Completed: true, string.Create(CultureInfo.InvariantCulture, $"{plan.Forget.Count} of {Plural.Of(all.Count, "snapshot")} forgotten{kept}, {SizeText.Format(done.Freed)} freed"),
-                Figures: ImmutableSortedDictionary<string, long>.Empty.Add("snapshots", all.Count).Add("forgotten", plan.Forget.Count).Add("purged", plan.Purge.Count).Add("bytesFreed", done.Freed)
-                    .Add("bytesUsed", done.Used.Bytes).Add("bytesUnused", done.UnusedAfter).Add("packsRepacked", done.PacksRepacked).Add("packsRemoved", done.PacksRemoved + done.PacksUnreferenced)
-                    .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
-        });
+        SnapshotFilter FilterFor(IReadOnlyList<Snapshot> snapshots) =>
+            ofHost with { Owner = ClusterSelection.ForRemoval(assignment, snapshots) };
+
+        ForgetPlan Decide(SnapshotInventory found) =>
+            DatabaseForget.ByRules(found.Readable, FilterFor(found.Readable), GroupingOf(job), rules, now, DelayOf(job));
+
+        WorkerMessage.Result Result(string reason, ImmutableSortedDictionary<string, long> known) =>
+            new(true, reason, Figures: known.Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
     }
+
+    private static string Describe(Snapshot one, bool isInTrash) =>
+        isInTrash
+            ? $"moved snapshot {one.ShortId} of {one.Hostname} to the trash"
+            : $"forgot snapshot {one.ShortId} of {one.Hostname}, {one.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z";
+
+    private static string Summarize(ForgetPlan plan, int snapshots, int ofOtherClusters)
+    {
+        var decisions = plan.Groups.SelectMany(group => group.Decisions);
+        var pinned = decisions.Count(one => one is { Reasons.Count: 1, Snapshot.Pin: not null });
+        return $"{plan.Forget.Count} of {Plural.Of(snapshots, "snapshot")} forgotten"
+            + (pinned == 0 ? "" : $", {pinned} kept by pins")
+            + (ofOtherClusters == 0 ? "" : $", {ofOtherClusters} of other clusters skipped");
+    }
+
+    private static Dictionary<string, long> FiguresOf(PruneStatistics done) =>
+        new()
+        {
+            ["bytesFreed"] = done.Freed,
+            ["bytesUsed"] = done.Used.Bytes,
+            ["bytesUnused"] = done.UnusedAfter,
+            ["packsRepacked"] = done.PacksRepacked,
+            ["packsRemoved"] = done.PacksRemoved + done.PacksUnreferenced,
+            ["exclusiveMilliseconds"] = done.ExclusiveMilliseconds,
+        };
 
     private static PruneOptions OptionsOf(PruneJob job) => job.MaxUnused is { } most ? new PruneOptions().WithMaxUnused(most) : new();
 

@@ -1,0 +1,76 @@
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Tests.Backends;
+using Holdfast.Vault.Tests.Snapshots;
+using Holdfast.Vault.Tests.Vaults;
+
+namespace Holdfast.Vault.Tests.Keeping;
+
+/// <summary>Keeps the last of three snapshots. Each turn removes one, the newer first.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
+public sealed class ForgetterTests : IAsyncLifetime
+{
+    private readonly List<Snapshot> _made = [];
+    private VaultRepository _other = null!;
+
+    public async Task InitializeAsync()
+    {
+        _other = await TestVault.InitAsync(new MemoryBackend());
+        for (var day = -3; day < 0; day++)
+            _made.Add(await TestVault.BackUpAsync(_other, Some.Noon.AddDays(day)));
+    }
+
+    public async Task DisposeAsync() => await _other.DisposeAsync();
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    public async Task A_pin_or_a_hold_that_arrives_before_a_turn_keeps_its_snapshot(int turn, bool isPin)
+    {
+        var plan = await ForgetAsync(turn, () => isPin
+            ? SnapshotPins.EnsureAsync(_other, new("pin", "a recovery", Some.Noon, [_made[0].Id]), default)
+            : SnapshotFiles.ReplaceAsync(_other, _made[0], _made[0] with { Tags = [ReservedTags.Hold] }, default));
+
+        Assert.Equal(_made[1].Id, Assert.Single(plan.Forget).Id);
+        Assert.Equal([_made[0].Time, _made[2].Time], (await LeftAsync()).Select(one => one.Time));
+    }
+
+    [Fact]
+    public async Task The_last_snapshot_stays_when_another_process_forgets_the_one_to_keep()
+    {
+        var error = await Assert.ThrowsAsync<HoldfastException>(() =>
+            ForgetAsync(2, () => SnapshotFiles.RemoveAsync(_other, _made[2], default))
+        );
+
+        Assert.Equal("forget.vault-changed", error.Code);
+        Assert.Single(await LeftAsync());
+    }
+
+    [Fact]
+    public async Task Each_snapshot_goes_to_the_trash_once_and_a_forget_without_work_takes_no_lock()
+    {
+        await ForgetAsync(0, () => Task.CompletedTask, TimeSpan.FromDays(1));
+        await ForgetAsync(1, () => throw new InvalidOperationException("It took a lock."));
+
+        Assert.Equal([true, true, false], (await LeftAsync()).Select(one => one.DeleteAfter() is not null));
+    }
+
+    private Task<IReadOnlyList<Snapshot>> LeftAsync() => SnapshotFiles.ListAsync(_other, null, default);
+
+    private async Task<ForgetPlan> ForgetAsync(int turn, Func<Task> before, TimeSpan delay = default)
+    {
+        await using var vault = await Interleaving.OpenAsync(
+            _other.Backend,
+            call => call.Is(BackendOperation.Save, VaultFileKind.Lock) && --turn == 0 ? before() : Task.CompletedTask
+        );
+        return await new Forgetter(vault, Decide, new StillClock(Some.Noon)).RunAsync(default);
+
+        ForgetPlan Decide(SnapshotInventory found) =>
+            ForgetPlanner.ByRules(found.Readable, new(), new(), KeepText.With(new(), "last", "1"), Some.Noon, delay);
+    }
+}

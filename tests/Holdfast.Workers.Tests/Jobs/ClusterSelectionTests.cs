@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Jobs;
+
+namespace Holdfast.Workers.Tests.Jobs;
+
+[Tier(Tier.Quick), Area(Area.Backup)]
+public class ClusterSelectionTests
+{
+    private static readonly DateTimeOffset Start = DateTimeOffset.UnixEpoch;
+
+    /// <summary>Daily snapshots of the own cluster (o), its predecessor until day 2 (p), x, or none (-).</summary>
+    [Theory]
+    [InlineData("policy", "ox-ox", "o-")]
+    [InlineData("policy", "xx", "")]
+    [InlineData("policy", "ppo", "pp")]
+    [InlineData("policy", "ppoop", "o")]
+    [InlineData("host", "xoxo", "o")]
+    [InlineData("host", "-xx", "-x")]
+    [InlineData("remove-after", "xo", "x")]
+    public void Retention_removes_only_what_belongs_to_the_cluster(string key, string clusters, string forgotten)
+    {
+        var plan = KeepLast(key, [.. clusters.Select(SnapshotOf)]);
+
+        Assert.Equal(forgotten, string.Concat(plan.Forget.Reverse().Select(one => one.Facts.Cluster ?? "-")));
+    }
+
+    [Fact]
+    public void The_trash_of_another_cluster_is_not_emptied()
+    {
+        var plan = KeepLast("policy", [.. "ox".Select(SnapshotOf).Select(one => ForgetPlanner.ToTrash(one, Start))]);
+
+        Assert.Equal("o", Assert.Single(plan.Purge).Facts.Cluster);
+    }
+
+    private static Snapshot SnapshotOf(char cluster, int day) =>
+        new() { Id = $"{day:x64}", Time = Start.AddDays(day), Tree = default, Paths = ["/srv"], Facts = new() { Cluster = cluster == '-' ? null : $"{cluster}" } };
+
+    private static ForgetPlan KeepLast(string key, Snapshot[] all)
+    {
+        WorkerAssignment job = new()
+        {
+            Job = "prune", Run = "1", Due = Start.AddDays(9), Attempt = 1, Epoch = "1", Node = "a", Cluster = "o",
+            Predecessors = [new("p", Start.AddDays(2))],
+            Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add(key, PropertyValue.Of("any")),
+        };
+        SnapshotFilter filter = new() { Owner = ClusterSelection.ForRemoval(job, all) };
+        return ForgetPlanner.ByRules(all, filter, new(), KeepText.With(new(), "last", "1"), job.Due, TimeSpan.Zero);
+    }
+}
