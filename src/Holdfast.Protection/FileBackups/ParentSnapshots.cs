@@ -25,7 +25,7 @@ public sealed record ParentSnapshots(
     {
         // A job moves between nodes, whose clocks differ, so it also builds on a snapshot from the future.
         var notAfter = request.HasParentPerPath ? DateTimeOffset.MaxValue : request.Time ?? now;
-        var earlier = snapshots.Where(one => one.Hostname == request.Host && one.Time <= notAfter).ToList();
+        var earlier = snapshots.OfHost(request.Host).NotAfter(notAfter);
         Dictionary<string, Snapshot?> byPath = [];
         if (request.Force || request.Stream is not null)
             return new(earlier, null, byPath);
@@ -36,8 +36,8 @@ public sealed record ParentSnapshots(
 
         // Adding or removing one volume is no reason to read the others again.
         foreach (var path in paths)
-            byPath[path] = earlier.FindLast(snapshot => Contains(snapshot, path));
-        return new(earlier, earlier.FindLast(byPath.ContainsValue), byPath);
+            byPath[path] = earlier.NewestFirst().FirstOrDefault(snapshot => Contains(snapshot, path));
+        return new(earlier, earlier.NewestFirst().FirstOrDefault(byPath.ContainsValue), byPath);
     }
 
     internal BackupRequest ApplyTo(BackupRequest walk) =>
@@ -49,10 +49,10 @@ public sealed record ParentSnapshots(
         };
 
     // A snapshot that missed everything would make the next backup read every file again.
-    private static Snapshot? LatestOf(List<Snapshot> snapshots, IReadOnlyList<string> paths)
+    private static Snapshot? LatestOf(IReadOnlyList<Snapshot> snapshots, IReadOnlyList<string> paths)
     {
         var recorded = paths.Select(ByteText.ToRecorded).Order(StringComparer.Ordinal).ToList();
-        return snapshots.FindLast(snapshot =>
+        return snapshots.NewestFirst().FirstOrDefault(snapshot =>
             paths.Except(snapshot.Facts.MissedSources).Any()
             && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded)
         );

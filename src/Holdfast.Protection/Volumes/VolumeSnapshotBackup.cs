@@ -84,14 +84,16 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
     {
         var snapshots = await SnapshotFiles.ListAsync(vault, (_, _) => { }, cancellationToken);
         var chain = new SnapshotFilter { Volumes = [volume] };
-        var parent = request.Parent is { } name ? SnapshotChoice.Parse(name).Find(snapshots, chain) : snapshots.LastOrDefault(snapshot => snapshot.Time <= notAfter && chain.Matches(snapshot));
+        var parent = request.Parent is { } name ? SnapshotChoice.Parse(name).Find(snapshots, chain)
+            : snapshots.NotAfter(notAfter).NewestFirst().FirstOrDefault(chain.Matches);
         if (parent is null) return (null, null);
         try
         {
             var image = await ImageSnapshot.FindAsync(vault, parent, cancellationToken);
             if (image is null && request.Parent is not null) throw new HoldfastException(ErrorKind.Invalid, "image.not-one", $"Snapshot {parent.ShortId} is not a volume image.", "Choose another --parent, or omit it.");
             // What of it a repair found lost is missing in each image that goes on with it: only what changed is read.
-            if (image is not null && request.Parent is null && snapshots.Any(one => one.LastingId == parent.LastingId && one.HasTag(ReservedTags.Repaired)))
+            if (image is not null && request.Parent is null && snapshots.OfHost(parent.Hostname)
+                .Any(one => one.LastingId == parent.LastingId && one.HasTag(ReservedTags.Repaired)))
             {
                 request.OnWarning?.Invoke($"Snapshot {parent.ShortId} lost data and was repaired, so everything is read.");
                 return (null, null);

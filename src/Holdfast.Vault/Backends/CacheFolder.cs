@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Vault.Backends;
 
@@ -8,6 +9,9 @@ namespace Holdfast.Vault.Backends;
 internal sealed class CacheFolder
 {
     private const int ShareToCheckAfter = 16;
+    private const int DiskBlockBytes = 4096;
+    private static readonly TimeSpan EvictionInterval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan UnusedLifetime = TimeSpan.FromDays(45);
     private static readonly TimeSpan LeftoverAge = TimeSpan.FromDays(1);
 
     private readonly VaultLayout _layout;
@@ -24,7 +28,9 @@ internal sealed class CacheFolder
         Quietly(() =>
         {
             Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            Evict();
+            // An eviction examines every file, so the directory's time records the last one.
+            var since = time.GetUtcNow().UtcDateTime - Directory.GetLastWriteTimeUtc(path);
+            if (since.Duration() >= EvictionInterval) Evict();
         });
     }
 
@@ -106,9 +112,17 @@ internal sealed class CacheFolder
             Quietly(() => File.Delete(partial));
         }
 
-        if (Interlocked.Add(ref _written, content.Length) <= _budget / ShareToCheckAfter) return;
+        if (Interlocked.Add(ref _written, OnDisk(content.Length)) <= _budget / ShareToCheckAfter) return;
         Interlocked.Exchange(ref _written, 0);
         Quietly(Evict);
+    }
+
+    public HashSet<BlobId> List(VaultFileKind kind)
+    {
+        HashSet<BlobId> ids = [];
+        foreach (var folder in _layout.FoldersOf(kind).Where(Directory.Exists))
+            Quietly(() => DirectoryIds.AddTo(ids, folder));
+        return ids;
     }
 
     public void Remove(VaultFile file)
@@ -121,17 +135,22 @@ internal sealed class CacheFolder
     private void Evict()
     {
         var files = new DirectoryInfo(_layout.Root).EnumerateFiles("*", SearchOption.AllDirectories).Where(file => file.Exists).OrderBy(file => file.LastWriteTimeUtc).ToList();
-        var tooOld = _time.GetUtcNow().UtcDateTime - LeftoverAge;
-        var total = files.Sum(file => file.Length);
+        var now = _time.GetUtcNow().UtcDateTime;
+        var total = files.Sum(file => OnDisk(file.Length));
         var goal = total > _budget - (_budget / ShareToCheckAfter) ? _budget - (_budget / ShareToCheckAfter * 2) : total;
         foreach (var file in files)
         {
-            var isLeftover = !VaultLayout.IsName(file.Name) && file.LastWriteTimeUtc < tooOld;
-            if (total <= goal && !isLeftover) continue;
-            total -= file.Length;
+            // Most machines never list the packs, so those that a prune removed go by their age.
+            var isOld = now - file.LastWriteTimeUtc > (VaultLayout.IsName(file.Name) ? UnusedLifetime : LeftoverAge);
+            if (total <= goal && !isOld) continue;
+            total -= OnDisk(file.Length);
             file.Delete();
         }
+
+        Directory.SetLastWriteTimeUtc(_layout.Root, now);
     }
+
+    private static long OnDisk(long length) => (length + DiskBlockBytes - 1) / DiskBlockBytes * DiskBlockBytes;
 
     private static bool IsOf(VaultFile file, byte[] hash) => Convert.ToHexStringLower(hash) == file.Name;
 

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Vault.Backends;
 
@@ -82,7 +84,20 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
     }
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<VaultFileEntry> ListAsync(VaultFileKind kind, CancellationToken cancellationToken) => inner.ListAsync(kind, cancellationToken);
+    public async IAsyncEnumerable<VaultFileEntry> ListAsync(
+        VaultFileKind kind,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var unlisted = _cache?.List(kind) ?? [];
+        await foreach (var entry in inner.ListAsync(kind, cancellationToken))
+        {
+            if (unlisted.Count > 0 && BlobId.TryParse(entry.File.Name, out var id)) unlisted.Remove(id);
+            yield return entry;
+        }
+
+        // Only a complete listing gets here.
+        foreach (var id in unlisted) Evict(new(kind, id.ToString()));
+    }
 
     /// <inheritdoc/>
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) => inner.LengthAsync(file, cancellationToken);
@@ -103,6 +118,9 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    /// <summary>Removes a file from the cache, and leaves it in the vault.</summary>
+    internal void Evict(VaultFile file) => _cache?.Remove(file);
 
     // Locks are never kept: they tell what others do now. Keys and the config are few, and read once.
     private bool IsKept(VaultFile file) => file.Kind is VaultFileKind.Index or VaultFileKind.Snapshot || (file.Kind == VaultFileKind.Pack && IsTreePack?.Invoke(file) == true);

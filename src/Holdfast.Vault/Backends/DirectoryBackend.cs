@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Files;
+using Holdfast.Vault.Blobs;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Vault.Backends;
@@ -83,6 +84,26 @@ public sealed class DirectoryBackend : IVaultBackend
             foreach (var entry in await Run(() => ListFolder(kind, folder), cancellationToken)) yield return entry;
         }
     }
+
+    /// <inheritdoc/>
+    public Task<HashSet<BlobId>> ListIdsAsync(VaultFileKind kind, CancellationToken cancellationToken) => Run(() =>
+    {
+        HashSet<BlobId> ids = [];
+        foreach (var folder in _layout.FoldersOf(kind))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                DirectoryIds.AddTo(ids, folder);
+            }
+            catch (DirectoryNotFoundException)
+            {
+                RequireOptionalFolder(kind);
+            }
+        }
+
+        return ids;
+    }, cancellationToken);
 
     /// <inheritdoc/>
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) => Run(() =>
@@ -231,12 +252,18 @@ public sealed class DirectoryBackend : IVaultBackend
         }
         catch (DirectoryNotFoundException)
         {
-            DemandVault(kind);
-            // Reported as empty, it would make prune remove every pack.
-            if (kind is VaultFileKind.Snapshot or VaultFileKind.Index && HasPacks()) throw BackendErrors.DirectoryMissing(this, kind);
+            RequireOptionalFolder(kind);
         }
 
         return entries;
+    }
+
+    private void RequireOptionalFolder(VaultFileKind kind)
+    {
+        DemandVault(kind);
+        // Reported as empty, it would make prune remove every pack.
+        if (kind is VaultFileKind.Snapshot or VaultFileKind.Index && HasPacks())
+            throw BackendErrors.DirectoryMissing(this, kind);
     }
 
     private bool HasPacks() =>

@@ -1,3 +1,5 @@
+using Holdfast.Vault.Blobs;
+
 namespace Holdfast.Vault.Backends;
 
 /// <summary>Where the files of a vault are: a directory, a REST server, S3, an SFTP server, an rclone remote. Files are written once, whole, and never changed.</summary>
@@ -36,6 +38,18 @@ public interface IVaultBackend : IAsyncDisposable
 
     /// <summary>Lists the files of a kind, in no order. What is no file of a vault (partial writes, lost+found) is left out.</summary>
     IAsyncEnumerable<VaultFileEntry> ListAsync(VaultFileKind kind, CancellationToken cancellationToken);
+
+    /// <summary>Lists the files of a kind without their lengths, which is much cheaper in a directory.</summary>
+    async Task<HashSet<BlobId>> ListIdsAsync(VaultFileKind kind, CancellationToken cancellationToken)
+    {
+        HashSet<BlobId> ids = [];
+        await foreach (var entry in ListAsync(kind, cancellationToken))
+        {
+            if (BlobId.TryParse(entry.File.Name, out var id)) ids.Add(id);
+        }
+
+        return ids;
+    }
 
     /// <summary>The length of a file in bytes, or null when there is none.</summary>
     Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken);

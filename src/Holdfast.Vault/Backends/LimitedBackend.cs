@@ -1,3 +1,5 @@
+using Holdfast.Vault.Blobs;
+
 namespace Holdfast.Vault.Backends;
 
 /// <summary>Limits the bytes a second to and from a vault.</summary>
@@ -54,6 +56,10 @@ public sealed class LimitedBackend : IVaultBackend
 
     /// <inheritdoc/>
     public IAsyncEnumerable<VaultFileEntry> ListAsync(VaultFileKind kind, CancellationToken cancellationToken) => _inner.ListAsync(kind, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<HashSet<BlobId>> ListIdsAsync(VaultFileKind kind, CancellationToken cancellationToken) =>
+        _inner.ListIdsAsync(kind, cancellationToken);
 
     /// <inheritdoc/>
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) => _inner.LengthAsync(file, cancellationToken);

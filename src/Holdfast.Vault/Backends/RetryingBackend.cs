@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Vault.Backends;
 
@@ -86,6 +87,16 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
         await using var entries = list.Entries;
         for (var has = list.Has; has; has = await entries.MoveNextAsync()) yield return entries.Current;
     }
+
+    /// <inheritdoc/>
+    public Task<HashSet<BlobId>> ListIdsAsync(VaultFileKind kind, CancellationToken cancellationToken) =>
+        AgainAsync(async () =>
+        {
+            var listing = inner.ListIdsAsync(kind, cancellationToken);
+            await AwaitPresentAsync(listing, kind, cancellationToken);
+            if ((await listing).Count == 0) await RequirePresentAsync(kind, cancellationToken);
+            return await listing;
+        }, cancellationToken);
 
     /// <inheritdoc/>
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) => AgainAsync(() => inner.LengthAsync(file, cancellationToken), cancellationToken);

@@ -26,7 +26,9 @@ internal sealed class VaultLayout(string root)
         return file.Kind == VaultFileKind.Pack ? $"{PackFolder}/{file.Name.AsSpan(0, 2)}/{file.Name}" : $"{FolderOf(file.Kind)}/{file.Name}";
     }
 
-    public static bool IsName(string? name) => name is { Length: 64 } && !name.AsSpan().ContainsAnyExcept(Digits);
+    public static bool IsName(string? name) => IsName(name.AsSpan());
+
+    public static bool IsName(ReadOnlySpan<char> name) => name.Length == 64 && !name.ContainsAnyExcept(Digits);
 
     private string FolderOf(VaultFileKind kind) => kind switch
     {

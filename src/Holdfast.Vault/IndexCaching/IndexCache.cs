@@ -1,4 +1,3 @@
-using Holdfast.Linux.Files;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Crypto;
@@ -12,11 +11,8 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
     // Opening a file costs about as much as parsing this many bytes of one.
     private const long FileCostBytes = 16 << 10;
     private const int FilesReadAtOnce = 4;
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static readonly TimeSpan UnusedLifetime = TimeSpan.FromDays(45);
-
-    private readonly string _directory = Path.Join(options.Root, vault.Config.Id);
+    private readonly TableDirectory _directory = new(options.Root, vault.Config.Id, options.ReservedBytes, time);
 
     public IndexCacheOptions Options => options;
 
@@ -29,14 +25,12 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
         List<IndexTable> tables = [];
         if (!VaultLayout.IsName(vault.Config.Id))
             return tables;
-        if (CostOf(listed) < options.MinIndexBytes && !Directory.Exists(_directory))
+        if (CostOf(listed) < options.MinIndexBytes && !Directory.Exists(_directory.Path))
             return tables;
         try
         {
-            Directory.CreateDirectory(_directory, OwnerOnly);
-
             // Nobody waits for another process's update, because that process may be suspended.
-            using var updating = AdvisoryLock.TryAcquireDirectory(_directory);
+            using var updating = _directory.TryLock();
             OpenTables(tables, listed);
             if (updating is null)
                 return tables;
@@ -101,7 +95,7 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
 
     private void OpenTables(List<IndexTable> tables, Dictionary<string, long> listed)
     {
-        foreach (var path in Directory.GetFiles(_directory, "*" + IndexTable.Extension))
+        foreach (var path in Directory.GetFiles(_directory.Path, "*" + IndexTable.Extension))
             Try(() => tables.Add(IndexTable.Open(path, key)));
 
         // The largest first, so that the parts of a merge that was interrupted answer for nothing.
@@ -113,18 +107,7 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
         }
     }
 
-    private void RemoveUnused(List<IndexTable> tables)
-    {
-        foreach (var path in Directory.GetFiles(_directory).Except(tables.Select(table => table.Path)))
-            File.Delete(path);
-        var now = time.GetUtcNow().UtcDateTime;
-        Directory.SetLastWriteTimeUtc(_directory, now);
-        foreach (var other in new DirectoryInfo(Root).GetDirectories())
-        {
-            if (VaultLayout.IsName(other.Name) && now - other.LastWriteTimeUtc > UnusedLifetime)
-                Try(() => other.Delete(recursive: true));
-        }
-    }
+    private void RemoveUnused(List<IndexTable> tables) => _directory.RemoveUnused(tables.Select(table => table.Path));
 
     private async Task AddAsync(List<IndexTable> tables, Dictionary<string, long> listed, CancellationToken token)
     {
@@ -132,7 +115,7 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
         foreach (var batch in listed.GroupBy(file => (bytes += file.Value) / options.BatchBytes).ToList())
         {
             // An entry takes about half as much in a compressed index file.
-            RequireSpace(2 * batch.Sum(file => file.Value));
+            _directory.RequireSpace(2 * batch.Sum(file => file.Value));
             VaultFileEntry[] files =
             [
                 .. batch.Select(one => new VaultFileEntry(new(VaultFileKind.Index, one.Key), one.Value)),
@@ -187,7 +170,7 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
         if (parts.Count == 0)
             return;
 
-        RequireSpace(parts.Sum(table => table.Count) * IndexEntry.Bytes);
+        _directory.RequireSpace(parts.Sum(table => table.Count) * IndexEntry.Bytes);
         var files = parts.SelectMany(table => table.LiveFiles).ToList();
         var merged = Write(files, MergeEntries(parts), token);
         merged.Claim(files.ToDictionary(file => file.File.Name, file => file.Length));
@@ -201,11 +184,5 @@ internal sealed class IndexCache(VaultRepository vault, MasterKey key, IndexCach
         IReadOnlyList<VaultFileEntry> files,
         IEnumerable<IndexEntry> entries,
         CancellationToken token
-    ) => IndexTable.Open(IndexTableWriter.Write(_directory, key, files, entries, token), key);
-
-    private void RequireSpace(long bytes)
-    {
-        if (new DriveInfo(_directory).AvailableFreeSpace - bytes < options.ReservedBytes)
-            throw new IOException($"{_directory} has too little free space.");
-    }
+    ) => IndexTable.Open(IndexTableWriter.Write(_directory.Path, key, files, entries, token), key);
 }

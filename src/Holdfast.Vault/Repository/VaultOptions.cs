@@ -28,7 +28,7 @@ public sealed record VaultOptions
     /// <value>The default is null: all of the index is in memory.</value>
     public string? IndexSpillDirectory { get; init; }
 
-    /// <summary>Gets where a large index is cached on disk; null to read every index file each time.</summary>
+    /// <summary>Gets where a large index and many snapshots are cached; null to read every file each time.</summary>
     public IndexCacheOptions? IndexCache { get; init; }
 
     /// <summary>Gets the limits for a vault whose writer is not trusted.</summary>

@@ -7,6 +7,7 @@ using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Packs;
+using Holdfast.Vault.SnapshotCaching;
 
 namespace Holdfast.Vault.Repository;
 
@@ -29,6 +30,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         ReadLimits = options.ReadLimits;
         Index = new(options.IndexSpillDirectory) { ReadFile = ReadIndexFile };
         _indexCache = options.IndexCache is { } cache ? new(this, key, cache, options.Time) : null;
+        SnapshotCache = options.IndexCache is null ? null : new(this, key, options.IndexCache, options.Time);
         Keys = new(backend, key, keyName, options);
         _key = key;
         _zstd = new(options.Compression);
@@ -49,6 +51,8 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     public LockPolicy Locking { get; }
 
     internal ReadLimits? ReadLimits { get; }
+
+    internal SnapshotCache? SnapshotCache { get; }
 
     /// <summary>Gets its keys.</summary>
     public VaultKeys Keys { get; }

@@ -24,14 +24,18 @@ public sealed record SnapshotChoice(string Name, string Path)
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>.</exception>
     public Snapshot Find(IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter)
     {
+        var candidates = snapshots is SnapshotList list ? list.CandidatesFor(this, filter) : snapshots;
         if (IsLatest)
         {
             // A repaired snapshot has the time of its original and lacks data, so a vault that has both offers the original.
-            return snapshots.Where(snapshot => filter.Matches(snapshot) && !snapshot.Facts.IsSafetyCopy).OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.HasTag(ReservedTags.Repaired)).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
+            return candidates.Where(snapshot => CanBeLatest(snapshot, filter))
+                .OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time)
+                .ThenBy(snapshot => snapshot.HasTag(ReservedTags.Repaired))
+                .ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
                 ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no matching snapshot.", "List the snapshots: holdfast snapshots");
         }
 
-        var found = snapshots.Where(snapshot => Names(snapshot.Id)).Take(2).ToList();
+        var found = candidates.Where(snapshot => Names(snapshot.Id)).Take(2).ToList();
         return found switch
         {
             [var one] => one,
@@ -39,6 +43,9 @@ public sealed record SnapshotChoice(string Name, string Path)
             _ => throw Ambiguous(),
         };
     }
+
+    internal static bool CanBeLatest(Snapshot snapshot, SnapshotFilter filter) =>
+        filter.Matches(snapshot) && !snapshot.Facts.IsSafetyCopy;
 
     internal HoldfastException Ambiguous() =>
         new(ErrorKind.Conflict, "snapshot.ambiguous", $"Several snapshot IDs begin with '{Name}'.", "Give more digits.");

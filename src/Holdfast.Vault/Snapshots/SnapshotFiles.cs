@@ -8,7 +8,6 @@ namespace Holdfast.Vault.Snapshots;
 /// <summary>The snapshots of a vault.</summary>
 public static class SnapshotFiles
 {
-    private const int ReadAtOnce = 8;
     private const int IdDigits = 64;
 
     /// <summary>Reads all of them, the trash too, the oldest first.</summary>
@@ -16,30 +15,26 @@ public static class SnapshotFiles
     /// <param name="unreadable">Is told of each that cannot be read; null to end with the first of them. Who removes data must not go on without them.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="HoldfastException"><c>snapshot.damaged</c>, <c>vault.damaged</c>, or what the back end says.</exception>
-    public static async Task<IReadOnlyList<Snapshot>> ListAsync(VaultRepository vault, Action<VaultFile, HoldfastException>? unreadable, CancellationToken cancellationToken)
-    {
-        var found = new ConcurrentQueue<Snapshot>();
-        await Parallel.ForEachAsync(
-            vault.Backend.ListAsync(VaultFileKind.Snapshot, cancellationToken),
-            new ParallelOptions { MaxDegreeOfParallelism = ReadAtOnce, CancellationToken = cancellationToken },
-            async (entry, token) =>
-            {
-                try
-                {
-                    found.Enqueue(await LoadAsync(vault, entry.File.Name, token));
-                }
-                catch (HoldfastException error) when (unreadable is not null && !BackendErrors.AffectsWholeVault(error))
-                {
-                    // Gone between the list and the read: a change of tags, or a forget.
-                    if (error.Kind != ErrorKind.NotFound) unreadable(entry.File, error);
-                }
-            });
-        return [.. found.OrderBy(snapshot => snapshot.Time).ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal)];
-    }
+    /// <remarks>Use <see cref="SnapshotQueries"/> on the result, so that only the needed ones are parsed.</remarks>
+    public static async Task<IReadOnlyList<Snapshot>> ListAsync(
+        VaultRepository vault,
+        Action<VaultFile, HoldfastException>? unreadable,
+        CancellationToken cancellationToken
+    ) => await new SnapshotReader(vault, unreadable).ListAsync(cancellationToken);
+
+    /// <summary>
+    /// Lists them, and reads the newest of each host and set of paths past the snapshot cache. Retention and coverage
+    /// rely on that one, and its file may have been damaged since it was cached.
+    /// </summary>
+    public static Task<SnapshotList> ListVerifiedAsync(
+        VaultRepository vault,
+        Action<VaultFile, HoldfastException>? unreadable,
+        CancellationToken cancellationToken
+    ) => new SnapshotReader(vault, unreadable).ListVerifiedAsync(cancellationToken);
 
     /// <summary>Reads all of them with their pins, to decide which are removed. One that cannot be read is an error.</summary>
     public static async Task<IReadOnlyList<Snapshot>> ListForRemovalAsync(VaultRepository vault, CancellationToken cancellationToken) =>
-        await SnapshotPins.MarkAsync(vault, await ListAsync(vault, unreadable: null, cancellationToken), cancellationToken);
+        await SnapshotPins.MarkAsync(vault, await ListVerifiedAsync(vault, null, cancellationToken), cancellationToken);
 
     /// <summary>Reads one.</summary>
     public static async Task<Snapshot> LoadAsync(VaultRepository vault, string id, CancellationToken cancellationToken) =>
@@ -72,7 +67,8 @@ public static class SnapshotFiles
         if (await TryLoadAsync(vault, choice.Name, cancellationToken) is { } exact) return exact;
         var damaged = new ConcurrentQueue<(VaultFile File, HoldfastException Error)>();
         var all = await ListAsync(vault, (file, error) => damaged.Enqueue((file, error)), cancellationToken);
-        if (!all.Any(snapshot => choice.Names(snapshot.Id)) && damaged.FirstOrDefault(one => choice.Names(one.File.Name)) is { Error: { } named }) throw named;
+        var named = damaged.FirstOrDefault(one => choice.Names(one.File.Name)).Error;
+        if (named is not null && !all.Any(snapshot => choice.Names(snapshot.Id))) throw named;
         foreach (var (file, error) in damaged) unreadable(file, error);
         return choice.Find(all, filter);
     }

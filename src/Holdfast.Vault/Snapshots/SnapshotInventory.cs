@@ -17,7 +17,7 @@ public sealed record SnapshotInventory(IReadOnlyList<Snapshot> Readable, IReadOn
     public static async Task<SnapshotInventory> ReadAsync(VaultRepository vault, CancellationToken cancellationToken)
     {
         var damaged = new ConcurrentQueue<VaultFile>();
-        var readable = await SnapshotFiles.ListAsync(
+        var readable = await SnapshotFiles.ListVerifiedAsync(
             vault,
             (file, error) => damaged.Enqueue(VaultErrors.IsLoss(error) ? file : throw error),
             cancellationToken

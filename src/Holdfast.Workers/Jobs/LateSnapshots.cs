@@ -22,6 +22,8 @@ internal static class LateSnapshots
     public static async Task<WorkerMessage.Result> ReplaceAsync(
         VaultRepository vault, IReadOnlyList<Snapshot> snapshots, IReadOnlyCollection<string> late, Action<string> tell, Func<IReadOnlyList<Snapshot>, Task<WorkerMessage.Result>> work, CancellationToken cancellationToken)
     {
+        if (late.Count == 0) return await work(snapshots);
+
         // Also one whose tags were changed since, by which it got another name.
         var found = snapshots.Where(snapshot => (late.Contains(snapshot.Id) || late.Contains(snapshot.LastingId)) && !snapshot.IsHeld()).ToList();
         var result = await work([.. snapshots.Except(found)]);

@@ -45,6 +45,35 @@ public sealed class CachingBackendTests : BackendContract
         Assert.Equal(calls, _watched.Calls);
     }
 
+    [Theory, InlineData(VaultFileKind.Index), InlineData(VaultFileKind.Snapshot), InlineData(VaultFileKind.Pack)]
+    public async Task A_complete_listing_drops_what_another_machine_removed(VaultFileKind kind)
+    {
+        var (kept, removed) = (Make(kind, 1000), Make(kind, 1001));
+        foreach (var (file, content) in new[] { kept, removed }) await Backend.SaveAsync(file, content, Never);
+        await _memory.RemoveAsync(removed.File, Never);
+
+        await Backend.ListAsync(kind, Never).FirstAsync();
+        Assert.Equal(2, Entries().Count);
+        await Backend.ListIdsAsync(kind, Never);
+        Assert.Equal(kept.File.Name, Path.GetFileName(Assert.Single(Entries())));
+    }
+
+    [Fact]
+    public async Task Opening_it_evicts_unused_files_at_most_once_an_hour()
+    {
+        var (file, content) = Make(VaultFileKind.Pack, 1000);
+        await Backend.SaveAsync(file, content, Never);
+        _time.Advance(TimeSpan.FromDays(45) - TimeSpan.FromMinutes(1));
+        Cached.UseVault(Vault);
+
+        _time.Advance(TimeSpan.FromMinutes(59));
+        Cached.UseVault(Vault);
+        Assert.Single(Entries());
+        _time.Advance(TimeSpan.FromMinutes(2));
+        Cached.UseVault(Vault);
+        Assert.Empty(Entries());
+    }
+
     [Theory]
     [InlineData(VaultFileKind.Lock)]
     [InlineData(VaultFileKind.Key)]

@@ -71,7 +71,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
             };
             if (trees.Resume is { } resume)
                 talk.Log($"resuming from {resume.SavedBytes} bytes on; files that changed since are read again");
-            var full = all.LastOrDefault(one => one.Hostname == job.Host && one.Facts.Type == SnapshotType.Full);
+            var full = all.OfHost(job.Host).NewestFirst().FirstOrDefault(one => one.Facts.Type == SnapshotType.Full);
             var shared = assignment.Shared.Select(disk => new SharedDisk(disk.Id, disk.Folder, disk.Device));
             var machine = job.Machine ? node.CreateMachineOptions(shared, vault.Backend.Location) : null;
             var (source, attempt) = (SourceOf(job), $"{assignment.Run}-{assignment.Attempt}");

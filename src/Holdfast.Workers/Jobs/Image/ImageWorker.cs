@@ -45,8 +45,9 @@ internal sealed class ImageWorker(TimeProvider time) : SnapshotWorker<ImageJob>(
                 .Add("mismatched", result.Mismatches.TotalBytes).Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
     }
 
-    private static Snapshot? LastFull(IEnumerable<Snapshot> snapshots, ImageJob job) =>
-        snapshots.LastOrDefault(snapshot => snapshot.Facts.Type == SnapshotType.Full && snapshot.Hostname == job.Host && snapshot.Paths.Contains(job.Path, StringComparer.Ordinal));
+    private static Snapshot? LastFull(IReadOnlyList<Snapshot> snapshots, ImageJob job) =>
+        snapshots.OfHost(job.Host).NewestFirst().FirstOrDefault(snapshot =>
+            snapshot.Facts.Type == SnapshotType.Full && snapshot.Paths.Contains(job.Path, StringComparer.Ordinal));
 
     private static ImageCheckpoint? ReadCheckpoint(JsonElement? told)
     {
