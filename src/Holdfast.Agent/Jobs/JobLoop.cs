@@ -37,6 +37,7 @@ internal sealed partial class JobLoop
     private readonly CancellationTokenSource _leaving = new();
     private readonly CancellationTokenSource _abandoned = new();
     private readonly Dictionary<int, int> _exits = [];
+    private int? _heldProcess; // The worker that an earlier agent started.
     private readonly Lock _gate = new();
     private Task _starting = Task.CompletedTask; // The start of a worker, until the leash has answered.
     private volatile WorkerRun? _worker;
@@ -59,6 +60,7 @@ internal sealed partial class JobLoop
     public static JobLoop Begin(JobDeskContext desk, ResourceContext resource, HeldUnit? held)
     {
         var loop = new JobLoop(desk, resource);
+        loop._heldProcess = held?.ProcessId;
         loop._running = loop.RunAsync(held);
         return loop;
     }
@@ -66,7 +68,9 @@ internal sealed partial class JobLoop
     /// <summary>The leash saw a process end.</summary>
     public void OnExit(int processId, int code)
     {
-        lock (_exits) _exits[processId] = code; // It may be told before the worker is adopted.
+        // It may be told before the worker is adopted.
+        if (processId == _heldProcess)
+            lock (_exits) _exits[processId] = code;
         _worker?.OnExit(processId, code);
     }
 

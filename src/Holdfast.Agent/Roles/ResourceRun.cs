@@ -4,7 +4,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.Roles;
 
 /// <summary>One start of one resource.</summary>
-internal sealed class ResourceRun(ResourceSpec spec, IResource resource, CancellationTokenSource stop)
+internal sealed class ResourceRun(ResourceSpec spec, IResource resource, CancellationToken abandoned)
 {
     private CancellationTokenSource _changed = new();
     private bool _wasReserved;
@@ -21,7 +21,7 @@ internal sealed class ResourceRun(ResourceSpec spec, IResource resource, Cancell
 
     public TimeSpan StartTimeout => Resource.StartTimeout ?? Spec.StartTimeout;
 
-    public CancellationTokenSource Stop { get; } = stop;
+    public CancellationTokenSource Stop { get; } = LinkUntilCancelled(abandoned);
 
     public Task Watch { get; set; } = Task.CompletedTask;
 
@@ -31,5 +31,14 @@ internal sealed class ResourceRun(ResourceSpec spec, IResource resource, Cancell
     {
         (Spec, Resource, _wasReserved) = (changed, with, IsReserved);
         Interlocked.Exchange(ref _changed, new()).Cancel();
+    }
+
+    // An ordinary linked source stays registered with the role until it is disposed, so each restart would leave one.
+    private static CancellationTokenSource LinkUntilCancelled(CancellationToken abandoned)
+    {
+        var stop = new CancellationTokenSource();
+        var link = abandoned.UnsafeRegister(_ => stop.Cancel(), null);
+        stop.Token.UnsafeRegister(_ => link.Unregister(), null);
+        return stop;
     }
 }

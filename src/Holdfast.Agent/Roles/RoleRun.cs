@@ -240,7 +240,7 @@ internal sealed class RoleRun
     }
 
     private ResourceRun? Create(ResourceSpec spec, out string whyNot) =>
-        Make(spec, out whyNot) is { } resource ? _runs[spec.Name] = new ResourceRun(spec, resource, CancellationTokenSource.CreateLinkedTokenSource(_abandoned.Token)) : null;
+        Make(spec, out whyNot) is { } resource ? _runs[spec.Name] = new(spec, resource, _abandoned.Token) : null;
 
     /// <summary>Null when this build cannot make such a resource: a newer one may have been told to.</summary>
     private IResource? Make(ResourceSpec spec, out string whyNot)

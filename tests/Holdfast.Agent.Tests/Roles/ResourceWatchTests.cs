@@ -34,7 +34,8 @@ public sealed class ResourceWatchTests
         var (inputs, machine) = (Channel.CreateUnbounded<RoleInput>(), RoleMachine.For(role));
         var watch = new ResourceWatch(context, new Warrant(role.Name.Value, 1, new RoleEpoch(1, 1)), inputs.Writer, () => machine);
 
-        Assert.True(await watch.WatchAsync(new ResourceRun(role.Resources[0], resource, stop), CancellationToken.None, stop.Token));
+        var run = new ResourceRun(role.Resources[0], resource, stop.Token);
+        Assert.True(await watch.WatchAsync(run, CancellationToken.None, run.Stop.Token));
 
         Assert.Equal(4, looks);
         Assert.True(inputs.Reader.TryRead(out var first));
