@@ -71,6 +71,7 @@ internal sealed class DoctorFeature(
             new FailsafeCheck(failsafe.Paths, node.Leash),
             new ResetCheck(),
             new CertificateCheck(),
+            new ServerCertificateCheck(node.Options.RunDirectory),
             new NamesCheck(node.Leash),
             new PowerCheck(fencing.Switches, planning.Planner),
             new ReservationCheck(planning.Planner),

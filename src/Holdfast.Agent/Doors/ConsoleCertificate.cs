@@ -26,6 +26,10 @@ internal sealed record ConsoleCertificate(string Pem, int Version = 1)
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2 issuer) =>
         certificate.IssuerName.RawData.AsSpan().SequenceEqual(issuer.SubjectName.RawData);
 
+    /// <summary>Clients use their own copy of a root, so the one in the file does not limit the chain.</summary>
+    public static X509Certificate2 FirstToExpire(X509Certificate2Collection chain) =>
+        chain.Where((one, index) => index == 0 || !IsIssuedBy(one, one)).MinBy(one => one.NotAfter)!;
+
     public string ToJson() => JsonSerializer.Serialize(this, ConsoleCertificateJson.Default.ConsoleCertificate);
 
     public ConsoleCertificateInfo Describe()
@@ -33,14 +37,11 @@ internal sealed record ConsoleCertificate(string Pem, int Version = 1)
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(Pem);
         var server = chain[0];
-
-        // Clients use their own copy of a root, so the one in the file does not limit the chain.
-        var expires = chain.Where(one => one == server || !IsIssuedBy(one, one)).Min(one => one.NotAfter);
         return new(
             ControlCharacters.EscapeLine(server.Subject),
             ControlCharacters.EscapeLine(server.Issuer),
             NamesOf(server),
-            expires.ToUniversalTime(),
+            FirstToExpire(chain).NotAfter.ToUniversalTime(),
             ClusterAuthority.FingerprintOf(server)
         );
     }

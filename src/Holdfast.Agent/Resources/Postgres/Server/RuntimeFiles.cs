@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Cluster.Naming;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Native;
 using static System.IO.UnixFileMode;
@@ -23,12 +24,7 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
     private const UnixFileMode Searchable =
         UserRead | UserWrite | UserExecute | GroupRead | GroupExecute | OtherRead | OtherExecute;
 
-    // The agent's own directory is closed to other accounts.
-    private readonly string _directory = Path.Combine(
-        Path.TrimEndingDirectorySeparator(options.RunDirectory)
-            + (Environment.IsPrivilegedProcess ? "-postgresql" : "/postgresql"),
-        MemberNames.Shorten(options.Role.ToString(), MaxRoleLength)
-    );
+    private readonly string _directory = DirectoryOf(options.RunDirectory, options.Role);
 
     public string SocketDirectory => PathOf("socket");
 
@@ -40,6 +36,14 @@ internal sealed class RuntimeFiles(PostgresServerOptions options)
                 $"The account '{options.User}' does not exist on {options.Node}.",
                 "Install PostgreSQL there, or set 'user'."
             );
+
+    // The agent's own directory is closed to other accounts.
+    public static string DirectoryOf(string runDirectory, RoleName role) =>
+        Path.Combine(
+            Path.TrimEndingDirectorySeparator(runDirectory)
+                + (Environment.IsPrivilegedProcess ? "-postgresql" : "/postgresql"),
+            MemberNames.Shorten(role.ToString(), MaxRoleLength)
+        );
 
     public string PathOf(string name) => Path.Combine(_directory, name);
 
