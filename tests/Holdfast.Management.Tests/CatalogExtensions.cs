@@ -13,4 +13,21 @@ internal static class CatalogExtensions
         DateTimeOffset listed,
         CancellationToken cancellationToken
     ) => table.RefreshAsync(vault, () => Task.FromResult(entries), listed, cancellationToken);
+
+    /// <summary>Refreshes a catalog from a listing of one page.</summary>
+    public static Task RefreshAsync(
+        this SnapshotsTable table,
+        string vault,
+        Func<Task<IReadOnlyList<CatalogueEntry>>> list,
+        DateTimeOffset listed,
+        CancellationToken cancellationToken
+    )
+    {
+        return table.RefreshAsync(vault, _ => ListAsync(), listed, cancellationToken);
+
+        async IAsyncEnumerable<CatalogDelta> ListAsync()
+        {
+            yield return new([], await list());
+        }
+    }
 }

@@ -22,6 +22,9 @@ internal sealed class HelperClient(string directory)
 
     public IReadOnlyDictionary<string, VaultLogin>? Logins { get; init; }
 
+    /// <inheritdoc cref="HelperRequest.Cache"/>
+    public string? Cache { get; init; }
+
     public Action<HelperProgress>? OnProgress { get; init; }
 
     public Action<HelperWarning>? OnWarning { get; init; }
@@ -66,7 +69,7 @@ internal sealed class HelperClient(string directory)
                 var body = JsonSerializer.SerializeToElement(request, call.RequestType);
                 channel.Send(
                     HelperMessageKind.Request,
-                    new(body, Logins ?? new Dictionary<string, VaultLogin>()),
+                    new(body, Logins ?? new Dictionary<string, VaultLogin>(), Cache),
                     HelperJson.Default.HelperRequest
                 );
 

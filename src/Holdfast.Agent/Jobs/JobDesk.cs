@@ -22,6 +22,9 @@ internal sealed class JobDesk(JobDeskContext context) : IJobDesk
     public Func<string, CancellationToken, Task> StopOtherWorkers { get; set; } = (_, _) => Task.CompletedTask;
 
     /// <inheritdoc/>
+    public string? OwnCache() => context.Files.OwnCache();
+
+    /// <inheritdoc/>
     public async Task TakeUpAsync(ResourceContext resource, HeldUnit? held, CancellationToken cancellationToken)
     {
         if (_loops.TryRemove(resource.Unit, out var before)) before.Abandon(); // Of a lease that is over, or of a start that was cancelled.

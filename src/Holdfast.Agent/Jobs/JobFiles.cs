@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Linux.Accounts;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Jobs;
 
@@ -32,14 +33,20 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
     public string SyncSocket(string worker) => Path.Combine(Pipes, $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(worker)), 0, 10)}.sock");
 
     /// <summary>The folder that an account's workers keep copies of vaults' indexes in, made when there is none: nobody else may read what lies there, and the node's state is closed to them. Null where it cannot be.</summary>
-    public string? Cache(Account account)
+    public string? Cache(Account account) => CreateCache(account.UserId, account);
+
+    /// <summary>The <see cref="Cache"/> of the agent's account, which its helpers share with those jobs.</summary>
+    public string? OwnCache() => CreateCache(LibC.geteuid(), account: null);
+
+    private string? CreateCache(uint userId, Account? account)
     {
         try
         {
-            var folder = Path.Combine(Caches, $"{account.UserId}");
+            var folder = Path.Combine(Caches, $"{userId}");
             Directory.CreateDirectory(Caches);
             Directory.CreateDirectory(folder, Owner);
-            if (Environment.IsPrivilegedProcess) account.Give(folder); // Each time: an agent that ended in between left it its own.
+            // Each time: an agent that ended in between left it its own.
+            if (Environment.IsPrivilegedProcess) account?.Give(folder);
             return folder;
         }
         catch (Exception unable) when (unable is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)

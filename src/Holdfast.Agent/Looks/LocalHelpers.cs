@@ -17,6 +17,9 @@ internal sealed class LocalHelpers(
 {
     public string RunDirectory => runDirectory;
 
+    /// <inheritdoc cref="HelperRequest.Cache"/>
+    public string? Cache { get; init; }
+
     /// <summary>Calls a helper, and returns its result as <see cref="LookOutput"/>.</summary>
     /// <param name="secrets">The vault locations and password files that the request names.</param>
     /// <exception cref="HoldfastException">The helper's error, or a code <c>look.*</c>.</exception>
@@ -32,6 +35,7 @@ internal sealed class LocalHelpers(
         var client = new HelperClient(runDirectory)
         {
             Logins = await findLogins(secrets.OfType<string>(), cancellationToken),
+            Cache = Cache,
             OnWarning = onWarning,
         };
         var outcome = await client.CallAsync(call, request, arguments => RunAsync(arguments, cancellationToken));

@@ -34,7 +34,7 @@ internal sealed class NodeLook(
             LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),
-            LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, Vault),
+            LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, new(Vault, look.NewestWalOnly)),
             LookKind.Keys => CallAsync(ListingHelpers.ListKeys, Vault),
             LookKind.Statistics => CallAsync(ListingHelpers.CountSnapshots, Vault),
             LookKind.Files => CallAsync(
@@ -91,7 +91,9 @@ internal sealed class NodeLook(
     private async Task<byte[]> ListSnapshotsAsync()
     {
         List<HelperWarning> warnings = [];
-        var list = await CallAsync(ListingHelpers.ListSnapshots, new(Vault, look.Snapshot), warnings.Add);
+        var list = look is { Snapshot: null, Catalog: { Known: not null } query }
+            ? await CallAsync(ListingHelpers.ListCatalogPage, new(Vault, query), warnings.Add)
+            : await CallAsync(ListingHelpers.ListSnapshots, new(Vault, look.Snapshot), warnings.Add);
         if (look.Snapshot is null)
             RequireAll(warnings);
         return list;

@@ -6,6 +6,9 @@ namespace Holdfast.Agent.Resources;
 /// <summary>Where the jobs of a node are run.</summary>
 public interface IJobDesk
 {
+    /// <summary>The cache directory of the jobs that run as the agent's account; null if there is none.</summary>
+    string? OwnCache();
+
     /// <summary>Begins to decide about a job, or goes on with a worker that an agent before this one started.</summary>
     Task TakeUpAsync(ResourceContext context, HeldUnit? held, CancellationToken cancellationToken);
 

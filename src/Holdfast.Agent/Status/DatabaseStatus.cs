@@ -44,6 +44,7 @@ internal sealed class DatabaseStatus(
             Upgrade = _record?.Upgrade,
             RollbackVersion = view.RollbackVersion(role.Name),
             Primary = _primary is null ? null : _record!.Primary.Node.Value,
+            SystemId = _record?.SystemId,
             Timeline = _record?.Timeline,
             AcceptsWrites = _primary is { AdmitsClients: true, WritesBlocked: false, WritesStalled: false },
             WritesBlocked = _primary is { WritesBlocked: true },

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Logins;
 using Holdfast.Agent.Looks;
 using Holdfast.Agent.Membership;
@@ -28,7 +29,10 @@ internal sealed class VaultFeature(
         );
 
     private LocalHelpers Helpers =>
-        new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time);
+        new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time)
+        {
+            Cache = new JobFiles(node.Options.StateDirectory, node.Options.RunDirectory).OwnCache(),
+        };
 
     /// <summary>Runs a query on the node in the request's path.</summary>
     public Task<byte[]> LookAtNodeAsync(HttpContext http, LookRequest request) =>

@@ -56,6 +56,9 @@ public sealed record ReplicatedDatabase
     /// <summary>Gets the timeline of the last promotion; null before the first.</summary>
     public required int? Timeline { get; init; }
 
+    /// <summary>Gets PostgreSQL's system identifier; null until the database has been created.</summary>
+    public string? SystemId { get; init; }
+
     public required bool AcceptsWrites { get; init; }
 
     /// <summary>Gets whether commits wait for a standby that is not connected.</summary>

@@ -12,6 +12,9 @@ public sealed class HelperContext(
     /// <inheritdoc cref="HelperRequest.Logins"/>
     public IReadOnlyDictionary<string, VaultLogin> Logins => logins;
 
+    /// <inheritdoc cref="HelperRequest.Cache"/>
+    public string? Cache { get; init; }
+
     public TimeProvider Time => time;
 
     public void Report(HelperProgress progress) =>

@@ -33,7 +33,7 @@ public sealed class HelperHandler(string name, Func<JsonElement, HelperContext, 
             var request = JsonSerializer.Deserialize(json, HelperJson.Default.HelperRequest)!;
             channel.Send(
                 HelperMessageKind.Result,
-                await handle(request.Body, new(channel, request.Logins, time), stop)
+                await handle(request.Body, new(channel, request.Logins, time) { Cache = request.Cache }, stop)
             );
         }
         catch (Exception error) when (error is not OperationCanceledException || !stop.IsCancellationRequested)

@@ -15,7 +15,12 @@ public enum HelperMessageKind : byte
 }
 
 /// <param name="Logins">The server logins and sealed passwords that the request refers to.</param>
-public sealed record HelperRequest(JsonElement Body, IReadOnlyDictionary<string, VaultLogin> Logins);
+/// <param name="Cache">The cache directory of the jobs that run as the helper's account; null for none.</param>
+public sealed record HelperRequest(
+    JsonElement Body,
+    IReadOnlyDictionary<string, VaultLogin> Logins,
+    string? Cache = null
+);
 
 /// <param name="Stage">One of the constants that the call declares.</param>
 public sealed record HelperProgress(string Stage, long BytesDone = 0);

@@ -86,6 +86,14 @@ public sealed record LookRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }
 
+    /// <summary>Gets the page of snapshots that is wanted; null for all of them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Helpers.Vaults.CatalogQuery? Catalog { get; init; }
+
+    /// <summary>Gets whether a list of database backups needs only the newest WAL snapshot of each database.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NewestWalOnly { get; init; }
+
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public DisasterRecovery.DisasterRecoveryRequest? Recovery { get; init; }

@@ -23,6 +23,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private static readonly TimeSpan JobPatience = 2 * PolicyKeeper.Interval;
     private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
     private readonly ExposureHistory _exposure = new(repository);
+    private readonly VerificationHistory _verifications = new(repository);
     private DateTimeOffset _sampled;
     private ImmutableArray<ThingCompliance> _reported = [];
 
@@ -99,7 +100,13 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 }
 
                 var owner = thing.Role is { } role ? cluster.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
-                things.Add(ComplianceReport.Of(new ThingFacts { Policy = policy, Thing = thing, Copies = [.. copies], Node = owner, Proofs = await ProofsAsync(policy, thing, cancellationToken), RoleTakeover = thing.Role is { } takenOver ? Takeover(await WinnerAsync(takenOver, cancellationToken)) : null }, now));
+                var verifiers = compiled.Jobs.Where(job => job.Purpose == "proof" && job.Thing == thing.JobKey);
+                things.Add(ComplianceReport.Of(new ThingFacts
+                {
+                    Policy = policy, Thing = thing, Copies = [.. copies], Node = owner,
+                    Proofs = await _verifications.ReadAsync(verifiers.Select(job => job.Name), cancellationToken),
+                    RoleTakeover = thing.Role is { } name ? Takeover(await WinnerAsync(name, cancellationToken)) : null,
+                }, now));
             }
         }
 
@@ -142,20 +149,6 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         return [.. runs.Where(run => !LedgerClockRules.IsAhead(run.Taken, time.GetUtcNow())).DistinctBy(run => run.Taken)];
     }
 
-    private async Task<ImmutableArray<MeasuredRestore>> ProofsAsync(Policy policy, ProtectedThing thing, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var page = await repository.Operations.ListAsync(new OperationsQuery(Kind: "proof", Policy: policy.Name, Thing: thing.JobKey) { Limit = 50 }, cancellationToken);
-            return [.. page.Items.Where(row => row is { Started: not null, Ended: not null, State: "completed" or "failed" })
-                .Select(row => new MeasuredRestore(row.Ended!.Value, row.State == "completed", Bytes(row.Figures) ?? 0, Took(row)))];
-        }
-        catch (HoldfastException down) when (down.Code == "repository.down")
-        {
-            return [];
-        }
-    }
-
     // Who would take a role over; null when nobody would, or there is no such role any more.
     private async Task<Standby?> WinnerAsync(string role, CancellationToken cancellationToken)
     {
@@ -181,9 +174,6 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     }
 
     internal static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
-
-    // Without the wait for the vault's lock, which the worker does not count.
-    private static TimeSpan Took(OperationRow row) => row.Figures.TryGetValue("milliseconds", out var worked) ? TimeSpan.FromMilliseconds(worked) : TimeSpan.FromSeconds(row.DurationSeconds ?? 0);
 
     private static JobRun Describe(RunInfo run) => new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended, Retried = run.Retried, Figures = run.Figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
 

@@ -17,6 +17,9 @@ internal sealed record ClusterTopology(ClusterStatus Cluster, IReadOnlyDictionar
 
     public IReadOnlyList<(string Node, RunningDatabase Server)> DatabaseServers { get; init; } = [];
 
+    /// <summary>Gets the system identifier of each replicated database that has one, by role.</summary>
+    public IReadOnlyDictionary<string, string?> SystemIds { get; init; } = new Dictionary<string, string?>();
+
     public IReadOnlyList<SyncInfo> Syncs { get; init; } = [];
 
     /// <summary>Gets the addresses of the host names that could be resolved.</summary>

@@ -36,6 +36,8 @@ internal sealed partial class CoverageWatch(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ListingWait = TimeSpan.FromSeconds(15);
 
+    private readonly SeriesCache _series = new(repository, time);
+
     // A listing outlives the request that began it.
     private CancellationToken _stopping;
     private string? _lastError;
@@ -135,7 +137,7 @@ internal sealed partial class CoverageWatch(
             var settled = sources.All(lister.WasTried);
             var states = sources.Select(lister.StateOf).ToList();
             var resolved = await topologies.ResolveAsync(topology, states, cancellationToken);
-            var series = await repository.Snapshots.ListSeriesAsync(cancellationToken);
+            var series = await _series.ReadAsync(cancellationToken);
             var input = new CoverageInput(resolved, jobs, states, series, time.GetUtcNow())
             {
                 IsPrivileged = Environment.IsPrivilegedProcess,

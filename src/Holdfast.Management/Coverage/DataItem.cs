@@ -25,6 +25,9 @@ internal sealed record DataItem(string Kind, string Name, IReadOnlyList<PolicyTh
     /// <summary>Gets the names under which a database is backed up.</summary>
     public IReadOnlyList<string> BackupNames { get; init; } = [];
 
+    /// <summary>Gets a database's system identifier; null if it is unknown.</summary>
+    public string? SystemId { get; init; }
+
     /// <summary>Gets the disks of a database's role. Its log may be on any of them.</summary>
     public IReadOnlyList<string> RoleDisks { get; init; } = [];
 }

@@ -89,6 +89,7 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
             {
                 Role = name,
                 Nodes = topology.PossibleOwners(name),
+                SystemId = topology.SystemIds.GetValueOrDefault(name),
                 BackupNames = [name, .. backups.Select(job => job.Name)],
             };
         }

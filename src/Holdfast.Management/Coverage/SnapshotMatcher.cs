@@ -46,6 +46,9 @@ internal static class SnapshotMatcher
     /// <summary>Why a snapshot of the item's place is not one of its present data; null if it is.</summary>
     public static string? ContentProblem(SnapshotContent content, DataItem item)
     {
+        if (content.Facts.DatabaseId is { } saved && item.SystemId is { } current && saved != current)
+            return $"is of the database with system identifier {saved}, but {item.Name} now has {current}";
+
         foreach (var data in item.Paths)
         {
             if (

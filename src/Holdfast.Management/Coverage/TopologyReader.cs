@@ -6,6 +6,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Management.Hosting;
@@ -54,8 +55,12 @@ internal sealed class TopologyReader(
                 volumes[node.Name] = LocalVolume.Parse(local);
         }
 
+        var databases = roles.Values.Any(role => role.Resources.Any(resource => resource.Type == "postgresql"))
+            ? (await agent.CallAsync(ReplicatedDatabaseApi.List, cancellationToken)).Databases
+            : [];
         return new(cluster, roles)
         {
+            SystemIds = databases.ToDictionary(database => database.Name, database => database.SystemId),
             Volumes = volumes,
             DatabaseServers =
             [

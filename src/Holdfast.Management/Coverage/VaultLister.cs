@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;
@@ -100,19 +101,12 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
     private async Task RefreshAsync(VaultSource source, CancellationToken cancellationToken)
     {
         var (started, now) = (time.GetTimestamp(), time.GetUtcNow());
+        var working = started;
         List<string> nodes = [];
-        string? problem;
+        string? problem = null;
         try
         {
-            var entries = await repository.Snapshots.RefreshAsync(
-                source.Location,
-                ListOnEachNodeAsync,
-                now,
-                cancellationToken
-            );
-            problem = entries.Any(entry => entry.Facts is null)
-                ? "The node that lists it runs an earlier release."
-                : null;
+            await repository.Snapshots.RefreshAsync(source.Location, ListOnEachNodeAsync, now, cancellationToken);
         }
         catch (HoldfastException error) when (error.Code.StartsWith("repository.", StringComparison.Ordinal))
         {
@@ -127,23 +121,28 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         _listings[source.Location] = new(
             source,
             started,
-            time.GetElapsedTime(started),
+            time.GetElapsedTime(working),
             problem is null ? now : null,
             nodes,
             problem
         );
 
-        async Task<IReadOnlyList<CatalogueEntry>> ListOnEachNodeAsync()
+        async IAsyncEnumerable<CatalogDelta> ListOnEachNodeAsync(IReadOnlyList<CatalogRange> known)
         {
-            List<CatalogueEntry> all = [];
+            working = time.GetTimestamp(); // Waiting for another listing is no reason to rest longer.
             foreach (var access in source.Access)
             {
                 var node = vaults.NodeFor(access);
-                all.AddRange(await vaults.ListEntriesAsync(access with { Node = node }, cancellationToken));
+                var pages = vaults.ListChangesAsync(access with { Node = node }, known, cancellationToken);
+                await foreach (var page in pages)
+                {
+                    if (page.Entries.Any(entry => entry.Facts is null))
+                        problem = "The node that lists it runs an earlier release.";
+                    yield return page;
+                }
+
                 nodes.Add(node);
             }
-
-            return [.. all.DistinctBy(entry => entry.Id)];
         }
     }
 

@@ -62,7 +62,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
 
     /// <summary>The databases in a vault, by name.</summary>
     public async Task<IReadOnlyList<DatabaseInVault>> DatabasesAsync(string vault, CancellationToken cancellationToken) =>
-        Databases(await vaults.LookAsync(ListingHelpers.ListDatabases, vaults.Require(vault), null, new LookRequest(LookKind.Databases), cancellationToken));
+        Databases(await vaults.LookAsync(ListingHelpers.ListDatabases, vaults.Require(vault), null,
+            new LookRequest(LookKind.Databases) { NewestWalOnly = true }, cancellationToken));
 
     /// <summary>Says what a restore would do, or has a node do it as a job of its own.</summary>
     /// <exception cref="HoldfastException">Code <c>restore.invalid</c>, or what the node says.</exception>

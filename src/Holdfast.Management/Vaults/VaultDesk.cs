@@ -133,9 +133,11 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         _outdated.TryRemove(vault.Name, out _); // Before the look: what changes meanwhile is listed again.
         try
         {
-            var entries = await repository.Snapshots.RefreshAsync(vault.Location, () => ListEntriesAsync(vault, cancellationToken), listed, cancellationToken);
+            await repository.Snapshots.RefreshAsync(
+                vault.Location, known => ListChangesAsync(vault, known, cancellationToken), listed, cancellationToken);
             _trouble.TryRemove(vault.Name, out _);
-            return entries.Count(entry => entry.Status != "forgotten");
+            var rows = await repository.Vaults.ListAsync(cancellationToken);
+            return (int)rows.Where(row => row.Vault == vault.Location).Sum(row => row.Snapshots);
         }
         catch (HoldfastException wrong) when (!wrong.Code.StartsWith("repository.", StringComparison.Ordinal)) // That is no trouble of the vault's.
         {
@@ -172,15 +174,11 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         ?? throw new HoldfastException(ErrorKind.Unavailable, "vault.no-node", $"No node with access to vault {vault.Name} is up.", "Start one and retry.");
 
     /// <summary>Has a node list a vault, which need not be registered.</summary>
-    public async Task<IReadOnlyList<CatalogueEntry>> ListEntriesAsync(VaultRecord vault, CancellationToken cancellationToken)
+    public IAsyncEnumerable<CatalogDelta> ListChangesAsync(
+        VaultRecord vault, IReadOnlyList<CatalogRange> known, CancellationToken cancellationToken)
     {
-        var snapshots = await LookAsync(ListingHelpers.ListSnapshots, vault, null, new LookRequest(LookKind.Snapshots), cancellationToken);
-        return [.. snapshots.Select(snapshot => new CatalogueEntry
-        {
-            Id = snapshot.Id, Taken = snapshot.Time, Host = snapshot.Hostname, Node = snapshot.Node ?? snapshot.Hostname, Paths = [.. snapshot.Paths], Tags = [.. snapshot.Tags], Original = snapshot.Original,
-            Status = snapshot.DeleteAfter is not null ? "forgotten" : snapshot.Held ? "held" : snapshot.Incomplete ? "partial" : "complete", Type = snapshot.Type, DeltaBytes = snapshot.DeltaBytes, UsedBytes = snapshot.UsedBytes, SharedVolumes = snapshot.SharedVolumes is { } attached ? [.. attached] : null,
-            Facts = CatalogFacts.Of(snapshot),
-        })];
+        var node = NodeFor(vault); // The same for every page: another node may have another vault at that path.
+        return CatalogListing.ReadAsync(known, request => LookAsync(vault, node, request, cancellationToken));
     }
 
     // A new sealed password is tried on the vault before it replaces the old one. A file can change at any time, and another node may have another vault at that path.

@@ -8,9 +8,6 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>Opens the vaults of a helper, with the defaults of the command line.</summary>
 internal sealed class HelperVaults(HelperContext context)
 {
-    // Under systemd the agent has no HOME, so its helpers share the index cache of the jobs that run as root.
-    private const string RootJobCache = "/var/cache/holdfast/0";
-
     /// <summary>Gets whether metadata and keys may come from this machine's caches.</summary>
     public bool UsesCaches { get; init; } = true;
 
@@ -40,7 +37,7 @@ internal sealed class HelperVaults(HelperContext context)
         var options = new VaultOptions
         {
             Time = context.Time,
-            IndexCache = VaultCache.IndexIn(UsesCaches ? Cache ?? VaultCache.FolderIn(RootJobCache) : null),
+            IndexCache = VaultCache.IndexIn(UsesCaches ? VaultCache.FolderIn(context.Cache) ?? Cache : null),
             Locking = new() { RetryFor = LockWait },
             KeyCache = UsesCaches ? KeyCaching.Of(Environment.GetEnvironmentVariable(KeyCaching.Variable)) : null,
         };

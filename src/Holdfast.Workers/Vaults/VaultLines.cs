@@ -52,6 +52,7 @@ internal static class VaultLines
             SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,
             DatabaseBackup = DatabaseFacts.Of(snapshot) is { } database ? DatabaseFacts.TypeText(database.Type) : null,
+            DatabaseId = DatabaseFacts.Of(snapshot)?.Id,
             PathConsistency = PathConsistencies.Of(snapshot),
             Devices = snapshot.Facts.Devices is [_, ..] devices
                 ? devices.DistinctBy(one => one.Volume).ToDictionary()

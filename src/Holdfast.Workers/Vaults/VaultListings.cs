@@ -14,7 +14,7 @@ namespace Holdfast.Workers.Vaults;
 /// <summary>Handles the <see cref="ListingHelpers"/> for vaults.</summary>
 internal static class VaultListings
 {
-    // More would exceed the size of a result, so they omit the details that the catalog does not use.
+    // The catalog of an earlier release asks for all snapshots at once. More lines omit details, so that they fit.
     private const int MaxFullLines = 25_000;
 
     public static HelperHandler[] Handlers() =>
@@ -22,6 +22,7 @@ internal static class VaultListings
             ListingHelpers.ProbeVault.HandledBy(ProbeVaultAsync),
             ListingHelpers.MeasureVault.HandledBy(MeasureVaultAsync),
             ListingHelpers.ListSnapshots.HandledBy(ListSnapshotsAsync),
+            ListingHelpers.ListCatalogPage.HandledBy(ListCatalogPageAsync),
             ListingHelpers.ListDatabases.HandledBy(ListDatabasesAsync),
             ListingHelpers.ListKeys.HandledBy(ListKeysAsync),
             ListingHelpers.ListFiles.HandledBy(ListFilesAsync),
@@ -92,14 +93,31 @@ internal static class VaultListings
             : [.. lines.Select(line => line with { Summary = null, Parent = null })];
     }
 
-    private static async Task<DatabaseBackupInfo[]> ListDatabasesAsync(
-        VaultTarget request,
+    private static async Task<CatalogPage> ListCatalogPageAsync(
+        CatalogRequest request,
         HelperContext context,
         CancellationToken stop
     )
     {
-        await using var vault = await new HelperVaults(context).OpenAsync(request, stop);
-        return DatabaseTexts.List(DatabaseCatalog.Of(await vault.SnapshotsAsync(stop)));
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
+        return CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault.Repository, omit, stop), request.Query);
+    }
+
+    private static async Task<DatabaseBackupInfo[]> ListDatabasesAsync(
+        DatabasesRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var all = DatabaseTexts.List(DatabaseCatalog.Of(await vault.SnapshotsAsync(stop)));
+        if (!request.NewestWalOnly)
+            return all;
+
+        // An empty WAL snapshot only reserves a timeline.
+        var wal = all.Where(one => one is { Type: "log", Bytes: > 0 }).GroupBy(one => (one.Database, one.Id));
+        return [.. all.Where(one => one.Type != "log"), .. wal.Select(chain => chain.Last())];
     }
 
     private static async Task<VaultKeyLine[]> ListKeysAsync(

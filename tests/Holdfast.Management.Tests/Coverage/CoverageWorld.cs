@@ -38,6 +38,7 @@ internal sealed class CoverageWorld
     public List<Policy> Policies { get; } = [];
     public List<Acceptance> Acceptances { get; } = [];
     public List<(string Node, RunningDatabase Server)> Servers { get; } = [];
+    public Dictionary<string, string?> SystemIds { get; } = [];
     public List<SyncInfo> Syncs { get; } = [];
     public Dictionary<string, IPAddress[]> Hosts { get; } = [];
     public Dictionary<string, DateTimeOffset> Predecessors { get; } = [];
@@ -76,6 +77,7 @@ internal sealed class CoverageWorld
         {
             Volumes = Volumes,
             DatabaseServers = Servers,
+            SystemIds = SystemIds,
             Syncs = Syncs,
             Hosts = Hosts,
             OwnAddresses = [IPAddress.Parse("172.16.0.1")],

@@ -321,6 +321,18 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void A_new_database_does_not_inherit_the_backups_of_its_name()
+    {
+        _world.Resource("orders", "database", "postgresql");
+        _world.Snapshot(new() { DatabaseBackup = "full", DatabaseId = "71" }, ["/pg"], host: "orders");
+        _world.SystemIds["orders"] = "71";
+        Assert.Empty(_world.GapsOf("database:orders"));
+
+        _world.SystemIds["orders"] = "72";
+        Assert.EndsWith("71, but orders now has 72.", Assert.Single(_world["database:orders"].Gaps).Reason);
+    }
+
+    [Fact]
     public void Wal_backups_extend_only_a_base_backup_in_the_same_vault()
     {
         _world.Resource("orders", "database", "postgresql");

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 using Dapper;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.History;
+using Holdfast.Management.Compliance;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
@@ -371,15 +374,70 @@ public abstract class RepositoryContract : IAsyncLifetime
         Assert.Equal(["kept", "new"], (await _database.Snapshots.ListAsync(new SnapshotsQuery("v1"), default)).Items.Select(row => row.Id).Order());
     }
 
+    [Theory, InlineData(false, 130), InlineData(true, 141)]
+    public async Task Only_a_finished_listing_removes_the_snapshots_that_no_page_confirmed(bool fails, int left)
+    {
+        var before = Enumerable.Range(0, 140).Select(Listed).ToList();
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", before, Start, default);
+
+        var error = await Record.ExceptionAsync(() =>
+            _database.Snapshots.RefreshAsync("v1", ListAsync, Start.AddDays(1), default));
+
+        var vault = Assert.Single(await _database.Vaults.ListAsync(default));
+        Assert.Equal(fails ? typeof(IOException) : null, error?.GetType());
+        Assert.Equal((left, Start.AddDays(fails ? 0 : 1)), (vault.Snapshots, vault.Listed));
+
+        async IAsyncEnumerable<CatalogDelta> ListAsync(IReadOnlyList<CatalogRange> known)
+        {
+            Assert.Equal(2, known.Count);
+            yield return new([0], [Listed(200)]);
+            yield return new([0], [Listed(139)]);
+            await (fails ? Task.FromException(new IOException()) : Task.CompletedTask);
+        }
+    }
+
+    [Fact]
+    public async Task Coverage_reuses_a_large_catalog_only_until_the_next_listing()
+    {
+        var cache = new SeriesCache(_database, _time, largeFrom: 1);
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", [Listed(1)], Start, default);
+        Assert.Same(await cache.ReadAsync(default), await cache.ReadAsync(default));
+
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start.AddSeconds(1), default);
+        Assert.Empty(await cache.ReadAsync(default));
+    }
+
+    [Fact]
+    public async Task A_late_job_result_adds_its_run_and_keeps_what_the_listing_saved()
+    {
+        await _database.Snapshots.ReplaceCatalogueAsync("v1", [Listed(1)], Start, default);
+        var result = Listed(1) with { Facts = null, Paths = [], Taken = Start };
+
+        await WriteAsync(transaction => SnapshotsTable.PutAsync(transaction, "v1", result, "job:1", null));
+
+        var row = (await _database.Snapshots.FindAsync("v1", result.Id, default))!;
+        Assert.Equal(("job:1", "/srv", Listed(1).Taken), (row.Operation, Assert.Single(row.Paths), row.Taken));
+    }
+
+    [Fact]
+    public async Task The_last_successful_test_restore_is_found_behind_many_failed_ones()
+    {
+        await PutAsync(Enumerable.Range(0, 60).Select(number =>
+            Run("verify", number, state: number == 0 ? "completed" : "failed") with { Started = Start }));
+
+        Assert.Single(await new VerificationHistory(_database).ReadAsync(["verify"], default));
+    }
+
     [Fact]
     public async Task A_slow_listing_does_not_bring_back_a_snapshot_that_a_later_one_missed()
     {
         var slow = new TaskCompletionSource<IReadOnlyList<CatalogueEntry>>();
         var first = _database.Snapshots.RefreshAsync("v1", () => slow.Task, Start, default);
-        await _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start, default);
+        var second = _database.Snapshots.ReplaceCatalogueAsync("v1", [], Start, default);
+        await Task.WhenAny(second, Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System));
 
         slow.SetResult([new() { Id = "removed", Taken = Start, Host = "a" }]);
-        await first;
+        await Task.WhenAll(first, second);
 
         Assert.Empty((await _database.Snapshots.ListAsync(new SnapshotsQuery("v1"), default)).Items);
     }
@@ -605,6 +663,12 @@ public abstract class RepositoryContract : IAsyncLifetime
     protected static OperationRow Run(string job, int number, DateTimeOffset? at = null, string state = "completed", string node = "a", string kind = "backup") => new()
     {
         Job = job, Run = $"r{number}", Kind = kind, Due = at ?? Start.AddMinutes(number), State = state, Reason = "", Node = node, Attempts = 1, Ended = state == "running" ? null : Start.AddDays(1),
+    };
+
+    private static CatalogueEntry Listed(int number) => new()
+    {
+        Id = $"{number:x8}", Taken = Start.AddMinutes(number), Host = "a", Paths = ["/srv"],
+        Facts = new() { Revision = CatalogFacts.CurrentRevision },
     };
 
     protected static EventRow Event(int minute, string message) => new(0, Start.AddMinutes(-minute), "a", "tick", null, null, null, message, null);

@@ -56,6 +56,7 @@ internal sealed class WriteBackWorker(ResourceContext context)
             Logins = context.Logins is { } find
                 ? await find([order.Vault, order.PasswordFile], cancellationToken)
                 : null,
+            Cache = context.Jobs?.OwnCache(),
             OnProgress = progress => context.ReportWaiting(WriteBackHelpers.Describe(order, progress)),
         };
         try

@@ -28,6 +28,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the type of a database backup: <c>full</c>, <c>differential</c>, <c>incremental</c> or <c>log</c>.</summary>
     public string? DatabaseBackup { get; init; }
 
+    /// <summary>Gets the identifier of that database, which for PostgreSQL is its system identifier.</summary>
+    public string? DatabaseId { get; init; }
+
     /// <summary>Gets the consistency of files that record their own, such as the disks of a VM, by path; null for none.</summary>
     public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
 

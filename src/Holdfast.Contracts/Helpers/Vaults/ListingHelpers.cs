@@ -15,7 +15,10 @@ public static class ListingHelpers
     public static HelperCall<SnapshotsRequest, SnapshotLine[]> ListSnapshots =>
         new("list-snapshots", ListingHelperJson.Default);
 
-    public static HelperCall<VaultTarget, DatabaseBackupInfo[]> ListDatabases =>
+    public static HelperCall<CatalogRequest, CatalogPage> ListCatalogPage =>
+        new("list-catalog-page", ListingHelperJson.Default);
+
+    public static HelperCall<DatabasesRequest, DatabaseBackupInfo[]> ListDatabases =>
         new("list-databases", ListingHelperJson.Default);
 
     public static HelperCall<VaultTarget, VaultKeyLine[]> ListKeys => new("list-keys", ListingHelperJson.Default);
@@ -36,6 +39,11 @@ public static class ListingHelpers
 
 /// <param name="Snapshot">An ID, a prefix or <c>latest</c>; null for all, including those in the trash.</param>
 public sealed record SnapshotsRequest(VaultTarget Vault, string? Snapshot);
+
+/// <param name="NewestWalOnly">Whether to omit all but the newest WAL snapshot of each database.</param>
+public sealed record DatabasesRequest(VaultTarget Vault, bool NewestWalOnly);
+
+public sealed record CatalogRequest(VaultTarget Vault, CatalogQuery Query);
 
 /// <param name="Inside">Whether the path is one of the file systems inside an image.</param>
 public sealed record FilesRequest(
@@ -78,6 +86,9 @@ public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
 [JsonSerializable(typeof(VaultUsage))]
 [JsonSerializable(typeof(SnapshotsRequest))]
 [JsonSerializable(typeof(SnapshotLine[]))]
+[JsonSerializable(typeof(CatalogRequest))]
+[JsonSerializable(typeof(CatalogPage))]
+[JsonSerializable(typeof(DatabasesRequest))]
 [JsonSerializable(typeof(DatabaseBackupInfo[]))]
 [JsonSerializable(typeof(VaultKeyLine[]))]
 [JsonSerializable(typeof(FilesRequest))]

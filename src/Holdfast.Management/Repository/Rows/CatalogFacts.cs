@@ -7,9 +7,18 @@ namespace Holdfast.Management.Repository.Rows;
 /// <summary>The column <c>facts</c> of the catalog. A snapshot's ID determines them, so they never become stale.</summary>
 public sealed record CatalogFacts
 {
+    /// <summary>Raise it when a fact is added, so that the snapshots in the catalog are listed again.</summary>
+    public const int CurrentRevision = 1;
+
     private const int CurrentVersion = 1;
 
+    /// <summary>Gets how the JSON of facts begins that need no further listing.</summary>
+    public static string CurrentJsonPrefix => $$"""{"Version":{{CurrentVersion}},"Revision":{{CurrentRevision}},""";
+
     public int Version { get; init; } = CurrentVersion;
+
+    /// <summary>Gets which facts the listing reported; 0 if it was made by an earlier release.</summary>
+    public int Revision { get; init; }
 
     public string Consistency { get; init; } = SnapshotRow.UnknownConsistency;
 
@@ -27,6 +36,9 @@ public sealed record CatalogFacts
 
     /// <inheritdoc cref="SnapshotLine.DatabaseBackup"/>
     public string? DatabaseBackup { get; init; }
+
+    /// <inheritdoc cref="SnapshotLine.DatabaseId"/>
+    public string? DatabaseId { get; init; }
 
     /// <summary>Gets the IDs of the volumes whose content it holds.</summary>
     public IReadOnlyList<string> Volumes { get; init; } = [];
@@ -53,6 +65,7 @@ public sealed record CatalogFacts
                 Incomplete = line.Incomplete,
                 Machine = line.Machine == true,
                 DatabaseBackup = line.DatabaseBackup,
+                DatabaseId = line.DatabaseId,
                 Volumes = line.Volumes,
                 Excludes = line.Excludes ?? [],
                 PathConsistency = line.PathConsistency,

@@ -6,7 +6,7 @@ using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Repository.Tables;
 
-/// <summary>Reads the whole catalog, and parses the JSON columns once per series.</summary>
+/// <summary>Reads the catalog except WAL, and parses the JSON columns once per series.</summary>
 internal static class SnapshotSeriesQuery
 {
     private const string Sql = """
@@ -14,7 +14,7 @@ internal static class SnapshotSeriesQuery
             proofs.state AS proof_state, proofs.at AS proof_at
         FROM snapshots
         LEFT JOIN proofs ON proofs.vault = snapshots.vault AND proofs.id = coalesce(snapshots.original, snapshots.id)
-        WHERE facts IS NOT NULL
+        WHERE facts IS NOT NULL AND NOT (paths = '["/wal"]' AND facts LIKE '%"DatabaseBackup":"log"%')
         """;
 
     public static async Task<IReadOnlyList<SnapshotSeries>> RunAsync(

@@ -10,7 +10,7 @@ using Holdfast.Management.Repository.Rows;
 namespace Holdfast.Management.Repository.Tables;
 
 /// <summary>The catalogue of snapshots: filled from results of backups, and made anew from what a vault lists.</summary>
-public sealed class SnapshotsTable
+public sealed partial class SnapshotsTable
 {
     /// <summary>Not a numbered migration, so that earlier releases still open the database. They leave the column alone.</summary>
     internal const string FactsColumn = "ALTER TABLE snapshots ADD COLUMN facts {text};";
@@ -27,9 +27,6 @@ public sealed class SnapshotsTable
         """);
 
     private readonly RepositoryDatabase _database;
-    private readonly SemaphoreSlim _replacing = new(1, 1);
-    private readonly Dictionary<string, long> _applied = new(StringComparer.Ordinal);
-    private long _listings;
 
     internal SnapshotsTable(RepositoryDatabase database) => _database = database;
 
@@ -38,7 +35,7 @@ public sealed class SnapshotsTable
     public Task<Page<SnapshotRow>> ListAsync(SnapshotsQuery query, CancellationToken cancellationToken) =>
         KeyedList.ReadAsync<Stored, SnapshotRow>(_database, Select(query), row => new PageKey(row.Taken, row.Key), row => row.Show(), cancellationToken);
 
-    /// <summary>Reads every snapshot whose facts are known, grouped by what it holds.</summary>
+    /// <summary>Reads every snapshot whose facts are known, except WAL, grouped by what it holds.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
     public Task<IReadOnlyList<SnapshotSeries>> ListSeriesAsync(CancellationToken cancellationToken) =>
         _database.ReadAsync(connection => SnapshotSeriesQuery.RunAsync(connection, cancellationToken), cancellationToken);
@@ -64,54 +61,6 @@ public sealed class SnapshotsTable
         (await connection.QuerySingleOrDefaultAsync<Stored>(new CommandDefinition(
             $"SELECT {List.Columns} FROM snapshots AS seen WHERE vault = @vault AND id = @id", new { vault, id }, cancellationToken: cancellationToken)))?.Show(), cancellationToken);
 
-    /// <summary>Lists a vault and replaces its catalog. Snapshots that are recorded during the listing are kept, because it may have missed them.</summary>
-    /// <param name="listed">When the listing begins.</param>
-    /// <returns>What the vault listed.</returns>
-    /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>, or the error of the listing.</exception>
-    public async Task<IReadOnlyList<CatalogueEntry>> RefreshAsync(string vault, Func<Task<IReadOnlyList<CatalogueEntry>>> list, DateTimeOffset listed, CancellationToken cancellationToken)
-    {
-        var number = Interlocked.Increment(ref _listings);
-        var earlier = await _database.ReadAsync(connection => connection.QueryAsync<string>(new CommandDefinition("SELECT id FROM snapshots WHERE vault = @vault", new { vault }, cancellationToken: cancellationToken)), cancellationToken);
-        var entries = await list();
-        await _replacing.WaitAsync(cancellationToken);
-        try
-        {
-            // An older listing that ends later would bring back a snapshot that was forgotten.
-            if (_applied.GetValueOrDefault(vault) > number) return entries;
-            await ReplaceAsync(vault, entries, earlier.Except(entries.Select(entry => entry.Id)).ToHashSet(), listed, cancellationToken);
-            _applied[vault] = number;
-            return entries;
-        }
-        finally
-        {
-            _replacing.Release();
-        }
-    }
-
-    /// <summary>
-    /// Makes the catalogue of a vault what the vault lists, in one transaction: what was removed is gone, what is new is there, and what only results knew of the others
-    /// (operation, proof, counts) stays. Nothing is written of those that are as they were.
-    /// </summary>
-    /// <exception cref="HoldfastException"><c>repository.down</c>, <c>repository.fenced</c>.</exception>
-    private Task ReplaceAsync(string vault, IReadOnlyList<CatalogueEntry> entries, HashSet<string> removed, DateTimeOffset listed, CancellationToken cancellationToken) => _database.WriteAsync(async transaction =>
-    {
-        var connection = transaction.Connection!;
-        var present = (await connection.QueryAsync<Stored>(
-            "SELECT key, id, original, status, name, type, delta_bytes, used_bytes, shared_volumes, taken, host, node, paths, tags, operation, thing, facts FROM snapshots WHERE vault = @vault", new { vault }, transaction)).ToDictionary(row => row.Id, StringComparer.Ordinal);
-        var known = present.Values.Where(row => row.Operation is not null || row.Thing is not null).ToLookup(row => row.Original ?? row.Id, StringComparer.Ordinal);
-        foreach (var gone in present.Values.Where(row => removed.Contains(row.Id))) await connection.ExecuteAsync("DELETE FROM snapshots WHERE key = @Key", new { gone.Key }, transaction);
-        foreach (var entry in entries.Where(entry => present.GetValueOrDefault(entry.Id)?.Says(entry) != true))
-        {
-            // One whose tags were changed has another id, and is still what that run made of that thing.
-            var before = present.ContainsKey(entry.Id) ? null : known[entry.Original ?? entry.Id].FirstOrDefault();
-            await WriteAsync(transaction, vault, entry, before?.Operation, before?.Thing);
-        }
-
-        await VaultsTable.SeeAsync(transaction, vault, listed, listed);
-        await VaultsTable.RecountAsync(transaction, vault);
-        return true;
-    }, cancellationToken);
-
     internal static KeyedSelect Select(SnapshotsQuery query) => List.Build(
         query,
         // These three count as indexed, so that the database skips other rows and a rare match is on the first page.
@@ -123,7 +72,10 @@ public sealed class SnapshotsTable
     /// <summary>Writes a snapshot of a vault that was seen; what is null leaves what is known.</summary>
     internal static async Task PutAsync(DbTransaction transaction, string vault, CatalogueEntry entry, string? operation, string? thing)
     {
-        var before = await transaction.Connection!.QuerySingleOrDefaultAsync<Stored>("SELECT delta_bytes FROM snapshots WHERE vault = @vault AND id = @Id", new { vault, entry.Id }, transaction);
+        var before = await transaction.Connection!.QuerySingleOrDefaultAsync<Stored>(
+            "SELECT * FROM snapshots WHERE vault = @vault AND id = @Id", new { vault, entry.Id }, transaction);
+        // A listing knows the snapshot better than a job's result does, and no later one would correct the row.
+        if (before?.Facts is not null && entry.Facts is null) entry = before.KeepListed(entry);
         await WriteAsync(transaction, vault, entry, operation, thing);
         await VaultsTable.CountAsync(transaction, vault, before is null ? 1 : 0, entry.DeltaBytes - (before?.DeltaBytes ?? 0));
     }
@@ -208,6 +160,13 @@ public sealed class SnapshotsTable
             LacksData = Status == "partial" || facts is { Incomplete: true } or { Repaired: true }, Machine = facts?.Machine == true, DatabaseBackup = facts?.DatabaseBackup, Volumes = facts?.Volumes,
             Id = Id, Vault = Vault, Status = Status, Name = Name, Type = Type, DeltaBytes = DeltaBytes, UsedBytes = UsedBytes, SharedVolumes = Read(SharedVolumes),
             Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at), BootRun) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,
+        };
+
+        public CatalogueEntry KeepListed(CatalogueEntry result) => result with
+        {
+            Status = Status, Name = Name, Taken = Stamp.From(Taken), Host = Host, Paths = Read(Paths),
+            Tags = Read(Tags), SharedVolumes = null, Type = Type ?? result.Type,
+            DeltaBytes = DeltaBytes ?? result.DeltaBytes, UsedBytes = UsedBytes ?? result.UsedBytes,
         };
 
         // Whether writing the entry would leave it as it is.

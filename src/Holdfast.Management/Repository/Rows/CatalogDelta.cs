@@ -1,0 +1,6 @@
+namespace Holdfast.Management.Repository.Rows;
+
+/// <summary>One page of a vault's listing.</summary>
+/// <param name="Unchanged">The indexes of the catalog's ranges that the vault has as they are.</param>
+/// <param name="Entries">Other snapshots that it has.</param>
+public sealed record CatalogDelta(IReadOnlyList<int> Unchanged, IReadOnlyList<CatalogueEntry> Entries);
