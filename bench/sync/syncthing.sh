@@ -69,6 +69,7 @@ timed_syncthing() {
   bytes=$(wire_bytes) start=$EPOCHREALTIME
   start_syncthing near
   POLL=0.5 wait_until 600 syncthing_has_settled "$2"
+  sync --file-system .
   awk -v start="$start" -v end="$EPOCHREALTIME" -v bytes=$(($(wire_bytes) - bytes)) \
     'BEGIN { printf "%.1f %.1f\n", end - start, bytes / 1e6 }' >"$1"
   stop_syncthing near

@@ -41,7 +41,8 @@ gid = 0
 END
 cat >lsyncd.lua <<END
 sync {
-  default.rsync, source = "$WORK/lsyncd.source", target = "rsync://$FAR/copy", delay = 0, rsync = { archive = true }
+  default.rsync, source = "$WORK/lsyncd.source", target = "rsync://$FAR/copy", delay = 0,
+  rsync = { archive = true, _extra = { "--fsync" } }
 }
 END
 far rsync --daemon --config=rsyncd.conf </dev/null

@@ -21,7 +21,7 @@ for ((run = 0; run < RUNS; run++)); do
   for tool in rsync holdfast; do
     mkdir $tool.$run
     seconds first.$tool durably local_$tool "$tree" "$WORK/$tool.$run"
-    seconds unchanged.$tool local_$tool "$tree" "$WORK/$tool.$run"
+    seconds unchanged.$tool durably local_$tool "$tree" "$WORK/$tool.$run"
   done
   verify "$tree" holdfast.$run
 done

@@ -48,7 +48,7 @@ run_sync() {
 run_sync 3 >first
 for ((run = 0; run < RUNS; run++)); do
   measure edit "$source" "$count" 100
-  timed rsync with_rsync "$source" "$WORK/rsync.copy"
+  timed rsync durably with_rsync "$source" "$WORK/rsync.copy"
   run_sync 2 >>holdfast
 done
 for process in /proc/[0-9]*; do

@@ -8,7 +8,6 @@ here=$(dirname "$(readlink -f "$0")")
 
 tree=$(generated tree "$SCALE")
 cp -a "$tree" source
-cp -a "$tree" syncthing.near
 
 # Each run has its own destination, and so Holdfast has a new index on both sides.
 for ((run = 0; run < RUNS; run++)); do
@@ -20,20 +19,22 @@ for ((run = 0; run < RUNS; run++)); do
 done
 row "First copy, durable" s "$(median first.holdfast)" rsync "$(median first.rsync)" 1.0
 row "First copy, on the wire" MB "$(median first.holdfast 2)" rsync "$(median first.rsync 2)"
-row "First copy, processor time" s "$(median first.holdfast 3)" rsync "$(median first.rsync 3)"
+row "First copy, processor time" s "$(median first.holdfast 3)" rsync "$(median first.rsync 3)" 1.2
 
 measure mutate source
 for ((run = 0; run < RUNS; run++)); do
   for tool in rsync holdfast; do
-    timed mutated.$tool with_$tool source "$WORK/$tool.$run"
+    timed mutated.$tool durably with_$tool source "$WORK/$tool.$run"
   done
   verify source holdfast.$run
 done
 verify source rsync.0
-row "Mutated tree" s "$(median mutated.holdfast)" rsync "$(median mutated.rsync)" 0.7
+row "Mutated tree, durable" s "$(median mutated.holdfast)" rsync "$(median mutated.rsync)" 0.7
 row "Mutated tree, processor time" s "$(median mutated.holdfast 3)" rsync "$(median mutated.rsync 3)"
 row "Mutated tree, on the wire" MB "$(median mutated.holdfast 2)" rsync "$(median mutated.rsync 2)"
 
+[[ $SYNCTHING != none ]] || exit 0
+cp -a "$tree" syncthing.near
 configure_syncthing
 start_syncthing far
 wait_until 60 listens 22000
@@ -42,5 +43,5 @@ measure mutate syncthing.near
 timed_syncthing mutated.syncthing src/new
 stop_syncthing far
 row "Mutated tree, on the wire" MB "$(median mutated.holdfast 2)" syncthing "$(median mutated.syncthing 2)" 1.0
-row "Mutated tree" s "$(median mutated.holdfast)" syncthing "$(median mutated.syncthing)"
-row "First copy" s "$(median first.holdfast)" syncthing "$(median first.syncthing)"
+row "Mutated tree, durable" s "$(median mutated.holdfast)" syncthing "$(median mutated.syncthing)"
+row "First copy, durable" s "$(median first.holdfast)" syncthing "$(median first.syncthing)"
