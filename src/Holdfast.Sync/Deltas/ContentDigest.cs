@@ -8,16 +8,21 @@ namespace Holdfast.Sync.Deltas;
 /// A file's hash: up to 1 MiB its SHA-256, and above that the SHA-256 of the SHA-256s of its 1 MiB segments, so that
 /// holes cost almost nothing.
 /// </summary>
-internal sealed class ContentDigest : IDisposable
+/// <param name="usesLanes">Whether <see cref="Sha256Lanes"/> hashes large files. The result is the same.</param>
+internal sealed class ContentDigest(bool usesLanes) : IDisposable
 {
-    private const int SegmentLength = 1 << 20;
+    public const int SegmentLength = 1 << 20;
 
     private static readonly Lazy<byte[]> Zeros = new(() => new byte[SegmentLength]);
     private static readonly Lazy<byte[]> ZerosHash = new(() => SHA256.HashData(Zeros.Value));
 
     private readonly IncrementalHash _segment = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly IncrementalHash _segments = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private SegmentBatch? _batch;
     private int _filled;
+
+    public ContentDigest()
+        : this(Sha256Lanes.IsFaster) { }
 
     public long Length { get; private set; }
 
@@ -56,7 +61,12 @@ internal sealed class ContentDigest : IDisposable
             if (_filled == SegmentLength)
                 CloseSegment();
             var length = Math.Min(data.Length, SegmentLength - _filled);
-            _segment.AppendData(data[..length]);
+            if (usesLanes && _filled == 0 && Length >= 2 * SegmentLength)
+                _batch ??= new(_segments);
+            if (_batch is null)
+                _segment.AppendData(data[..length]);
+            else
+                _batch.Append(data[..length]);
             _filled += length;
             Length += length;
             data = data[length..];
@@ -71,6 +81,7 @@ internal sealed class ContentDigest : IDisposable
                 CloseSegment();
             if (_filled == 0 && end - Length > SegmentLength)
             {
+                _batch?.Flush();
                 _segments.AppendData(ZerosHash.Value);
                 Length += SegmentLength;
             }
@@ -87,6 +98,8 @@ internal sealed class ContentDigest : IDisposable
         Span<byte> hash = stackalloc byte[BlobId.Length];
         if (Length > SegmentLength)
             CloseSegment();
+        _batch?.Flush();
+        ReleaseBatch();
         (Length > SegmentLength ? _segments : _segment).GetHashAndReset(hash);
         (Length, _filled) = (0, 0);
         return new(hash);
@@ -94,15 +107,24 @@ internal sealed class ContentDigest : IDisposable
 
     public void Dispose()
     {
+        ReleaseBatch();
         _segment.Dispose();
         _segments.Dispose();
     }
 
+    private void ReleaseBatch()
+    {
+        _batch?.Dispose();
+        _batch = null;
+    }
+
     private void CloseSegment()
     {
+        _filled = 0;
+        if (_batch is not null)
+            return;
         Span<byte> hash = stackalloc byte[BlobId.Length];
         _segment.GetHashAndReset(hash);
         _segments.AppendData(hash);
-        _filled = 0;
     }
 }
