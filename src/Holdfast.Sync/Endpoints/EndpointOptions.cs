@@ -34,6 +34,9 @@ public sealed record EndpointOptions
     /// <summary>Gets whether a description has <see cref="EndpointDescription.Histories"/>.</summary>
     public bool ListsHistories { get; init; }
 
+    /// <summary>Gets whether opening it removes the unused state of other syncs without a name.</summary>
+    public bool ExpiresState { get; init; }
+
     /// <summary>Gets the most bytes of kept versions on one file system. The default is a fifth of its size.</summary>
     public long? KeepVersionsSize { get; init; }
 

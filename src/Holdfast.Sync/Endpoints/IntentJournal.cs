@@ -44,6 +44,8 @@ internal static class IntentJournal
         index.Commit(durable: true);
     }
 
+    public static bool IsPending(FileIndex index) => index.GetValue(Key).Length > 0;
+
     public static void Clear(FileIndex index) => index.SetValue(Key, []);
 
     /// <summary>Records the operations that happened, and completes those that had begun.</summary>

@@ -162,7 +162,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
             {
                 // A session reads the cursors once the peer is open, and before it changes anything.
                 replica.NestedRoots.Check();
-                return replica.Read(index => index.GetValue("cursor " + peer));
+                return replica.Read(index => index.GetCursor(peer));
             },
             cancellationToken
         );
@@ -175,7 +175,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
 
         void Store(Scanning.PathExaminer examiner)
         {
-            examiner.Index.SetValue("cursor " + peer, cursor.Span);
+            examiner.Index.SetCursor(peer, cursor.Span);
             examiner.Index.Commit(durable: true);
         }
     }

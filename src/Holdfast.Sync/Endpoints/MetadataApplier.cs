@@ -18,7 +18,6 @@ internal static unsafe class MetadataApplier
 
     private const uint SetUid = 0x800;
     private const uint SetGid = 0x400;
-    private const uint Unchanged = uint.MaxValue;
 
     /// <summary>For a file that the endpoint has just created and still has open.</summary>
     public static SyncProblem? ApplyToNew(Descriptor file, EntryMetadata wanted, bool narrowsLostGroup = false)
@@ -54,6 +53,8 @@ internal static unsafe class MetadataApplier
         var current = MetadataReader.Read(location, stat);
         var windows = SplitOffWindows(file, ref wanted);
         _ = SplitOffWindows(file, ref current);
+        if (stat.Kind == EntryKind.Directory)
+            wanted = AccessOverride.Resolve(wanted, current);
         var ownerDiffers = (current.Uid, current.Gid) != (wanted.Uid, wanted.Gid);
         var mode = ownerDiffers ? SetOwner(file, wanted, ref lost) : wanted.Mode;
         if (stat.Kind != EntryKind.Symlink && !current.EqualsExceptTime(wanted))
@@ -88,7 +89,7 @@ internal static unsafe class MetadataApplier
     {
         byte empty = 0;
         if (!Check(LibC.fchownat(file.Number, &empty, wanted.Uid, wanted.Gid, LibC.AtEmptyPath), "the owner", ref lost))
-            _ = LibC.fchownat(file.Number, &empty, Unchanged, wanted.Gid, LibC.AtEmptyPath);
+            _ = LibC.fchownat(file.Number, &empty, AccessOverride.Unchanged, wanted.Gid, LibC.AtEmptyPath);
         if ((wanted.Mode & (SetUid | SetGid)) == 0)
             return wanted.Mode;
         var stat = DiskStat.Of(file);

@@ -34,6 +34,7 @@ internal sealed partial class Replica : IAsyncDisposable
         Keeper = new(Root, options.KeepVersionsDays, Time, VersionKeeper.NewRun());
         Quota = new(Root, options.KeepVersionsSize);
         NestedRoots = new(Root, SyncId);
+        DirectoryPatterns = new(options, Root.Name);
         UnstoredAcls = new(Time);
     }
 
@@ -68,6 +69,8 @@ internal sealed partial class Replica : IAsyncDisposable
     public UnstoredAcls UnstoredAcls { get; }
 
     public NestedRoots NestedRoots { get; }
+
+    public DirectoryPatternCheck DirectoryPatterns { get; }
 
     public CallGate Calls { get; } = new();
 

@@ -41,6 +41,8 @@ internal sealed class ReplicaStorage : IDisposable
                 if (request.Epoch < Epoch)
                     throw SyncErrors.StaleEpoch(Root.Name, request.Epoch, Epoch);
                 Index = OpenIndex(options);
+                if (options.ExpiresState)
+                    ExpireState(options);
             }
         }
         catch
@@ -84,6 +86,14 @@ internal sealed class ReplicaStorage : IDisposable
     }
 
     private Location DamageMarker => new(State.Directory, "damaged");
+
+    private void ExpireState(EndpointOptions options)
+    {
+        using var states = new Location(State.Directory, ".."u8).OpenDirectory();
+        var expiry = new StateExpiry(states, Root, options);
+        expiry.RecordUse(State, Index);
+        expiry.RemoveUnused(State);
+    }
 
     private FileIndex OpenIndex(EndpointOptions options)
     {

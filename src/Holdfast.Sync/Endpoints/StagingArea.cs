@@ -11,7 +11,8 @@ namespace Holdfast.Sync.Endpoints;
 /// <summary>The private directory in which one batch builds files, on the file system that will hold them.</summary>
 internal sealed class StagingArea : IDisposable
 {
-    private const string Name = "partial";
+    public const string Name = "partial";
+
     private const long MaxReserve = 32 << 20;
     private const long MaxAllowance = 8 << 20;
 

@@ -26,6 +26,9 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
 
     public Descriptor Directory => directory;
 
+    /// <summary>Gets the name in its parent, if it was acquired.</summary>
+    public string Name { get; private init; } = "";
+
     public bool IsInTree => isInTree;
 
     /// <summary>Gets a number that changes when the state or the tree is copied or restored from a backup.</summary>
@@ -77,6 +80,7 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
             if (request.Writable || !options.PrefersCache)
                 return Lock(
                     OwnDirectory.Ensure(root.Directory, OwnDirectory.Top, ParentName, request.SyncId),
+                    request.SyncId,
                     root,
                     true
                 );
@@ -86,7 +90,24 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         const UnixFileMode Private = (UnixFileMode)OwnDirectory.DirectoryMode;
         var path = CachePath(root, request.SyncId, options);
         System.IO.Directory.CreateDirectory(path, Private);
-        return Lock(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), root, false);
+        return Lock(Descriptor.OpenToRead(LinuxPath.Of(path), directory: true), Path.GetFileName(path), root, false);
+    }
+
+    /// <summary>Takes over and locks another sync's directory. Returns null if that sync is running.</summary>
+    public static StateDirectory? TryLock(Descriptor directory, TreeRoot root)
+    {
+        var state = new StateDirectory(directory, root, isInTree: false);
+        var isLocked = false;
+        try
+        {
+            isLocked = TryLock(state.OpenLock());
+            return isLocked ? state : null;
+        }
+        finally
+        {
+            if (!isLocked)
+                state.Dispose();
+        }
     }
 
     /// <summary>Opens it without the lock, only to read. Returns null if there is none.</summary>
@@ -159,6 +180,15 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         }
     }
 
+    /// <summary>Removes all that it contains. The lock goes last, so that no sync starts before.</summary>
+    public void Clear()
+    {
+        var lockFile = new Location(directory, LockName);
+        foreach (var entry in OwnDirectory.List(directory).Where(entry => !entry.Name.SequenceEqual(lockFile.Name)))
+            StagingArea.DiscardWithContents(entry);
+        lockFile.Unlink();
+    }
+
     public void Dispose()
     {
         if (_lock is { IsClosed: false })
@@ -198,9 +228,9 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         return Path.Join(options.CacheDirectory ?? Path.Join(cache, "holdfast", "sync"), name);
     }
 
-    private static StateDirectory Lock(Descriptor directory, TreeRoot root, bool isInTree)
+    private static StateDirectory Lock(Descriptor directory, string name, TreeRoot root, bool isInTree)
     {
-        var state = new StateDirectory(directory, root, isInTree);
+        var state = new StateDirectory(directory, root, isInTree) { Name = name };
         try
         {
             state.Lock();
@@ -213,7 +243,7 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
         }
     }
 
-    private void Lock()
+    private Descriptor OpenLock()
     {
         // Whoever can write the index decides which owners and modes this account sends to its peers.
         OwnDirectory.RequireOwner(directory);
@@ -226,9 +256,15 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
 
         _lock = new Location(directory, LockName).Open(LibC.ReadWrite | LibC.Create, OwnDirectory.FileMode);
         _lockStat = DiskStat.Of(_lock);
+        return _lock;
+    }
+
+    private void Lock()
+    {
+        var file = OpenLock();
 
         // The process of the previous connection may still be exiting.
-        for (var attempt = 0; !TryLock(_lock); attempt++)
+        for (var attempt = 0; !TryLock(file); attempt++)
         {
             if (attempt == 50)
                 throw EndpointErrors.Busy(root.Name);

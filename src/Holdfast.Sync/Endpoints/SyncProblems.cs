@@ -188,6 +188,13 @@ internal static class SyncProblems
             "Its setuid bit, setgid bit or capability was not restored, because it may have been edited since. Check it and set them by hand."
         );
 
+    public static SyncProblem FileExcluded(string pattern, string path) =>
+        new(
+            "sync.file-excluded",
+            $"The pattern '{ControlCharacters.EscapeLine(pattern)}' also excludes files, such as {path}. "
+                + "Add * after its slash to exclude only what directories contain, or remove the slash to exclude both."
+        );
+
     public static SyncProblem IndexRebuilt(string root, string cause) =>
         new(
             "sync.index-rebuilt",

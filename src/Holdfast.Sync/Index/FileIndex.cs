@@ -143,6 +143,10 @@ internal sealed partial class FileIndex
         return query.Step() ? query.Bytes(0).ToArray() : [];
     }
 
+    public byte[] GetCursor(string peer) => GetValue("cursor " + peer);
+
+    public void SetCursor(string peer, ReadOnlySpan<byte> cursor) => SetValue("cursor " + peer, cursor);
+
     public void SetValue(string key, ReadOnlySpan<byte> value) =>
         Write("INSERT OR REPLACE INTO state VALUES (?1, ?2)").Bind(1, ByteText.Encode(key)).Bind(2, value).Run();
 

@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
 
 namespace Holdfast.Sync.Index;
@@ -42,13 +43,17 @@ internal sealed record IndexRow(SyncEntry Entry)
 
     public EntryKind Kind => Unknown is null ? Entry.Kind : EntryKind.Unknown;
 
-    public static IndexRow Of(SyncEntry entry, in DiskStat stat, EntryMetadata observed, long fileId) =>
-        new(entry with { LinkGroup = stat.Kind == EntryKind.File && stat.Links > 1 ? fileId : 0 })
+    public static IndexRow Of(SyncEntry entry, in DiskStat stat, EntryMetadata observed, long fileId)
+    {
+        var metadata = AccessOverride.Resolve(entry.Metadata, observed);
+        var linkGroup = stat.Kind == EntryKind.File && stat.Links > 1 ? fileId : 0;
+        return new(entry with { Metadata = metadata, LinkGroup = linkGroup })
         {
             Stat = stat.Identity,
             FileId = fileId,
-            Observed = observed == entry.Metadata ? null : observed,
+            Observed = observed == metadata ? null : observed,
         };
+    }
 
     /// <summary>The row to record for a local change. A part that did not change keeps its version.</summary>
     public IndexRow AsChanged(SyncEntry? before, bool hasSameContent)

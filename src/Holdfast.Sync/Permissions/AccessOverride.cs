@@ -7,13 +7,41 @@ namespace Holdfast.Sync.Permissions;
 /// <param name="Umask">If set, the destination decides the permissions, as for a file that a program creates there.</param>
 public sealed record AccessOverride(uint? Uid = null, uint? Gid = null, uint? Umask = null)
 {
+    /// <summary>The ID that <c>chown</c> ignores: an existing file keeps its own, a new one its creator's.</summary>
+    public const uint Unchanged = uint.MaxValue;
+
+    private const uint SetUid = (uint)UnixFileMode.SetUser;
     private const uint SetGid = (uint)UnixFileMode.SetGroup;
+
+    /// <summary>Reads this process's umask. The system call would also set it, for every thread.</summary>
+    public static uint ReadUmask()
+    {
+        var line = File.ReadLines("/proc/self/status").First(one => one.StartsWith("Umask:", StringComparison.Ordinal));
+        return Convert.ToUInt32(line["Umask:".Length..].Trim(), 8);
+    }
+
+    /// <summary>Replaces <see cref="Unchanged"/> with the IDs of an actual file.</summary>
+    internal static EntryMetadata Resolve(EntryMetadata wanted, EntryMetadata? actual) =>
+        actual is null || (wanted.Uid != Unchanged && wanted.Gid != Unchanged)
+            ? wanted
+            : wanted with
+            {
+                Uid = wanted.Uid == Unchanged ? actual.Uid : wanted.Uid,
+                Gid = wanted.Gid == Unchanged ? actual.Gid : wanted.Gid,
+            };
 
     /// <param name="current">What the destination has at the path, if it is of the same kind.</param>
     /// <param name="parent">The nearest directory above it at the destination.</param>
     internal EntryMetadata Apply(EntryMetadata source, EntryKind kind, EntryMetadata? current, EntryMetadata? parent)
     {
-        var result = source with { Uid = Uid ?? source.Uid, Gid = Gid ?? source.Gid };
+        var result = Resolve(source with { Uid = Uid ?? source.Uid, Gid = Gid ?? source.Gid }, current);
+        if (result.Gid == Unchanged && parent is not null && (parent.Mode & SetGid) != 0)
+            result = result with { Gid = parent.Gid };
+
+        // A program must not come to run as whoever happens to own its copy.
+        var dropped = (Uid == Unchanged ? SetUid : 0) | (Gid == Unchanged ? SetGid : 0);
+        if (kind == EntryKind.File && (result.Mode & dropped) != 0)
+            result = result with { Mode = result.Mode & ~dropped };
         if (Umask is not { } umask || kind == EntryKind.Symlink)
             return result;
 

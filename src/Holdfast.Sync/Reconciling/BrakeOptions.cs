@@ -15,6 +15,12 @@ public sealed record BrakeOptions
     /// </summary>
     public int MaxPercent { get; init; } = 50;
 
+    /// <summary>
+    /// Gets how many bytes of old files a mirror's destination is set to keep. If they fit, the files that a rebuilt
+    /// web site replaces do not count. The default is 0.
+    /// </summary>
+    public long UndoSpace { get; init; }
+
     /// <summary>Gets how long a continuous sync counts applied changes against the limits. The default is 10 minutes.</summary>
     public TimeSpan Window { get; init; } = TimeSpan.FromMinutes(10);
 

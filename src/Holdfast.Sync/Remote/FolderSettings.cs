@@ -52,6 +52,7 @@ public sealed record FolderSettings
             OneFileSystem = OneFileSystem,
             PrefersCache = PrefersCache,
             ListsHistories = true,
+            ExpiresState = true,
         };
 
     public LockGuardOptions ForLockGuard(string root, Action<string>? warn) =>
@@ -101,7 +102,7 @@ public sealed record FolderSettings
         if (KeepVersionsSize is { } size)
             root.KeepVersionsSize = size;
 
-        var rules = Selection?.Rules.Select(rule => rule.ToString()).ToList() ?? [];
+        var rules = Selection?.ServerRules.Select(rule => rule.ToString()).ToList() ?? [];
         if (rules.Concat(Selection?.Files?.Lines ?? []).Sum(text => text.Length + 8L) > MaxSelectionLength)
             return root;
         root.Rules.AddRange(rules.Select(WireEncoder.EncodeText));

@@ -1,8 +1,14 @@
+using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Trees;
+
 namespace Holdfast.Sync.Remote;
 
 /// <summary>A folder as a user types it: a local path, <c>[user@]host:path</c> or <c>[user@][IPv6]:path</c>.</summary>
 public sealed record SyncLocation
 {
+    private const string DaemonHint =
+        "Use ssh, as in 'holdfast sync run -a SOURCE USER@HOST:PATH'. Only rsync can reach an rsync daemon.";
+
     private SyncLocation(string? user, string? host, string path)
     {
         var trimmed = path.TrimEnd('/');
@@ -52,8 +58,24 @@ public sealed record SyncLocation
         if (user is not null && !IsSafe(user, ".-_@+"))
             throw Invalid(text, "the user name is invalid");
         if (path.StartsWith(':') || path.StartsWith("//", StringComparison.Ordinal))
-            throw Invalid(text, "URLs and rsync modules are not supported");
+            throw Invalid(text, "URLs and rsync modules are not supported", DaemonHint);
         return new(user, host, path);
+    }
+
+    public SyncLocation Child(string name) => new(User, Host, $"{Path.TrimEnd('/')}/{name}");
+
+    /// <summary>Whether it names anything on this machine but a directory. A symlink is not followed.</summary>
+    public bool IsLocalFile()
+    {
+        try
+        {
+            return Host is null && !NamesContents && FileStat.Of(LinuxPath.Of(Path)).Type != NodeType.Directory;
+        }
+        catch (LinuxError)
+        {
+            // Opening it as a folder reports the cause.
+            return false;
+        }
     }
 
     /// <summary>The text that <see cref="Parse"/> reads.</summary>
@@ -68,11 +90,11 @@ public sealed record SyncLocation
         name is [not '-', ..]
         && name.All(c => char.IsLetterOrDigit(c) || punctuation.Contains(c, StringComparison.Ordinal));
 
-    private static HoldfastException Invalid(string text, string cause) =>
+    private static HoldfastException Invalid(string text, string cause, string? hint = null) =>
         new(
             ErrorKind.Invalid,
             "sync.invalid-location",
             $"'{text}' is not a valid folder: {cause}.",
-            "Use a local path or [user@]host:path. Start a local path that contains a colon with ./ or /."
+            hint ?? "Use a local path or [user@]host:path. Start a local path that contains a colon with ./ or /."
         );
 }

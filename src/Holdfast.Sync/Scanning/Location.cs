@@ -58,6 +58,20 @@ internal readonly unsafe struct Location(Descriptor directory, ReadOnlySpan<byte
         return LastError is Errno.NoSuchFile or Errno.NotAFolder ? null : throw LinuxError.Last("stat");
     }
 
+    /// <summary>Finds the kind without mounting anything or waiting for a server. Returns null on any error.</summary>
+    public EntryKind? PeekKind()
+    {
+        const int NoAutomount = 0x800;
+        const int DontSync = 0x4000;
+        LibC.Statx stat;
+        var flags = LibC.AtNoFollow | NoAutomount | DontSync;
+        fixed (byte* path = _name)
+        {
+            var result = LibC.statx(Directory.Number, path, flags, DiskStat.Fields, &stat);
+            return result == 0 ? new DiskStat(stat).Kind : null;
+        }
+    }
+
     public DiskStat Stat() => TryStat() ?? throw new LinuxError(Errno.NoSuchFile, "stat");
 
     public Descriptor Open(int flags, uint mode = 0) =>

@@ -60,9 +60,14 @@ internal sealed class Scanner(Replica replica, CancellationToken cancellationTok
 
         using var rows = RowsBeneath(directory).GetEnumerator();
         var row = rows.MoveNext() ? rows.Current : null;
-        foreach (
-            var found in new TreeWalker(replica.Root, replica.Filter, replica.NestedRoots, MayBeCached).Walk(directory)
-        )
+        var walker = new TreeWalker(
+            replica.Root,
+            replica.Filter,
+            replica.NestedRoots,
+            replica.DirectoryPatterns,
+            MayBeCached
+        );
+        foreach (var found in walker.Walk(directory))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (found.Problem is not null)

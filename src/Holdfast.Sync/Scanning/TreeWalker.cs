@@ -14,7 +14,13 @@ namespace Holdfast.Sync.Scanning;
 internal readonly record struct WalkedPath(SyncPath Path, StatIdentity? Identity, SyncProblem? Problem = null);
 
 /// <summary>Walks a subtree in path order. It holds the names of one directory per level in memory.</summary>
-internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots nestedRoots, bool mayBeCached)
+internal sealed class TreeWalker(
+    TreeRoot root,
+    SyncFilter filter,
+    NestedRoots nestedRoots,
+    DirectoryPatternCheck directoryPatterns,
+    bool mayBeCached
+)
 {
     private const uint NfsMagic = 0x6969;
 
@@ -102,7 +108,11 @@ internal sealed class TreeWalker(TreeRoot root, SyncFilter filter, NestedRoots n
         }
 
         if (filter.Matches(path))
+        {
+            directoryPatterns.Observe(path, new(level.Directory, bytes));
             return null;
+        }
+
         try
         {
             if (new Location(level.Directory, bytes).TryStat(mayBeCached) is not { } stat)

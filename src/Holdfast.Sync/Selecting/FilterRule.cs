@@ -33,6 +33,9 @@ public sealed class FilterRule
 
     public RuleSides Sides { get; }
 
+    /// <summary>Gets whether only the last name of a path decides.</summary>
+    public bool MatchesNameOnly => _pattern.MatchesNameOnly;
+
     public bool AppliesTo(SyncPath path, bool isDirectory) => _pattern.Matches(path, isDirectory) != _isNegated;
 
     /// <summary>The text that <see cref="FilterRuleList.AddRule"/> reads.</summary>

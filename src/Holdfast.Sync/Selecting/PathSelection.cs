@@ -16,11 +16,21 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
 
     public FileList? Files => files;
 
+    /// <summary>Gets the name that the rules see before each path, if a directory is copied with its name.</summary>
+    public SyncPath Prefix { get; init; }
+
+    /// <summary>Gets rules for a server, which knows no prefix. They exclude nothing that these include.</summary>
+    public IEnumerable<FilterRule> ServerRules =>
+        Prefix.IsRoot
+            ? rules
+            : rules.TakeWhile(rule => rule.MatchesNameOnly || !rule.Includes).Where(rule => rule.MatchesNameOnly);
+
     public string Id =>
         field ??= BlobId
             .Of(
                 ByteText.Encode(
                     $"{string.Join('\0', rules)}\0\0{files?.IsRecursive}{string.Join('\0', files?.Lines ?? [])}"
+                        + Prefix.ToText()
                 )
             )
             .ToString();
@@ -46,6 +56,10 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
 
     public bool IgnoresContents(SyncPath directory) => _ignored.Get(directory, one => Ignores(one, isDirectory: true));
 
+    /// <summary>The path as the rules see it. One that would get too long stays as it is.</summary>
+    internal SyncPath WithPrefix(SyncPath path) =>
+        !Prefix.IsRoot && SyncPath.TryCreate([.. Prefix.Bytes, (byte)'/', .. path.Bytes], out var full) ? full : path;
+
     private bool Ignores(SyncPath path, bool isDirectory) =>
         Excludes(RuleSides.Sender, path, isDirectory) && Excludes(RuleSides.Receiver, path, isDirectory);
 
@@ -69,6 +83,7 @@ public sealed class PathSelection(IReadOnlyList<FilterRule> rules, FileList? fil
 
     private bool RulesAllow(RuleSides side, SyncPath path, bool isDirectory)
     {
+        path = rules.Count > 0 ? WithPrefix(path) : path;
         foreach (var rule in rules)
         {
             if (rule.Sides.HasFlag(side) && rule.AppliesTo(path, isDirectory))

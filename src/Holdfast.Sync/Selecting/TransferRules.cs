@@ -7,10 +7,25 @@ namespace Holdfast.Sync.Selecting;
 /// <summary>rsync's options, as a view of two entries. The reconciler then decides as usual (ADR 109).</summary>
 public sealed record TransferRules(PathSelection Selection)
 {
+    private static readonly SyncProblem SkippedSymlink = new(
+        "sync.symlink-skipped",
+        "The symlink is skipped. Add -l or -a to copy it."
+    );
+
+    private static readonly SyncProblem Duplicate = new(
+        "sync.duplicate-path",
+        "It is skipped, because an earlier source has the same path."
+    );
+
     public AccessOverride Access { get; init; } = new();
 
+    public bool SkipsSymlinks { get; init; }
+
+    /// <summary>Gets this source's claims, if other sources may supply the same paths.</summary>
+    public SourceClaims? Claims { get; init; }
+
     /// <summary>Gets text that changes with the rules.</summary>
-    public string Id => $"{Selection.Id} {Access}";
+    public string Id => $"{Selection.Id} {Access}{(SkipsSymlinks ? " no symlinks" : "")}{Claims?.Id}";
 
     /// <summary>Returns the entries to reconcile, or the verdict if the rules alone decide.</summary>
     /// <param name="parent">The nearest directory above the path at the destination.</param>
@@ -33,6 +48,10 @@ public sealed record TransferRules(PathSelection Selection)
 
         if (isHidden)
             source = SyncEntry.Missing(source.Path) with { Sequence = source.Sequence };
+        if (SkipsSymlinks && source.Kind == EntryKind.Symlink)
+            return Skip(SkippedSymlink);
+        if (IsPresent(source) && Claims?.TryClaim(Selection.WithPrefix(source.Path)) == false && source.Exists)
+            return Skip(source.Kind == EntryKind.Directory ? null : Duplicate);
         if (rule == SyncRule.Mirror && source.Kind == EntryKind.Deleted && IsProtected(destination))
             return (entries, Verdict.Protected);
         if (source.Exists && Access is not { Uid: null, Gid: null, Umask: null })
@@ -42,6 +61,9 @@ public sealed record TransferRules(PathSelection Selection)
         }
 
         return (new(source, destination), null);
+
+        (Pair<SyncEntry>, Verdict?) Skip(SyncProblem? warning) =>
+            (new(Excluded(source) with { Problem = warning }, Excluded(destination)), null);
     }
 
     private static SyncEntry Excluded(SyncEntry entry) => new() { Path = entry.Path, Kind = EntryKind.Excluded };

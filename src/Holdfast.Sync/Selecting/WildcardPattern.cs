@@ -51,6 +51,8 @@ internal sealed class WildcardPattern
             _tokens.Add(isWild ? TakeToken(ref pattern) : TakeLiteral(ref pattern));
     }
 
+    public bool MatchesNameOnly => !_isAnchored && _names == 1;
+
     public bool Matches(SyncPath path, bool isDirectory)
     {
         if (_needsDirectory && !isDirectory)

@@ -36,6 +36,8 @@ internal sealed class BrakeCheck(
 
         foreach (var item in plan.Where(item => item.Loss != Loss.None && context.Holds.IsConfirmed(item.Fingerprint)))
             item.Loss = Loss.None;
+        if (context is { IsResident: false, Options: { Rule: SyncRule.Mirror, Brake.UndoSpace: > 0 and var space } })
+            await SiteRebuild.ExemptAsync(plan, ends.Right, space, cancellationToken);
         if (plan.Exists(item => item.Loss != Loss.None))
             await Task.WhenAll(
                 ends.Left.UpdateStateAsync(cancellationToken),

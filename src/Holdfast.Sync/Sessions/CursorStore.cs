@@ -16,6 +16,8 @@ internal enum RootChange
 /// <summary>Loads and saves a link's <see cref="Cursor"/> at both of its endpoints.</summary>
 internal sealed class CursorStore
 {
+    public const string OnlyPeer = "peer";
+
     // Leaves room for the fixed fields and a mount point.
     private const int MaxPendingBytes = ISyncEndpoint.MaxCursorLength - (64 << 10);
 
@@ -127,7 +129,7 @@ internal sealed class CursorStore
 
     // The only peer needs no name, which differs with the machine that a command is run from.
     private static string KeyOf(SessionContext context, Connection peer) =>
-        context.Options.Endpoints.Count == 2 ? "peer" : $"peer:{peer.Name}";
+        context.Options.Endpoints.Count == 2 ? OnlyPeer : $"peer:{peer.Name}";
 
     private Cursor? Matching(Side side) =>
         _loaded[side] is { } cursor

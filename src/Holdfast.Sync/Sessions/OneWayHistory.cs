@@ -9,7 +9,8 @@ namespace Holdfast.Sync.Sessions;
 /// </summary>
 internal static class OneWayHistory
 {
-    private const string Key = "one-way";
+    public const string Key = "one-way";
+
     private const byte Format = 1;
 
     // Stored while the rule is one-way.
@@ -30,6 +31,9 @@ internal static class OneWayHistory
             await endpoint.WriteCursorAsync(Key, Encode(end), cancellationToken);
         return end;
     }
+
+    /// <summary>Whether the stored value says that the last session had a one-way rule.</summary>
+    public static bool IsOneWay(ReadOnlySpan<byte> stored) => stored.SequenceEqual(Encode(Everything));
 
     private static long Decode(ReadOnlySpan<byte> bytes) =>
         bytes switch

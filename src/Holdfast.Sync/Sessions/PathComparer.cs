@@ -1,4 +1,5 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
@@ -74,13 +75,13 @@ internal sealed class PathComparer(SyncOptions options, Pair<Connection> ends)
             );
     }
 
-    // Returns null unless the destination decides the permissions.
+    // Returns null unless the destination decides the permissions or the group.
     private async Task<Dictionary<SyncPath, EntryMetadata>?> FindDestinationDirectoriesAsync(
         IReadOnlyList<Candidate> candidates,
         CancellationToken cancellationToken
     )
     {
-        if (options.Transfer?.Access.Umask is null)
+        if (options.Transfer?.Access is null or { Umask: null, Gid: not AccessOverride.Unchanged })
             return null;
         var paths = candidates.SelectMany(candidate => candidate.Path.Ancestors()).Distinct();
         return (await ends.Right.LookupAsync(paths, cancellationToken))

@@ -9,11 +9,15 @@ namespace Holdfast.Sync.Versions;
 /// <param name="configured">The limit in bytes; null for a fifth of the file system.</param>
 internal sealed class VersionQuota(TreeRoot root, long? configured)
 {
+    public const int BlockSize = 4096;
+
     private const long MaxFreeSpace = 1 << 30;
-    private const int BlockSize = 4096;
 
     // An upper bound for each volume, once it has been measured. Syncs that share the tree count their own additions.
     private readonly Dictionary<SyncPath, long> _used = [];
+
+    /// <summary>Whether new versions fit the default limit of any file system with this much free space.</summary>
+    public static bool SurelyKeeps(long bytes, long freeBytes) => freeBytes >= MaxFreeSpace && bytes <= freeBytes / 5;
 
     public void Add(SyncPath volume, long size)
     {

@@ -7,6 +7,9 @@ namespace Holdfast.Workers.Syncs;
 /// <summary>Refuses a folder that a command cannot use, before anything is written on either side.</summary>
 internal sealed record FolderCheck(bool MustExist, bool MustBeWritable)
 {
+    /// <summary>Gets whether a real run would have created the parent by now.</summary>
+    public bool MayLackParent { get; init; }
+
     public void Verify(SyncLocation location, EndpointDescription found)
     {
         var (name, account) = (SyncFolder.NameOf(location), NameText.ForPeople(found.Account));
@@ -14,7 +17,7 @@ internal sealed record FolderCheck(bool MustExist, bool MustBeWritable)
             throw NotFound($"There is no directory {name}.");
 
         // The lineage has one entry for each ancestor that exists, and the path has a slash for each.
-        if (!found.Exists && found.Lineage.Count < found.Root.AsSpan().Count('/'))
+        if (!found.Exists && !MayLackParent && found.Lineage.Count < found.Root.AsSpan().Count('/'))
             throw NotFound($"Cannot create {name}, because its parent directory does not exist.");
 
         if (found.IsFile)

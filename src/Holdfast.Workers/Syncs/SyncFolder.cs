@@ -2,6 +2,7 @@ using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Locking;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Remote;
 
 namespace Holdfast.Workers.Syncs;
@@ -50,6 +51,27 @@ internal sealed class SyncFolder(SyncLocation location, FolderSettings settings,
     /// <summary>Looks at the path, once. The connection is kept for the session.</summary>
     public async Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
         _description ??= await (_prepared ??= await OpenAsync(ssh, cancellationToken)).DescribeAsync(cancellationToken);
+
+    /// <summary>Creates the folder as <c>mkdir</c> would, and leaves no state in it.</summary>
+    public async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        // The protocol creates a directory only as the root of a sync. That sync's empty index expires from the cache.
+        await using var bare = new SyncFolder(location, new() { PrefersCache = true }, ssh, warn);
+        await using var endpoint = await bare.ConnectAsync(null, cancellationToken);
+        var metadata = new EntryMetadata
+        {
+            Mode = 0b111_111_111 & ~AccessOverride.ReadUmask(),
+            Uid = AccessOverride.Unchanged,
+            Gid = AccessOverride.Unchanged,
+        };
+        var request = new OpenRequest
+        {
+            SyncId = "mkdir",
+            CreateRoot = true,
+            RootMetadata = metadata,
+        };
+        await endpoint.OpenAsync(request, cancellationToken);
+    }
 
     /// <summary>Returns a connection, which the caller disposes.</summary>
     public async Task<ISyncEndpoint> ConnectAsync(LockCoordinator? locks, CancellationToken cancellationToken)

@@ -10,6 +10,15 @@ internal sealed record SyncRunRequest
 {
     public required SyncLocation Source { get; init; }
 
+    /// <summary>Gets the command's sources after its first. See <see cref="SyncSources"/>.</summary>
+    public IReadOnlyList<SyncLocation> FurtherSources { get; init; } = [];
+
+    /// <summary>Gets the names of the source and of the files beside it that share its sync, or none.</summary>
+    public IReadOnlyList<string> FileNames { get; init; } = [];
+
+    /// <summary>Gets whether a source without a trailing slash is copied with its name, as in rsync.</summary>
+    public bool CopiesSourceName { get; init; }
+
     public required SyncLocation Destination { get; init; }
 
     public required SyncRule Rule { get; init; }
@@ -33,6 +42,10 @@ internal sealed record SyncRunRequest
     public bool DryRun { get; init; }
 
     public bool ListChanges { get; init; }
+
+    public bool ShowStatistics { get; init; }
+
+    public bool HumanReadable { get; init; }
 
     public bool AllowMassChange { get; init; }
 }

@@ -55,8 +55,8 @@ internal static class HoldfastCommandLine
         try
         {
             parsed = Parse(Build(TopLevelCommands.CreateFor(arguments)), arguments);
+            parsed = Syncs.RsyncSyntax.Review(parsed, arguments);
             using var run = Invocation.Begin(parsed, surroundings);
-            if (parsed.Action is HelpWithExamples || parsed.Errors.Count > 0) Syncs.RsyncOptions.RefuseForeignFlags(parsed, arguments);
 
             // Help asked for anywhere wins over whatever else is wrong with the line.
             if (parsed.Action is not HelpWithExamples && UsageErrors.Of(parsed) is { } usage) throw usage;

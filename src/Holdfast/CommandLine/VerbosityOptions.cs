@@ -39,7 +39,8 @@ internal static class VerbosityOptions
         if (!Array.Exists(arguments, HasLevel))
             return arguments;
         var command = parse(arguments).CommandResult.Command;
-        if (ArgumentOrder.Find(command, Quiet) is null)
+        var takesBoolean = ArgumentOrder.Find(command, Verbose)?.Arity.MaximumNumberOfValues > 0;
+        if (takesBoolean || ArgumentOrder.Find(command, Quiet) is null)
             return arguments;
 
         var end = Array.IndexOf(arguments, "--") is >= 0 and var separator ? separator : arguments.Length;

@@ -7,18 +7,16 @@ using Holdfast.Protection.Patterns;
 using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Selecting;
+using Holdfast.Workers.Syncs;
 
 namespace Holdfast.Cli.Syncs;
 
 /// <summary>The options of <c>holdfast sync run</c> that come from rsync. Any of them selects rsync's filter rules.</summary>
 internal sealed class RsyncOptions
 {
-    private const string Archive = "--archive";
-    private const string Accepted = " Accepted for rsync's sake.";
-
     private readonly Option<bool> _recursive = Flag(
         "--recursive",
-        "With --files-from, copy listed directories whole.",
+        "Treat SOURCE as -a does. With --files-from, copy listed directories whole.",
         "-r"
     );
     private readonly Option<bool> _oneFileSystem = Flag(
@@ -72,11 +70,7 @@ internal sealed class RsyncOptions
         _filter.Aliases.Add("-f");
         _all =
         [
-            Flag(Archive, "Copy recursively with links, permissions, times and owners, as always." + Accepted, "-a"),
-            Flag("--compress", "Compression is automatic." + Accepted, "-z"),
-            Flag("--hard-links", "Hard links are always kept." + Accepted, "-H"),
-            Flag("--acls", "ACLs are always copied." + Accepted, "-A"),
-            Flag("--xattrs", "Extended attributes are always copied." + Accepted, "-X"),
+            .. RsyncFlags.All.Select(flag => Flag(flag.Name, flag.Help, flag.Aliases)),
             _recursive,
             _oneFileSystem,
             _progress,
@@ -90,31 +84,8 @@ internal sealed class RsyncOptions
         ];
     }
 
-    /// <summary>
-    /// Names the letter in a group such as -avc that is no option here; the parser would take it for SOURCE. In rsync,
-    /// -h formats sizes, and showing the help instead would end a script's sync with success.
-    /// </summary>
-    public static void RefuseForeignFlags(ParseResult parsed, string[] arguments)
-    {
-        var command = parsed.CommandResult.Command;
-        if (ArgumentOrder.Find(command, Archive) is not { } archive)
-            return;
-        var isArchive = parsed.GetResult(archive) is { Implicit: false };
-        foreach (var word in arguments.TakeWhile(word => word != "--").Where(word => word is ['-', not '-', ..]))
-        {
-            var letters = word.Skip(1).TakeWhile(letter => char.IsAsciiLetter(letter) && letter is not ('e' or 'f'));
-            var foreign = letters.FirstOrDefault(letter => ArgumentOrder.Find(command, $"-{letter}") is null);
-            if (foreign == 'h' && (isArchive || word.Length > 2))
-                throw Refusal(
-                    "-h shows the help here, so nothing would be synced.",
-                    "Remove it. Sizes are always readable."
-                );
-            if (foreign != default && word.Length > 2 && parsed.Errors.Count > 0)
-                throw Refusal($"'holdfast sync run' has no option '-{foreign}'.", "See the guide 'Coming from rsync'.");
-        }
-
-        static UsageException Refusal(string message, string hint) => new("unknown-option", message, hint);
-    }
+    public static RsyncFlags FlagsOf(ParseResult parsed) =>
+        new(name => parsed.GetResult(ArgumentOrder.Find(parsed.CommandResult.Command, name)!) is { Implicit: false });
 
     public void AddTo(Command command)
     {
@@ -134,15 +105,13 @@ internal sealed class RsyncOptions
     {
         var files = run.Get(_filesFrom) is { } path ? new FileList(ReadLines(run, path), run.Get(_recursive)) : null;
         var (uid, gid) = run.Get(_chown) is { } owner ? ParseOwner(owner, destination) : default;
-        return new(new(ReadRules(run, exclude), files))
-        {
-            Access = new AccessOverride(uid, gid, run.Get(_noPerms) ? ReadUmask() : null),
-        };
+        return FlagsOf(run.Parsed).ToRules(new(ReadRules(run, exclude), files), uid, gid);
     }
 
     /// <summary>The first option that only suits a one-way sync, or null.</summary>
     public string? FindOneWayOption(Invocation run, TransferRules rules) =>
         Array.Find<Option>([_oneFileSystem, _noPerms, _chown, _filesFrom], run.Has)?.Name
+        ?? (rules.SkipsSymlinks || rules.Access != new AccessOverride() ? "only some of -lpgo" : null)
         ?? (rules.Selection.Rules.Any(rule => rule.Sides != RuleSides.Both) ? "a rule for one side" : null);
 
     // Unlike other flags, these take no value, so that a folder named 'true' stays a folder.
@@ -185,15 +154,6 @@ internal sealed class RsyncOptions
                 "Use numeric IDs, or names of this machine for a local DEST."
             );
     }
-
-    // The system call would also set it, for every thread.
-    private static uint ReadUmask() =>
-        Convert.ToUInt32(
-            File.ReadLines("/proc/self/status")
-                .First(line => line.StartsWith("Umask:", StringComparison.Ordinal))[6..]
-                .Trim(),
-            8
-        );
 
     private IReadOnlyList<FilterRule> ReadRules(Invocation run, Option exclude)
     {

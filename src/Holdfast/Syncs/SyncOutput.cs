@@ -24,9 +24,12 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
     private readonly Dictionary<SyncActionKind, int> _notable = [];
     private readonly HashSet<string> _foldersWithVersions = new(StringComparer.Ordinal);
     private SyncStateLine? _state;
+    private long _files;
     private volatile bool _hasRemovedVersions;
 
     public SyncRunRequest Request { get; set; } = request;
+
+    private bool IsQuiet => run.Report.Quiet && !Request.DryRun;
 
     private TimeSpan Elapsed => run.Surroundings.Time.GetElapsedTime(_started);
 
@@ -37,6 +40,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
 
     public void Action(SyncAction action)
     {
+        if (RsyncStatistics.IsTransfer(action))
+            Interlocked.Increment(ref _files);
         var isListed = Request.ListChanges;
         if (
             action.Kind
@@ -59,7 +64,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             }
         }
 
-        if (!isListed)
+        if (!isListed || (IsQuiet && action.Kind != SyncActionKind.Conflict))
             return;
         var line = new SyncChangeLine(
             "change",
@@ -97,7 +102,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         if (status.State is not (SyncState.Idle or SyncState.Waiting or SyncState.Paused))
             return;
         var line = new SyncStateLine("state", Phrases.Word(status.State), status.Hold?.Message ?? status.WaitReason);
-        if (line == _state)
+        if (line == _state || (IsQuiet && !run.Json && status.State == SyncState.Idle))
             return;
         _state = line;
         var text = status.State switch
@@ -160,6 +165,8 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
 
     private void WriteSummary(SyncSummaryLine summary)
     {
+        if (IsQuiet && summary.Totals.Conflicts == 0)
+            return;
         var (report, totals) = (run.Report, summary.Totals);
         if (
             !Request.ListChanges && _notable.Values.Sum(count => Math.Max(0, count - ListedPerKind)) is > 0 and var more
@@ -182,6 +189,10 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
             counts.Where(part => part.Count > 0).Select(part => $"{part.Count} {part.What}")
         );
         report.Line(changes.Length > 0 ? $"Changes: {changes}." : "No changes.");
+        if (Request.ShowStatistics)
+            RsyncStatistics
+                .Format(totals, _files, summary.BytesTransferred, Request.HumanReadable)
+                .ForEach(report.Line);
         if (Request.DryRun)
         {
             report.Line("Dry run: nothing was written.");

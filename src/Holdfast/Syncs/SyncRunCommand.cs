@@ -22,16 +22,20 @@ internal static class SyncRunCommand
         );
         options.AddTo(verb);
         verb.Add(Confirmation.UnusedOption()); // Without -y, which is rsync's --fuzzy.
-        return verb.Destructive().Does((run, cancellationToken) => RunAsync(run, options, cancellationToken));
+        return verb.Destructive()
+            .Does(
+                (run, token) =>
+                    SyncSources.RunAsync(options.Read(run), one => RunAsync(run, one, token), run.Report.Warn)
+            );
     }
 
-    private static async Task RunAsync(Invocation run, SyncRunOptions options, CancellationToken cancellationToken)
+    private static async Task RunAsync(Invocation run, SyncRunRequest request, CancellationToken cancellationToken)
     {
-        var request = options.Read(run);
         var time = run.Surroundings.Time;
         var output = new SyncOutput(run, request);
         await using var folders = new SyncFolderPair(request, output.Warn);
-        await folders.PrepareAsync(cancellationToken);
+        if (!await folders.PrepareAsync(cancellationToken))
+            return;
         var (source, destination) = (folders.Source, folders.Destination);
         request = output.Request = folders.Request;
 

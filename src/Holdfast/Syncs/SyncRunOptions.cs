@@ -14,15 +14,20 @@ namespace Holdfast.Cli.Syncs;
 internal sealed class SyncRunOptions
 {
     public const string AllowMassChange = "--allow-mass-change";
+    public const string HumanReadable = "--human-readable";
 
     private readonly Argument<string> _source = new("SOURCE")
     {
-        Description = "The directory whose contents are copied, or one file: a path, or [user@]host:path.",
+        Description = "The directory whose contents are copied, or a file: a path, or [user@]host:path. Can repeat.",
     };
     private readonly Argument<string> _destination = new("DEST")
     {
         Description = "The directory to update, in the same form. It is created if its parent exists.",
     };
+    private readonly Argument<string[]> _morePaths = new("PATH") { Hidden = true };
+    private readonly Option<bool> _quiet = Flag("--quiet", "Print only conflicts, warnings and errors.", "-q");
+    private readonly Option<bool> _stats = Flag("--stats", "Add totals with rsync's labels to the summary.");
+    private readonly Option<bool> _readable = Flag(HumanReadable, "Use units in --stats. Beside -a, -h means this.");
     private readonly Option<bool> _delete = Flag("--delete", "Also delete files that SOURCE does not have.");
     private readonly Option<bool> _twoWay = Flag(
         "--two-way",
@@ -62,7 +67,8 @@ internal sealed class SyncRunOptions
     );
     private readonly Option<long?> _bandwidth = Vaults.ConnectionOptions.Limit(
         "--bwlimit",
-        "Bandwidth limit per second: a number of KiB, or a size such as 10M."
+        "Bandwidth limit per second: a number of KiB, or a size such as 10M. 0 means none.",
+        allowsZero: true
     );
     private readonly Option<int?> _keepDays = new("--keep-days")
     {
@@ -91,6 +97,7 @@ internal sealed class SyncRunOptions
     {
         command.Add(_source);
         command.Add(_destination);
+        command.Add(_morePaths);
         foreach (
             var option in (Option[])
                 [
@@ -101,6 +108,9 @@ internal sealed class SyncRunOptions
                     _lock,
                     _dryRun,
                     _verbose,
+                    _quiet,
+                    _stats,
+                    _readable,
                     _allowMassChange,
                     _excludes,
                     _excludeFiles,
@@ -121,26 +131,35 @@ internal sealed class SyncRunOptions
     /// <exception cref="HoldfastException"><c>usage.*</c>, <c>pattern.*</c> or <c>sync.invalid-location</c>.</exception>
     public SyncRunRequest Read(Invocation run)
     {
-        Refuse(run, _twoWay, _delete, "A two-way sync always passes deletions on. Remove --delete.");
+        var delete = run.Typed(RsyncFlags.DeleteAfter)?.Option as Option<bool> ?? _delete;
+        Refuse(run, _twoWay, delete, "A two-way sync always passes deletions on. Remove --delete.");
         Refuse(run, _twoWay, _newerOnly, "A two-way sync does not compare times. Remove one of them.");
-        Refuse(run, _delete, _newerOnly, "A mirror makes DEST identical to SOURCE. Remove one of them.");
+        Refuse(
+            run,
+            delete,
+            _newerOnly,
+            "A mirror makes DEST identical to SOURCE. Remove one, or use rsync -u --delete."
+        );
         Refuse(run, _watch, _dryRun, "Do the dry run without --watch.");
         if (run.Get(_lock) && !(run.Get(_twoWay) && run.Get(_watch)))
             throw new UsageException("lock", "--lock requires --two-way and --watch.", "Add them, or remove --lock.");
         if (run.Get(_keepDays) is < 0 or > EndpointOptions.MaxKeepVersionsDays)
             throw new UsageException("keep-days", "--keep-days is out of range.", "Use a number from 0 to 36500.");
 
-        var (source, destination) = (SyncLocation.Parse(run.Get(_source)), SyncLocation.Parse(run.Get(_destination)));
-        var transfer = _rsync.AreGiven(run) ? ReadTransfer(run, destination) : null;
+        string[] typed = [run.Get(_source), run.Get(_destination), .. run.Get(_morePaths)];
+        var paths = Array.ConvertAll(typed, SyncLocation.Parse);
+        var transfer = _rsync.AreGiven(run) ? ReadTransfer(run, paths[^1], run.Get(delete)) : null;
         return new()
         {
             Transfer = transfer,
             Brake = ReadBrake(run),
-            Source = source,
-            Destination = destination,
+            Source = paths[0],
+            FurtherSources = paths[1..^1],
+            CopiesSourceName = RsyncOptions.FlagsOf(run.Parsed).IsRecursive,
+            Destination = paths[^1],
             Rule =
                 run.Get(_twoWay) ? SyncRule.MultiWay
-                : run.Get(_delete) ? SyncRule.Mirror
+                : run.Get(delete) ? SyncRule.Mirror
                 : run.Get(_newerOnly) ? SyncRule.NewerOnly
                 : SyncRule.Copy,
             Settings = new()
@@ -153,12 +172,14 @@ internal sealed class SyncRunOptions
                 KeepVersionsDays = run.Get(_keepDays) ?? EndpointOptions.DefaultKeepVersionsDays,
                 Locking = run.Get(_lock),
             },
-            Ssh = _shell.Read(run, source, destination),
+            Ssh = _shell.Read(run, paths),
             SshArguments = [.. _shell.Given(run)],
-            BandwidthLimit = run.Get(_bandwidth),
+            BandwidthLimit = run.Get(_bandwidth) is > 0 and var limit ? limit : null,
             Watch = run.Get(_watch),
             DryRun = run.Get(_dryRun),
             ListChanges = run.Get(_verbose) || _rsync.ShowsProgress(run) || run.Get(_watch) || run.Get(_dryRun),
+            ShowStatistics = run.Get(_stats),
+            HumanReadable = run.Get(_readable),
             AllowMassChange = run.Get(_allowMassChange),
         };
     }
@@ -186,7 +207,7 @@ internal sealed class SyncRunOptions
         }
     }
 
-    private TransferRules ReadTransfer(Invocation run, SyncLocation destination)
+    private TransferRules ReadTransfer(Invocation run, SyncLocation destination, bool deletes)
     {
         var transfer = _rsync.Read(run, _excludes, destination);
         if (run.Get(_twoWay) && _rsync.FindOneWayOption(run, transfer) is { } option)
@@ -195,7 +216,7 @@ internal sealed class SyncRunOptions
                 $"--two-way and {option} cannot be combined.",
                 "Remove one of them."
             );
-        if (run.Get(_delete) && transfer.Selection.Files is not null)
+        if (deletes && transfer.Selection.Files is not null)
             throw new UsageException(
                 "conflicting-options",
                 "--delete and --files-from cannot be combined.",
@@ -211,11 +232,13 @@ internal sealed class SyncRunOptions
         if (run.Get(_maxPercent) is < 1 or > 100)
             throw new UsageException("max-percent", "--max-percent is out of range.", "Use a number from 1 to 100.");
         var usual = new BrakeOptions();
+        var countsAll = run.Has(_maxDeletions) || run.Has(_maxPercent) || run.Get(_keepDays) == 0;
         return usual with
         {
             Enabled = run.Get(_watch) || !run.Get(_allowMassChange),
             MaxDeletions = run.Get(_maxDeletions) ?? usual.MaxDeletions,
             MaxPercent = run.Get(_maxPercent) ?? usual.MaxPercent,
+            UndoSpace = countsAll ? 0 : ReadKeepSize(run) ?? long.MaxValue,
         };
     }
 

@@ -93,7 +93,7 @@ internal sealed class ConnectionOptions
     }
 
     // A bare number is KiB, as in restic.
-    internal static Option<long?> Limit(string name, string help) => new(name)
+    internal static Option<long?> Limit(string name, string help, bool allowsZero = false) => new(name)
     {
         Description = help,
         HelpName = "KIB",
@@ -102,6 +102,7 @@ internal sealed class ConnectionOptions
             var text = result.Tokens[0].Value;
             var bytes = int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count * (long)BytesPerUnit
                 : text.Any(char.IsAsciiLetter) && ByteSize.TryParseRate(text, out var size) ? size : (long?)null;
+            if (bytes == 0 && allowsZero) return 0;
             if (bytes is null) result.AddError($"{name}: '{text}' is not a number of KiB or a size such as 10M");
             else if (bytes < BytesPerUnit) result.AddError(bytes <= 0 ? $"{name} must be more than 0" : $"{name} must be at least 1KiB");
             return bytes;

@@ -31,8 +31,17 @@ public sealed class SyncRunTests : IDisposable
     [InlineData("run A B --max-percent 101", 2, "usage.max-percent")]
     [InlineData("run A B --max-deletions 0", 2, "usage.max-deletions")]
     [InlineData("run A B --keep-size 50", 2, "usage.keep-size")]
-    [InlineData("run -a A B", 2, "usage.trailing-slash")]
-    [InlineData("run -avh A/ B", 2, "usage.unknown-option")]
+    [InlineData("run -P A B", 2, "usage.trailing-slash")]
+    [InlineData("run -a --two-way A B", 2, "usage.trailing-slash")]
+    [InlineData("run -avhc A/ B", 2, "usage.unknown-option")]
+    [InlineData("run -a -h --link-dest=x A/ B", 2, "usage.unknown-option")]
+    [InlineData("run A/ B --delete=yes", 2, "usage.unknown-argument")]
+    [InlineData("run A/ B --verbose=2", 2, "usage.unknown-argument")]
+    [InlineData("run -a --delete A/ A/file B", 2, "usage.conflicting-options")]
+    [InlineData("run -a --watch A A/file B", 2, "usage.conflicting-options")]
+    [InlineData("run -rt --two-way A/ B", 2, "usage.conflicting-options")]
+    [InlineData("run --delete-after --two-way A/ B", 2, "usage.conflicting-options")]
+    [InlineData("run -a A A/inside", 2, "sync.overlapping-roots")]
     [InlineData("run -avc A/ B", 2, "usage.unknown-option")]
     [InlineData("run -a --inplace A/ B", 2, "usage.unknown-option")]
     [InlineData("run A/ B -f :_.rsync-filter", 2, "pattern.rule")]
@@ -65,6 +74,69 @@ public sealed class SyncRunTests : IDisposable
             [A, Path.Join(A, "file")],
             Directory.GetFileSystemEntries(_work.Path, "*", SearchOption.AllDirectories)
         );
+    }
+
+    [Theory]
+    [InlineData("run A B -h", false)]
+    [InlineData("run -a A/ B --help", false)]
+    [InlineData("run -a -h A/ B", true)]
+    [InlineData("run A B --verbose=true", true)]
+    [InlineData("run A B -q --stats --bwlimit=0", true)]
+    public async Task A_line_shows_the_help_or_copies_the_contents(string line, bool copies)
+    {
+        await File.WriteAllTextAsync(Path.Join(A, "file"), "text");
+
+        var ran = await SyncAsync(line);
+
+        Assert.Equal((0, "", copies), (ran.Exit, ran.Error, File.Exists(Path.Join(B, "file"))));
+    }
+
+    [Theory]
+    [InlineData("--exclude build/", true)]
+    [InlineData("--iexclude bUILD/", true)]
+    [InlineData("--exclude /build/", false)]
+    [InlineData("--exclude build/*", false)]
+    [InlineData("--exclude build/ -a", false)]
+    public async Task A_directory_pattern_warns_if_it_excludes_a_file(string options, bool warns)
+    {
+        await ShellAsync("mkdir a/build a/scripts; touch a/build/object a/scripts/build");
+
+        var ran = await SyncAsync($"run A/ B {options}");
+
+        Assert.Equal(warns, ran.Error.Contains($"such as {A}/scripts/build.", StringComparison.Ordinal));
+        Assert.Equal(!warns, File.Exists(Path.Join(B, "scripts/build")));
+        Assert.False(File.Exists(Path.Join(B, "build/object")));
+    }
+
+    [Theory]
+    [InlineData("part{1..12}.9b0c1d2e.js", "", 0)]
+    [InlineData("part{1..12}.Bx_k-a9Z.js", "", 0)]
+    [InlineData("part{1..12}.9b0c1d2e.js", " --keep-days 0", 4)]
+    [InlineData("part{1..12}.9b0c1d2e.js", " --keep-size 1M", 4)]
+    [InlineData("part{1..12}.9b0c1d2e.js", " --max-percent 50", 4)]
+    [InlineData("part1.9b0c1d{10..21}.js", "", 4)]
+    [InlineData("part{1..12}.3f2a9c1b.js.locked", "", 4)]
+    [InlineData("part{1..12}.20240101.js", "", 4)]
+    public async Task Only_a_rebuilt_site_that_can_be_undone_passes_the_brake(string names, string options, int exit)
+    {
+        await ShellAsync("truncate -s 100K a/part{1..12}.3f2a9c1b.js");
+        await SyncAsync("run A B");
+        await ShellAsync($"rm -r a; mkdir a; echo new | tee a/{names}");
+
+        var ran = await SyncAsync($"run A B --delete{options}");
+
+        Assert.Equal((exit, exit != 0), (ran.Exit, File.Exists(Path.Join(B, "part1.3f2a9c1b.js"))));
+    }
+
+    [Fact]
+    public async Task The_pages_of_a_site_pass_the_brake_only_with_a_rebuilt_asset()
+    {
+        await ShellAsync("mkdir b; echo old | tee b/{1..100}.html b/3f2a9c1b.js; echo newer | tee a/{1..100}.html");
+        Assert.Equal(4, (await SyncAsync("run A B --delete")).Exit);
+
+        await ShellAsync("echo newer >a/9b0c1d2e.js");
+
+        Assert.Equal(0, (await SyncAsync("run A B --delete")).Exit);
     }
 
     // Root writes everywhere, so this needs a process without that capability.

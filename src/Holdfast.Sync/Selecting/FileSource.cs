@@ -3,9 +3,10 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Selecting;
 
-/// <summary>Presents one file of a directory as a source of its own, under the name that the destination gives it.</summary>
-/// <param name="directory">An endpoint that selects only <paramref name="name"/>.</param>
-public sealed class SingleFileSource(ISyncEndpoint directory, SyncPath name, SyncPath shownAs) : ISyncEndpoint
+/// <summary>Presents some files of a directory as a source of their own.</summary>
+/// <param name="directory">An endpoint that selects only <paramref name="names"/>.</param>
+/// <param name="shownAs">The name that the destination gives the first of them.</param>
+public sealed class FileSource(ISyncEndpoint directory, IReadOnlyList<SyncPath> names, SyncPath shownAs) : ISyncEndpoint
 {
     // It overlaps no directory, and shares no index with a sync of the whole one.
     public async Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken)
@@ -28,7 +29,8 @@ public sealed class SingleFileSource(ISyncEndpoint directory, SyncPath name, Syn
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        yield return await LookupAsync([shownAs], cancellationToken);
+        foreach (var page in Swap(names).Order().Chunk(ISyncEndpoint.MaxBatch))
+            yield return await LookupAsync(page, cancellationToken);
     }
 
     public async Task<IReadOnlyList<SyncEntry>> LookupAsync(
@@ -94,12 +96,20 @@ public sealed class SingleFileSource(ISyncEndpoint directory, SyncPath name, Syn
     private static NotSupportedException OnlySends() => new("A single file is only the source of a one-way sync.");
 
     private SyncPath Swap(SyncPath path) =>
-        path == name ? shownAs
-        : path == shownAs ? name
+        path == names[0] ? shownAs
+        : path == shownAs ? names[0]
         : path;
 
     private List<SyncPath> Swap(IReadOnlyList<SyncPath> paths) => [.. paths.Select(Swap)];
 
     private List<SyncEntry> Swap(IReadOnlyList<SyncEntry> entries) =>
-        [.. entries.Select(entry => entry with { Path = Swap(entry.Path), LinkGroup = 0 })];
+        [
+            .. entries.Select(entry =>
+                entry with
+                {
+                    Path = Swap(entry.Path),
+                    LinkGroup = names.Count > 1 ? entry.LinkGroup : 0,
+                }
+            ),
+        ];
 }
