@@ -7,6 +7,8 @@ namespace Holdfast.Hosting;
 /// <summary>Explains why a request body cannot be read. The serializer's own messages name .NET types.</summary>
 public static partial class JsonErrors
 {
+    private const string UnknownField = "is unknown.";
+
     public static string DescribeSyntax(Exception error)
     {
         var place = error is JsonException { LineNumber: { } line, BytePositionInLine: { } column }
@@ -16,26 +18,36 @@ public static partial class JsonErrors
         return $"The request body is not valid JSON{place}: {reason}";
     }
 
-    public static string Describe(JsonException error, JsonTypeInfo body)
+    /// <summary>Returns the error for a body that could not be deserialized, with the key of the value.</summary>
+    public static HoldfastException ToError(JsonException error, JsonTypeInfo body, string hint)
     {
         // Syntax errors come from the reader, with an internal subclass.
         if (error.InnerException is JsonException syntax && syntax.GetType() != typeof(JsonException))
-            return DescribeSyntax(syntax);
+            return Invalid(DescribeSyntax(syntax), null);
 
         var path = error.Path?.TrimStart('$').TrimStart('.') ?? "";
-        var subject = path.Length == 0 ? "The request body" : $"Field '{path}'";
-        var reason = Reason(error);
+        var problem = DescribeValue(Reason(error), path, body);
+        var message =
+            problem == UnknownField ? $"Unknown field '{path}'."
+            : path.Length == 0 ? $"The request body {problem}"
+            : $"Field '{path}' {problem}";
+        return Invalid(message, new(InvalidKeys: [new(path, problem)]));
+
+        HoldfastException Invalid(string text, ErrorDetails? details) =>
+            new(ErrorKind.Invalid, "request.invalid", text, hint, error, details: details);
+    }
+
+    private static string DescribeValue(string reason, string path, JsonTypeInfo body)
+    {
         if (MissingFields().Match(reason) is { Success: true } missing)
-            return $"{subject} is missing {missing.Groups[1].Value.TrimEnd('.')}.";
+            return $"is missing {missing.Groups[1].Value.TrimEnd('.')}.";
         if (!TypeName().IsMatch(reason))
-            return $"{subject} is invalid: {reason}";
+            return $"is invalid: {reason}";
         if (reason.Contains("could not be mapped", StringComparison.Ordinal))
-            return $"Unknown field '{path}'.";
+            return UnknownField;
         if (reason.Contains("null values", StringComparison.Ordinal))
-            return $"{subject} must not be null.";
-        return Expected(TypeAt(path, body)) is { } expected
-            ? $"{subject} must be {expected}."
-            : $"{subject} has an invalid value.";
+            return "must not be null.";
+        return Expected(TypeAt(path, body)) is { } expected ? $"must be {expected}." : "has an invalid value.";
     }
 
     private static string Reason(Exception error) => Diagnostics().Replace(error.Message, "");

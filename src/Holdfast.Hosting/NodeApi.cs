@@ -141,13 +141,7 @@ public static class NodeApi
             var hint = http.Request.Path.StartsWithSegments("/v1/peer")
                 ? "Use the same version of Holdfast on every node."
                 : "Nothing was changed.";
-            throw new HoldfastException(
-                ErrorKind.Invalid,
-                "request.invalid",
-                JsonErrors.Describe(exception, type),
-                hint,
-                exception
-            );
+            throw JsonErrors.ToError(exception, type, hint);
         }
     }
 

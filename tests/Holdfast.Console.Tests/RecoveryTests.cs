@@ -51,6 +51,7 @@ public sealed class RecoveryTests(Browser browser)
 
         Assert.Null(await browser.Service.FileWithAsync("typed-secret"));
         Assert.NotNull(await browser.Service.FileWithAsync($"admin used the keyboard of {name}"));
+        await browser.Service.StartHelperAsync(vault, snapshot);
         await window.GoAsync($"/restore/machines/{snapshot}?inside=true", "Restore");
 
         // The helper VM may be emulated, and its first start also builds its appliance.

@@ -37,6 +37,21 @@ public sealed class RunTests : FleetServerTest
     }
 
     [Fact]
+    public async Task A_run_without_a_result_fails_if_it_may_have_skipped_its_post_command()
+    {
+        await PutJobsAsync(Job());
+        var machine = await EnrollAsync();
+        await machine.StartRunAsync();
+        await PutJobsAsync(With("post-command", "start"));
+
+        await machine.PollAsync();
+
+        var run = (await StatusAsync()).Jobs[0].LastRun!;
+        Assert.Equal(FleetRunState.Failed, run.State);
+        Assert.Contains("post-command may not have run", run.Reason);
+    }
+
+    [Fact]
     public async Task Success_needs_a_snapshot_that_arrived_during_the_run_and_is_still_there()
     {
         await PutJobsAsync(Job());

@@ -5,13 +5,15 @@ namespace Holdfast.Contracts.Coverage;
 /// <param name="Accepted">Null while the gap is open.</param>
 /// <param name="Job">The job that the command runs, if any.</param>
 /// <param name="Vault">The existing vault for which the command creates a policy, if any.</param>
+/// <param name="NeedsRoot">Whether it can only be accepted, because the node runs without root.</param>
 public sealed record CoverageGap(
     string Kind,
     string Reason,
     string Command,
     GapAcceptance? Accepted = null,
     string? Job = null,
-    string? Vault = null
+    string? Vault = null,
+    bool NeedsRoot = false
 )
 {
     public const string NoRestorePoint = "no-restore-point";

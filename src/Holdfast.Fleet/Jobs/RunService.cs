@@ -28,7 +28,8 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
     {
         lock (machine.Sync)
         {
-            Interrupt(machine, "The machine polled again without reporting a result.");
+            if (machine.Record.Run is { } unreported)
+                End(machine, unreported, JudgeUnreported(machine, unreported), "");
             ExpireRestore(machine);
             if (machine.Vault.IsExclusive || machine.Record.Maintenance.IsPruning)
                 return "";
@@ -202,6 +203,15 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
     // The name spreads the jitter over the machines.
     private static JobSpec SpecOf(Machine machine, ScheduledJob job) =>
         job.Backup.Jitter == TimeSpan.Zero ? job.Backup : job.Backup with { Name = new(machine.Name) };
+
+    // An interrupted run raises no alert, but a service that its pre-command stopped may still be down.
+    private RunOutcome JudgeUnreported(Machine machine, OpenRun run)
+    {
+        const string Reason = "The machine polled again without reporting a result.";
+        return catalog.For(machine).Any(job => job.Name == run.Job && job.Job.Schedule.ContainsKey("post-command"))
+            ? new(FleetRunState.Failed, $"{Reason} The post-command may not have run; check the machine's services.")
+            : new(FleetRunState.Interrupted, Reason);
+    }
 
     private void End(Machine machine, OpenRun open, RunOutcome outcome, string output)
     {

@@ -77,7 +77,7 @@ internal sealed record AskedRequest(string Method, string Route, string Path, st
         }
         catch (JsonException exception)
         {
-            throw new HoldfastException(ErrorKind.Invalid, "request.invalid", JsonErrors.Describe(exception, type), "Nothing was changed.", exception);
+            throw JsonErrors.ToError(exception, type, "Nothing was changed.");
         }
     }
 }

@@ -13,9 +13,10 @@ internal sealed class ClosingCommands(
     /// <param name="jobs">The jobs whose next snapshot would be usable.</param>
     public Remedy For(string gap, DataItem item, IReadOnlyList<StoragePlace> data, IReadOnlyList<VaultJobFacts> jobs)
     {
-        var remedy = BackUp(gap, item, data, jobs);
         var accept = $"holdfast coverage accept {Quote(item.Id)} --reason 'A machine backup needs root'";
-        return item.Kind == ItemKinds.Machine && !isPrivileged ? remedy with { Command = accept } : remedy;
+        return item.Kind == ItemKinds.Machine && !isPrivileged
+            ? new(accept, NeedsRoot: true)
+            : BackUp(gap, item, data, jobs);
     }
 
     private Remedy BackUp(
@@ -74,5 +75,5 @@ internal sealed class ClosingCommands(
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>A command, with the job or vault that the console needs to do the same.</summary>
-    internal sealed record Remedy(string Command, string? Job = null, string? Vault = null);
+    internal sealed record Remedy(string Command, string? Job = null, string? Vault = null, bool NeedsRoot = false);
 }

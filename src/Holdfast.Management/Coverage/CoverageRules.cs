@@ -119,7 +119,8 @@ internal sealed class CoverageRules
                     remedy.Command,
                     acceptance?.Gaps.Contains(gap.Kind) == true ? acceptance.Details : null,
                     remedy.Job,
-                    remedy.Vault
+                    remedy.Vault,
+                    remedy.NeedsRoot
                 ),
             ],
         };

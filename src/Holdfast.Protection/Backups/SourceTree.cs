@@ -24,7 +24,10 @@ internal sealed class SourceTree
     public static SourceTree Of(IEnumerable<BackupSource> sources)
     {
         var tree = new SourceTree();
-        foreach (var source in sources.SelectMany(Expand).DistinctBy(source => source.Path)) tree.Add(source);
+        // A source wins over the same entry of "/", which is an empty directory in a snapshot of the root volume.
+        var entries = sources.SelectMany(Expand, (named, entry) => (Named: named.Path, Entry: entry));
+        foreach (var same in entries.GroupBy(one => one.Entry.Path))
+            tree.Add(same.MinBy(one => PathParts.Clean(one.Named) != same.Key).Entry);
         if (tree.Entries.Count == 0) throw new HoldfastException(ErrorKind.Invalid, "backup.no-sources", "There is nothing to back up.", "Name files or directories.");
         tree.Unroll();
         return tree;

@@ -114,6 +114,9 @@ public sealed class SourceAudit
         const string Reason = "is a symlink, and only the link was saved";
         return BytePaths.IsDirectory(source.Path)
             ? new(source.Path, $"{Reason} (add a trailing slash to follow it)", IsMissed: true)
-            : new(source.Path, Reason, hadMore || SavedNoData);
+            {
+                Advice = "To follow the symlink, add a trailing slash to its path",
+            }
+            : new(source.Path, Reason, hadMore || SavedNoData) { Advice = "Back up the symlink's target instead" };
     }
 }

@@ -6,6 +6,9 @@ namespace Holdfast.Protection.Coverage;
 /// <param name="IsMissed">Whether the backup fails because of it. Otherwise it is a warning.</param>
 public sealed record SourceFinding(string Path, string Reason, bool IsMissed)
 {
+    /// <summary>Gets the next step, without a full stop, if allowing an empty source is not the remedy.</summary>
+    public string? Advice { get; init; }
+
     /// <summary>A source that does not exist.</summary>
     public static SourceFinding Missing(string path) => new(path, "is missing or inaccessible", IsMissed: true);
 

@@ -51,7 +51,12 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         CancellationToken token
     )
     {
-        request = WithoutIndexCache(request);
+        var cache = FindIndexCacheToExclude(request);
+        if (cache is not null)
+        {
+            var filter = request.Trees.Filter.Excluding([OtherVolumes.PatternOf(cache)]);
+            request = request with { Trees = request.Trees with { Filter = filter, Scan = null } };
+        }
 
         // Before the volume snapshots, because the next backup reads again whatever changed after this time.
         var started = Now(request);
@@ -89,17 +94,18 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
             snapshot = await recorder.WriteAsync(vault, held, snapshot, token);
         }
 
-        return new(snapshot, result) { Findings = findings, Machine = sources.Machine?.Description };
+        return new(snapshot, result) { Findings = findings, Machine = sources.Machine?.Description, ExcludedIndexCache = cache };
     }
 
-    // It grows with the vault, and each merge rewrites it. The snapshot records the pattern.
-    private FileBackupRequest WithoutIndexCache(FileBackupRequest request)
+    // It grows with the vault, and each merge rewrites it. So it is saved only if it is a source itself.
+    private string? FindIndexCacheToExclude(FileBackupRequest request)
     {
-        var roots = request.Machine is null ? request.Trees.Sources.Select(one => BytePaths.Absolute(one.Path)) : ["/"];
-        if (vault.IndexCacheDirectory is not { } cache || !roots.Any(root => PathParts.IsIn(cache, root)))
-            return request;
-        var filter = request.Trees.Filter.Excluding([OtherVolumes.PatternOf(cache)]);
-        return request with { Trees = request.Trees with { Filter = filter, Scan = null } };
+        if (vault.IndexCacheDirectory is not { } cache)
+            return null;
+        var paths = request.Trees.Sources.Select(source => BytePaths.Absolute(source.Path));
+        string[] roots = request.Machine is null ? [.. paths] : ["/"];
+        var isNamed = roots.Any(root => PathParts.IsIn(root, cache));
+        return !isNamed && roots.Any(root => PathParts.IsIn(cache, root)) ? cache : null;
     }
 
     private async Task<BackupResult> WalkAsync(

@@ -13,6 +13,9 @@ public sealed record FileBackupOutcome(Snapshot Snapshot, BackupResult Result)
     /// <summary>Gets the sources from which no data was saved.</summary>
     public required IReadOnlyList<SourceFinding> Findings { get; init; }
 
+    /// <summary>Gets the directory of the vault's index cache, if it was excluded from a source.</summary>
+    public string? ExcludedIndexCache { get; init; }
+
     /// <summary>Gets what a machine backup found.</summary>
     public MachineDescription? Machine { get; init; }
 
@@ -43,7 +46,9 @@ public sealed record FileBackupOutcome(Snapshot Snapshot, BackupResult Result)
             ErrorKind.Conflict,
             "backup.source-empty",
             $"No data was backed up from {NameText.ForPeople(first)}{others}.",
-            $"Check the source, its mount and the exclude patterns. If this is intended, {allowEmpty}."
+            Findings.FirstOrDefault(finding => finding.IsMissed)?.Advice is { } advice
+                ? $"{NameText.ForPeople(advice)}."
+                : $"Check the source, its mount and the exclude patterns. If this is intended, {allowEmpty}."
         );
     }
 }

@@ -14,8 +14,12 @@ public sealed class BackupHooks(
 )
 {
     private static readonly TimeSpan OutputWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IndexWait = TimeSpan.FromSeconds(5);
 
     public bool HasPreCommand => preCommand is not null;
+
+    /// <summary>Gets what is told true before the pre-command starts, and false before the post-command does.</summary>
+    public Action<bool>? OnPostCommandPending { get; init; }
 
     /// <summary>
     /// Gets the post-command's error. It is not thrown, because it would hide the snapshot or the backup's own error.
@@ -29,6 +33,7 @@ public sealed class BackupHooks(
     public async Task<T> RunAsync<T>(Func<Task<T>> backup, Func<T, bool> isSuccess, CancellationToken cancellationToken)
     {
         var (preCommandFailed, succeeded) = (false, false);
+        OnPostCommandPending?.Invoke(true);
         try
         {
             if (await TryRunAsync("pre-command", preCommand, "", cancellationToken) is { } error)
@@ -44,12 +49,15 @@ public sealed class BackupHooks(
         }
         finally
         {
-            // It undoes the pre-command, so it is never cancelled.
-            var result = succeeded ? "ok" : "failed";
+            OnPostCommandPending?.Invoke(false);
             if (!preCommandFailed)
-                PostCommandFailure = await TryRunAsync("post-command", postCommand, result, CancellationToken.None);
+                await RunPostCommandAsync(succeeded);
         }
     }
+
+    /// <summary>Runs the post-command. It undoes the pre-command, so it is never cancelled.</summary>
+    public async Task RunPostCommandAsync(bool succeeded) =>
+        PostCommandFailure = await TryRunAsync("post-command", postCommand, succeeded ? "ok" : "failed", default);
 
     /// <summary>Runs a backup between the two commands, with a shared lock on the vault and its index loaded.</summary>
     internal async Task<T> RunLockedAsync<T>(
@@ -75,7 +83,30 @@ public sealed class BackupHooks(
         async Task<T> BackUpAsync(VaultLock held, CancellationToken token)
         {
             await vault.LoadIndexAsync(token);
-            return await backup(held, token);
+            try
+            {
+                return await backup(held, token);
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                await KeepUploadedPacksAsync(vault, held, time);
+                throw;
+            }
+        }
+    }
+
+    private static async Task KeepUploadedPacksAsync(VaultRepository vault, VaultLock held, TimeProvider time)
+    {
+        using var timeout = new CancellationTokenSource(IndexWait, time);
+        try
+        {
+            // Without the lock, a prune may have deleted them.
+            await held.EnsureHeldAsync(timeout.Token);
+            await vault.IndexUploadedPacksAsync(timeout.Token);
+        }
+        catch (Exception error) when (error is HoldfastException or OperationCanceledException)
+        {
+            // The next backup uploads their data again.
         }
     }
 

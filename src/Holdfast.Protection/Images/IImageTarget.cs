@@ -1,3 +1,5 @@
+using Holdfast.Protection.Ranges;
+
 namespace Holdfast.Protection.Images;
 
 /// <summary>What an image is restored to. May be called from many threads at once, for different places.</summary>
@@ -5,6 +7,9 @@ public interface IImageTarget : IDisposable
 {
     /// <summary>Gets whether it held nothing before, so that everything in it is zero.</summary>
     bool IsEmpty { get; }
+
+    /// <summary>Returns the ranges that are not holes; null if that is unknown.</summary>
+    RangeSet? FindData() => null;
 
     /// <summary>Fills the buffer from a place.</summary>
     void Read(long offset, Span<byte> buffer);

@@ -15,8 +15,7 @@ public sealed class ImageRestore(StoredImage image, IBlobSource source, int? wor
     public async Task<ImageRestoreResult> RunAsync(IImageTarget target, IProgress<ImageProgress>? progress, CancellationToken cancellationToken)
     {
         long written = 0, cleared = 0, kept = 0, done = 0;
-        var reader = new ImageReader(image, source);
-        await ForEachStretchAsync(reader, async (segment, first, count, blobs, token) =>
+        await ForEachStretchAsync(target, Skip, async (segment, first, count, blobs, token) =>
         {
             var start = image.Layout.RangeOf(segment).Offset + ((long)first * image.Layout.BlobSize);
             var length = Length(segment, first, count);
@@ -62,12 +61,18 @@ public sealed class ImageRestore(StoredImage image, IBlobSource source, int? wor
         }, cancellationToken);
         target.Flush();
         return new(written, cleared, kept);
+
+        void Skip(long length)
+        {
+            Interlocked.Add(ref kept, length);
+            progress?.Report(new(Interlocked.Add(ref done, length), image.Layout.Length));
+        }
     }
 
     /// <summary>Reads the target and compares every blob with the image.</summary>
     /// <exception cref="HoldfastException"><c>restore.differs</c>, with the first place that differs.</exception>
     public Task VerifyAsync(IImageTarget target, CancellationToken cancellationToken) =>
-        ForEachStretchAsync(new ImageReader(image, source), (segment, first, count, blobs, _) =>
+        ForEachStretchAsync(target, _ => { }, (segment, first, count, blobs, _) =>
         {
             var length = Length(segment, first, count);
             var there = BlobMemory.Rent(length);
@@ -92,15 +97,41 @@ public sealed class ImageRestore(StoredImage image, IBlobSource source, int? wor
             return ValueTask.CompletedTask;
         }, cancellationToken);
 
-    private Task ForEachStretchAsync(ImageReader reader, Func<int, int, int, BlobId[], CancellationToken, ValueTask> work, CancellationToken cancellationToken)
+    /// <param name="onSkipped">Receives the length of what is a hole in both the image and the target.</param>
+    private Task ForEachStretchAsync(
+        IImageTarget target,
+        Action<long> onSkipped,
+        Func<int, int, int, BlobId[], CancellationToken, ValueTask> work,
+        CancellationToken cancellationToken
+    )
     {
-        var per = ImageLayout.LargestBlob / image.Layout.BlobSize;
-        var stretches = from segment in Enumerable.Range(0, image.Layout.Segments)
-            let blobs = image.Layout.BlobsOf(segment)
-            from part in Enumerable.Range(0, (blobs + per - 1) / per)
-            select (segment, first: part * per, count: Math.Min(per, blobs - (part * per)));
-        return Parallel.ForEachAsync(stretches, new ParallelOptions { MaxDegreeOfParallelism = _workers, CancellationToken = cancellationToken }, async (stretch, token) =>
-            await work(stretch.segment, stretch.first, stretch.count, await reader.BlobsOfAsync(stretch.segment, token), token));
+        var (reader, layout, data) = (new ImageReader(image, source), image.Layout, target.FindData());
+        var options = new ParallelOptions { MaxDegreeOfParallelism = _workers, CancellationToken = cancellationToken };
+        return Parallel.ForEachAsync(ListAsync(), options, (one, token) =>
+            work(one.Segment, one.First, one.Count, one.Blobs, token));
+
+        async IAsyncEnumerable<(int Segment, int First, int Count, BlobId[] Blobs)> ListAsync()
+        {
+            var per = ImageLayout.LargestBlob / layout.BlobSize;
+            for (var segment = 0; segment < layout.Segments; segment++)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var (blobs, skipped) = (await reader.BlobsOfAsync(segment, cancellationToken), 0L);
+                for (var first = 0; first < blobs.Length; first += per)
+                {
+                    var count = Math.Min(per, blobs.Length - first);
+                    var start = layout.RangeOf(segment).Offset + ((long)first * layout.BlobSize);
+                    var length = Length(segment, first, count);
+                    var isZero = Array.FindIndex(blobs, first, count, id => !id.IsNone) < 0;
+                    if (isZero && data?.Overlaps(new(start, length)) == false)
+                        skipped += length;
+                    else
+                        yield return (segment, first, count, blobs);
+                }
+
+                onSkipped(skipped);
+            }
+        }
     }
 
     private int Length(int segment, int first, int count) => ((count - 1) * image.Layout.BlobSize) + image.Layout.LengthOf(segment, first + count - 1);

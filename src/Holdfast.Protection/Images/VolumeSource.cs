@@ -138,7 +138,7 @@ public sealed class VolumeSource : IImageSource
         buffer[(int)(at - place.Offset)..].Clear();
     }
 
-    private static RangeSet DataOf(SafeFileHandle file, string path, long length)
+    internal static RangeSet DataOf(SafeFileHandle file, string path, long length)
     {
         var ranges = new List<ByteRange>();
         for (var at = 0L; at < length;)

@@ -1,5 +1,6 @@
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Native;
+using Holdfast.Protection.Ranges;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Protection.Images;
@@ -21,6 +22,9 @@ public sealed class VolumeTarget : IImageTarget
     /// <inheritdoc/>
     public bool IsEmpty { get; }
 
+    /// <summary>Gets the length that a file was given; null for a device, which has no holes.</summary>
+    private long? FileLength { get; init; }
+
     /// <summary>Opens a device, or a file, which is made when it is missing and given the length of the image.</summary>
     /// <exception cref="HoldfastException"><c>volume.too-small</c>, <c>volume.in-use</c>, <c>volume.unwritable</c>.</exception>
     /// <param name="writeThrough">Whether each write returns only when it is on the disk.</param>
@@ -32,7 +36,7 @@ public sealed class VolumeTarget : IImageTarget
             var existed = File.Exists(path) && new FileInfo(path).Length > 0;
             var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, writeThrough ? FileOptions.WriteThrough : FileOptions.None);
             RandomAccess.SetLength(file, length);
-            return new(file, path, !existed);
+            return new(file, path, !existed) { FileLength = length };
         }
         catch (IOException locked) when (locked.HResult == Errno.WouldBlock) // FileShare.None is an exclusive flock.
         {
@@ -43,6 +47,13 @@ public sealed class VolumeTarget : IImageTarget
             throw Unwritable(path, refused);
         }
     }
+
+    /// <inheritdoc/>
+    public RangeSet? FindData() =>
+        // The missing end of a truncated file would look like a hole.
+        FileLength is { } length && RandomAccess.GetLength(_file) == length
+            ? VolumeSource.DataOf(_file, _path, length)
+            : null;
 
     /// <inheritdoc/>
     public void Read(long offset, Span<byte> buffer)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Inventory;
 using Holdfast.Protection.Machines.Rear;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
@@ -115,6 +116,19 @@ public sealed class HeldMachine : IAsyncDisposable
                 await (trees?.DisposeAsync() ?? default);
             throw;
         }
+    }
+
+    /// <summary>Removes the volume snapshots of killed machine backups, and returns their names.</summary>
+    public static async Task<List<string>> RemoveLeftoversAsync(
+        Action<string> warn,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        using var held = await LockAsync(warn, time, cancellationToken);
+        var (_, mounts) = await VolumeReader.ProbeAsync(time, cancellationToken);
+        var subvolumes = mounts.Where(mount => mount.FileSystem == "btrfs").Select(mount => mount.Target);
+        return await LeftoverSnapshots.RemoveAsync(Job, subvolumes, cancellationToken);
     }
 
     /// <summary>Labels a snapshot as a machine backup, with the volumes that were read live.</summary>

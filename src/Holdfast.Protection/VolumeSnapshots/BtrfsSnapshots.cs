@@ -40,12 +40,34 @@ public static class BtrfsSnapshots
         return leftOver;
     }
 
-    /// <summary>Whether there are subvolumes within one, but for snapshots of ours.</summary>
+    /// <summary>Returns the paths of the subvolumes directly within one, except Holdfast's snapshots.</summary>
+    /// <returns>Null if one of them cannot be located, for example because a mount hides it.</returns>
     /// <exception cref="HoldfastException"><c>tool.missing</c>, <c>tool.failed</c>: only root may ask.</exception>
-    public static async Task<bool> HasSubvolumesAsync(string subvolume, CancellationToken cancellationToken) =>
-        // ID 257 gen 10 top level 5 path data/inner
-        (await Tool.RunAsync("btrfs", ["subvolume", "list", "-o", subvolume], cancellationToken)).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Any(line => !SnapshotName.TryParse(Path.GetFileName(line[(line.IndexOf(" path ", StringComparison.Ordinal) + 6)..].TrimEnd()), out _));
+    public static async Task<List<string>?> FindNestedAsync(string subvolume, CancellationToken cancellationToken)
+    {
+        List<string> nested = [];
+        var list = await Tool.RunAsync("btrfs", ["subvolume", "list", "-o", subvolume], cancellationToken);
+        foreach (var line in list.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            // ID 257 gen 10 top level 5 path data/inner
+            if (line.Split(" path ", 2) is not [_, var listed] || listed.Contains('\uFFFD'))
+                return null;
+            var names = listed.Split('/');
+            if (SnapshotName.TryParse(names[^1], out _))
+                continue;
+
+            // The listed path may begin above the mounted subvolume, so every suffix that is a subvolume counts.
+            var found = names
+                .Select((_, start) => Path.Join([subvolume, .. names[start..]]))
+                .Where(path => Directory.Exists(path) && VolumeCalls.Stat(path).Inode == SubvolumeInode)
+                .ToList();
+            if (found.Count == 0)
+                return null;
+            nested.AddRange(found);
+        }
+
+        return nested;
+    }
 
     private static Task RemoveAsync(string snapshot, CancellationToken cancellationToken) => Tool.RunAsync("btrfs", ["subvolume", "delete", snapshot], cancellationToken);
 }

@@ -225,12 +225,24 @@ public sealed class HeldTrees : IAsyncDisposable
     /// <summary>Why a snapshot would lack a part of a tree; null when it would not. What is another volume is an empty folder in it.</summary>
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)
     {
-        if (BytePaths.Resolve(path) is null) return "it is missing or inaccessible";
+        if (BytePaths.Resolve(path) is not { } real) return "it is missing or inaccessible";
         if (BtrfsSnapshots.SubvolumeOf(path) is not { } subvolume || !IsSameDevice(path, subvolume)) return "its file system does not support snapshots";
         if (OtherVolumeIn(path, leftOut) is { } other) return other;
+        var top = BytePaths.Resolve(subvolume) ?? subvolume;
+        if (DeviceMounts.MountsBelow(top).FirstOrDefault(mount => PathParts.IsIn(real, mount.Target)) is { } bound)
+            return $"{bound.Target} is a bind mount";
         try
         {
-            return await BtrfsSnapshots.HasSubvolumesAsync(subvolume, cancellationToken) ? $"there are other subvolumes in {subvolume}" : null;
+            if (await BtrfsSnapshots.FindNestedAsync(top, cancellationToken) is not { } nested)
+                return $"there are other subvolumes in {subvolume}";
+
+            // "/" stands for all mounts, but a subvolume needs no mount. A negated pattern may include one again.
+            var unread = leftOut.Any(one => one.StartsWith('!')) ? [] : leftOut.Where(one => one is ['/', _, ..]);
+            var lacking = nested
+                .Where(one => PathParts.IsIn(one, real))
+                .Select(one => Path.Join(path, Path.GetRelativePath(real, one)))
+                .FirstOrDefault(one => !unread.Any(without => PathParts.IsIn(one, without)));
+            return lacking is null ? null : $"it contains other subvolumes, such as {lacking}";
         }
         catch (HoldfastException unable)
         {

@@ -15,6 +15,9 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
 {
     private const int DigitsOfVault = 8;
 
+    /// <summary>Returns the job that owns the volume snapshots of a request that names none.</summary>
+    public static string DefaultJobOf(VaultRepository vault) => $"vault-{vault.Config.Id[..DigitsOfVault]}";
+
     /// <summary>Backs up, and returns the snapshot with what was done.</summary>
     /// <exception cref="HoldfastException"><c>volume.*</c>, <c>image.*</c>, <c>freeze.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunAsync(VolumeSnapshotRequest request, CancellationToken cancellationToken) =>
@@ -37,7 +40,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         var options = new VolumeBackupOptions
         {
             // Of each vault its own: the chain of one must not lose its kept state to a backup to another.
-            Job = request.Job ?? $"vault-{vault.Config.Id[..DigitsOfVault]}",
+            Job = request.Job ?? DefaultJobOf(vault),
             Run = request.Run ?? begun.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture),
             Resume = request.Resume,
             Audit = request.ReadAll,

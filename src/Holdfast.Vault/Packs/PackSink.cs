@@ -125,6 +125,8 @@ internal sealed class PackSink : IAsyncDisposable
         await _saver.SaveAsync(cancellationToken);
     }
 
+    public Task IndexUploadedAsync(CancellationToken cancellationToken) => _saver.SaveAsync(cancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         await _lifetime.CancelAsync();

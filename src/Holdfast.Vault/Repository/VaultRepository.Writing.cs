@@ -17,6 +17,9 @@ public sealed partial class VaultRepository
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) => _sink.FlushAsync(cancellationToken);
 
+    /// <summary>Lists the packs that are already uploaded in an index file, without waiting for the others.</summary>
+    public Task IndexUploadedPacksAsync(CancellationToken token) => _sink.IndexUploadedAsync(token);
+
     /// <summary>Writes index files that list these packs, as many as it takes, and returns their names. The old ones are the caller's to remove.</summary>
     /// <param name="packs">The packs, each with its blobs.</param>
     /// <param name="supersedes">The index files that they replace.</param>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.Ranges;
 
 namespace Holdfast.Workers.DisasterRecovery;
 
@@ -7,6 +8,8 @@ namespace Holdfast.Workers.DisasterRecovery;
 internal sealed class UnreadableAsDifferent(IImageTarget disk) : IImageTarget
 {
     public bool IsEmpty => disk.IsEmpty;
+
+    public RangeSet? FindData() => disk.FindData();
 
     public void Read(long offset, Span<byte> buffer)
     {

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Holdfast.Workers.FleetClient;
 
 /// <summary>Lines of <c>KEY VALUE</c>, the form of the machine protocol and of a machine's files.</summary>
@@ -12,4 +14,7 @@ internal sealed class KeyValueLines(string text)
     public string? this[string key] => _values[key].FirstOrDefault();
 
     public IEnumerable<string> All(string key) => _values[key];
+
+    public int? Number(string key) =>
+        int.TryParse(this[key], CultureInfo.InvariantCulture, out var value) ? value : null;
 }

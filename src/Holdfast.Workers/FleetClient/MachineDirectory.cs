@@ -16,7 +16,11 @@ internal sealed class MachineDirectory(string path)
     public const string Credential = "credential";
     public const string Authorities = "ca.pem";
     public const string Result = "result";
+    public const string Running = "running";
     public const string Cache = "cache";
+
+    /// <summary>What a shell needs before another command can open this machine's vault.</summary>
+    public const string CommandPrefix = "eval \"$(holdfast fleet env)\"; ";
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -82,6 +86,7 @@ internal sealed class MachineDirectory(string path)
 
     /// <param name="uploadLimit">Bytes per second; null for no limit.</param>
     public Task<OpenedVault> OpenVaultAsync(
+        MachineConfig config,
         WorkerEnvironment environment,
         Action<string> warn,
         TimeSpan lockWait,
@@ -89,7 +94,7 @@ internal sealed class MachineDirectory(string path)
         CancellationToken cancellationToken
     )
     {
-        var (config, time) = (ReadConfig(), environment.Time);
+        var time = environment.Time;
         var (variables, url) = (VaultVariables(config), VaultUrl.Parse($"rest:{config.Url}{config.Vault}"));
         var connection = new VaultConnectOptions
         {
@@ -115,7 +120,7 @@ internal sealed class MachineDirectory(string path)
     {
         if (Directory.Exists(this[Cache]))
             Directory.Delete(this[Cache], recursive: true);
-        foreach (var name in (string[])[Config, Authorities, Result, Credential])
+        foreach (var name in (string[])[Config, Authorities, Result, Running, Credential])
         {
             File.Delete(this[name + ".new"]);
             File.Delete(this[name]);

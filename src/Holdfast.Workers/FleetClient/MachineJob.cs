@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Contracts.Client;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
@@ -24,7 +23,7 @@ internal sealed class MachineJob(
 )
 {
     // The exit codes of the machine protocol.
-    private const int Failed = 1;
+    public const int Failed = 1;
     private const int Incomplete = 3;
     private const int NotAllowed = 77;
     private const int Interrupted = 130;
@@ -39,6 +38,7 @@ internal sealed class MachineJob(
     private static readonly string[] CommandKeys = ["command", "pre-command", "post-command"];
 
     private readonly long _started = environment.Time.GetTimestamp();
+    private string _snapshotOwner = "";
 
     public JobReport Report { get; } = new();
 
@@ -49,6 +49,11 @@ internal sealed class MachineJob(
     private LocalNode Node => new(environment.Variable("HOLDFAST_STATE"), Report.Warn);
 
     private CheckpointFile Checkpoint => field ??= new(directory, job["tag"] ?? "", Report.Warn);
+
+    public static TimeSpan HookLimitOf(KeyValueLines job) =>
+        TimeSpan.FromSeconds(
+            Math.Clamp(job.Number("command-timeout-seconds") ?? DefaultHookSeconds, 1, LongestHookSeconds)
+        );
 
     /// <summary>Returns restic's exit code for the outcome.</summary>
     public async Task<int> RunAsync(CancellationToken token)
@@ -62,9 +67,13 @@ internal sealed class MachineJob(
             return NotAllowed;
         }
 
-        var seconds = Math.Clamp(Number("command-timeout-seconds") ?? DefaultHookSeconds, 1, LongestHookSeconds);
-        var hooks = new BackupHooks(job["pre-command"], job["post-command"], TimeSpan.FromSeconds(seconds));
+        var journal = new RunJournal(directory, Report.Warn);
+        var hooks = new BackupHooks(job["pre-command"], job["post-command"], HookLimitOf(job))
+        {
+            OnPostCommandPending = isPending => journal.Write(job, _snapshotOwner, isPending),
+        };
         var exit = await TryRunAsync(hooks, token);
+        journal.Delete();
         if (hooks.PostCommandFailure is not { } failure)
             return exit;
 
@@ -80,8 +89,9 @@ internal sealed class MachineJob(
     {
         try
         {
-            var bandwidth = Number("bandwidth-kib") is > 0 and var kib ? kib * 1024L : (long?)null;
+            var bandwidth = job.Number("bandwidth-kib") is > 0 and var kib ? kib * 1024L : (long?)null;
             await using var opened = await directory.OpenVaultAsync(
+                config,
                 environment,
                 Report.Warn,
                 LockWait,
@@ -138,6 +148,9 @@ internal sealed class MachineJob(
         };
         if (trees.Resume is not null)
             Report.Log("Resuming the interrupted backup from its checkpoint.");
+
+        // No cluster job has such a name, and a machine runs one job at a time for each vault.
+        _snapshotOwner = $"@fleet{vault.Config.Id[..8]}";
         var request = new FileBackupRequest
         {
             Trees = Node.WithoutSecrets(trees),
@@ -147,8 +160,7 @@ internal sealed class MachineJob(
             AllowEmpty = job["allow-empty"] == "yes",
             Stream = dump,
             StreamName = dump is null ? "" : Required("name"),
-            // No cluster job has such a name, and a machine runs one job at a time for each vault.
-            VolumeSnapshots = new($"@fleet{vault.Config.Id[..8]}", Required("run"), new(UsesLvm: true), Report.Log),
+            VolumeSnapshots = new(_snapshotOwner, Required("run"), new(UsesLvm: true), Report.Log),
             Hooks = hooks,
         };
         if (job["kind"] == "machine")
@@ -178,6 +190,7 @@ internal sealed class MachineJob(
             Progress = meter,
             OnWarning = Report.Warn,
         };
+        _snapshotOwner = VolumeSnapshotBackup.DefaultJobOf(vault);
         Node.WarnOfImage(request.Path);
         var (snapshot, result) = await Report.WhileAsync(() => backup.RunAsync(request, token), meter.Read);
         Report.Summary = result.ToLine(snapshot, Elapsed);
@@ -211,11 +224,12 @@ internal sealed class MachineJob(
         {
             Target = Required("target"),
             Includes = [.. job.All("path").Select(OtherVolumes.PatternOf)],
+            CommandPrefix = MachineDirectory.CommandPrefix,
             ConfirmOverwrite = (_, _) => Task.CompletedTask, // "allow restores" is the confirmation.
         };
         var outcome = await restore.RunAsync(options, token);
         Report.Summary = (object?)outcome.Image ?? outcome.Files;
-        if (outcome.Failure is { } incomplete)
+        if ((outcome.Failure ?? outcome.MatchFailure) is { } incomplete)
             throw incomplete;
     }
 
@@ -226,9 +240,6 @@ internal sealed class MachineJob(
         if (CommandKeys.Any(key => job[key] is not null))
             yield return MachineConfig.Commands;
     }
-
-    private int? Number(string key) =>
-        int.TryParse(job[key], CultureInfo.InvariantCulture, out var value) ? value : null;
 
     private string Required(string key) => job[key] ?? throw Invalid($"The job has no '{key}'.");
 

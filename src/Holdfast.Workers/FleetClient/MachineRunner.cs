@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -54,6 +53,10 @@ internal sealed class MachineRunner(
         var config = directory.ReadConfig();
         using var held = directory.TryLock()
             ?? throw new HoldfastException(ErrorKind.Conflict, "fleet.busy", "Another run is in progress.");
+
+        // Before any request, because a stopped service must not wait for the server.
+        if (await new RunJournal(directory, warn).RecoverAsync(config, Time) is var (killed, report))
+            SaveResult(killed, MachineJob.Failed, report);
         List<int> exits = [];
         while (true)
         {
@@ -85,7 +88,7 @@ internal sealed class MachineRunner(
         var trusted = Sha256(directory.Read(MachineDirectory.Authorities));
         var request = $"{MachineEnrollment.Describe(config.Allowed)}ca-sha256 {trusted}\n";
         var answer = new KeyValueLines(await connection.SendAsync("/v1/poll", request, cancellationToken));
-        if (int.TryParse(answer["poll-seconds"], CultureInfo.InvariantCulture, out var seconds))
+        if (answer.Number("poll-seconds") is { } seconds)
             _pollInterval = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600));
         if (answer["ca-sha256"] == trusted)
             return answer;
@@ -117,7 +120,13 @@ internal sealed class MachineRunner(
         var exit = await Task.Run(() => job.RunAsync(cancel.Token), CancellationToken.None);
         await ended.CancelAsync();
         await reporting;
-        _unsentResult = $"run {id}\nexit {exit}\n{job.Report}";
+        SaveResult(id, exit, job.Report);
+        return exit;
+    }
+
+    private void SaveResult(string id, int exit, JobReport report)
+    {
+        _unsentResult = $"run {id}\nexit {exit}\n{report}";
         try
         {
             directory.Write(MachineDirectory.Result, _unsentResult);
@@ -127,8 +136,6 @@ internal sealed class MachineRunner(
             // On a full disk, the run would otherwise count as interrupted and be repeated at every poll.
             warn($"The result is kept only in memory. {error.Message}");
         }
-
-        return exit;
     }
 
     private async Task ReportProgressAsync(

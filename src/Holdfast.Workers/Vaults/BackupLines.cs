@@ -71,6 +71,8 @@ internal static class BackupLines
     {
         foreach (var line in outcome.Machine is { } machine ? MachineTexts.Describe(machine) : [])
             info(line);
+        if (outcome.ExcludedIndexCache is { } cache)
+            info(NameText.ForPeople($"Excluded {cache}: the vault's index cache"));
         foreach (var database in outcome.Result.Databases.Where(database => database.Problem is null))
             info(NameText.ForPeople(database.Describe()));
         foreach (var finding in outcome.Findings)

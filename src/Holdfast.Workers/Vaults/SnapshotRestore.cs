@@ -153,7 +153,8 @@ internal sealed class SnapshotRestore(
 
         var (restore, started) = (NewRestore(), time.GetTimestamp());
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
-        ReportUnmatched(report.Warn, snapshot, request, result, inside is null ? "" : " --inside");
+        var list = $"{options.CommandPrefix}holdfast ls {snapshot.ShortId}{(inside is null ? "" : " --inside")}";
+        var mismatch = ReportUnmatched(report.Warn, snapshot, request, result, list);
         var relative =
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
@@ -180,6 +181,7 @@ internal sealed class SnapshotRestore(
                 result.Skipped,
                 LacksData(result) ? "incomplete" : "completed"
             ),
+            MatchFailure: mismatch,
             Failure: result.Failures == 0
                 ? null
                 : new HoldfastException(
@@ -193,16 +195,18 @@ internal sealed class SnapshotRestore(
         );
     }
 
-    public static void ReportUnmatched(
+    /// <summary>Fails if nothing matched. If only some includes did, warns and returns the error for that.</summary>
+    public static HoldfastException? ReportUnmatched(
         Action<string> warn,
         Snapshot snapshot,
         RestoreRequest request,
         RestoreResult result,
-        string listOption = ""
+        string? listCommand = null
     )
     {
         if (request.Selection.IsAll)
-            return;
+            return null;
+        var list = $"List the snapshot's paths with '{listCommand ?? $"holdfast ls {snapshot.ShortId}"}'.";
         var what =
             result.Unmatched.Count > 0
                 ? NameText.ForPeople($"'{string.Join("', '", result.Unmatched)}'")
@@ -213,10 +217,12 @@ internal sealed class SnapshotRestore(
                 ErrorKind.NotFound,
                 "restore.no-match",
                 message,
-                $"List its paths with 'holdfast ls {snapshot.ShortId}{listOption}'. With SNAPSHOT:DIR, patterns are relative to DIR."
+                $"{list} With SNAPSHOT:DIR, patterns are relative to DIR."
             );
         if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
             warn(message);
+        var hint = request.DryRun ? list : $"The rest was restored. {list}";
+        return result.Unmatched.Count > 0 ? new(ErrorKind.NotFound, "restore.partial-match", message, hint) : null;
     }
 
     private bool LacksData(RestoreResult result) =>

@@ -19,6 +19,9 @@ internal sealed record SnapshotRestoreOptions
     public bool NoSparse { get; init; }
     public OverwriteMode Overwrite { get; init; }
 
+    /// <summary>Gets what precedes a command in a hint, so that the command finds the vault.</summary>
+    public string CommandPrefix { get; init; } = "";
+
     /// <summary>Gets how to restore the files inside an image; null to restore the image.</summary>
     public InsideImage? Inside { get; init; }
 
@@ -58,9 +61,11 @@ internal delegate Task OverwriteGuard(bool inPlace, Func<Task<string?>> findConf
 
 /// <summary>A restore that ran to its end: either <paramref name="Files"/> or <paramref name="Image"/> is set.</summary>
 /// <param name="Failure">Set if some files could not be restored.</param>
+/// <param name="MatchFailure">Set if some includes matched nothing. The caller decides whether that fails.</param>
 internal sealed record RestoreOutcome(
     IReadOnlyList<string> Summary,
     RestoreSummaryLine? Files = null,
     ImageRestoreSummaryLine? Image = null,
-    HoldfastException? Failure = null
+    HoldfastException? Failure = null,
+    HoldfastException? MatchFailure = null
 );

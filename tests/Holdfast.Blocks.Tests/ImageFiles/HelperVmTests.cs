@@ -235,6 +235,22 @@ public sealed class HelperVmTests
         await Wait.UntilAsync(() => lab.FindProcesses("qemu").Count == 0, "the end of the helper");
     }
 
+    [RootFact]
+    public async Task A_start_continues_when_its_command_is_killed_with_its_descendants()
+    {
+        await using var lab = await HelperLab.CreateAsync();
+        await lab.ShellAsync("mkdir data; touch data/note; mkfs.ext4 -q -d data disk 16M; $1 backup --image $PWD/disk");
+        var command = lab.Workspace.Start(Support.Workspace.Program, "ls", "latest", "--inside");
+        await Wait.UntilAsync(() => lab.FindProcesses("qemu").Count > 0, "the start of the helper");
+        var helper = lab.FindProcesses("holdfast").Except([command.Id]).ToList();
+
+        using (var process = System.Diagnostics.Process.GetProcessById(command.Id))
+            process.Kill(entireProcessTree: true);
+
+        Assert.Contains("note", await lab.ShellAsync("$1 ls latest --inside"));
+        Assert.NotEmpty(lab.FindProcesses("holdfast").Intersect(helper));
+    }
+
     private static Task<string> NamesAsync(HelperLab lab, string directory) =>
         lab.ShellAsync($"cd {directory}; grep -r --include name . . | sort");
 }

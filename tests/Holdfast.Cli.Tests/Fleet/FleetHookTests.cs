@@ -27,6 +27,23 @@ public sealed class FleetHookTests(FleetSite site) : IClassFixture<FleetSite>
         await AssertCleanedUpAsync(machine);
     }
 
+    [Fact]
+    public async Task A_killed_client_runs_the_post_command_once_at_its_next_start_even_without_the_server()
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, "holdfast", allow: true);
+        var job = machine.Job(("pre-command", "kill -9 $PPID"), ("post-command", "echo $HOLDFAST_RESULT >>log"));
+        await machine.MakeDueAsync(job);
+        Assert.Equal(137, (await machine.RunAsync("run")).ExitCode);
+
+        await site.WhileDownAsync(async () => (await machine.RunAsync("run")).FailedWith("was killed during run"));
+        (await machine.RunAsync("run")).Succeeded();
+
+        Assert.Equal("failed\n", File.ReadAllText(machine.Temp["log"]));
+        var run = Assert.Single(await machine.RunsAsync());
+        Assert.Equal(FleetRunState.Failed, run.State);
+        Assert.Contains("post-command ran only when", run.Reason);
+    }
+
     [Theory, ClientData("holdfast"), ClientData("shell")]
     public async Task A_stopped_client_runs_the_post_command_and_reports_the_run(string client)
     {

@@ -40,6 +40,19 @@ public sealed class LinuxMachineTests(FleetSite site) : IClassFixture<FleetSite>
         );
     }
 
+    [Fact]
+    public async Task A_restore_fails_after_restoring_the_rest_if_one_of_its_paths_is_not_in_the_snapshot()
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, "holdfast", allow: false);
+        var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+
+        var restore = await machine.RunAsync("restore", snapshot, "back", machine.Data, "/typo");
+
+        restore.FailedWith("restore.partial-match");
+        restore.FailedWith("holdfast fleet env");
+        Assert.Equal("data", File.ReadAllText($"{machine.Temp["back"]}{machine.Data}/file"));
+    }
+
     [RootFact]
     public async Task Each_database_backup_restores_without_any_other_snapshot()
     {

@@ -5,7 +5,9 @@ using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 using Holdfast.Management.Recoveries;
+using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Tests.Api;
 
@@ -27,6 +29,17 @@ public sealed class ErrorDetailsTests
         var inClient = Problems.ToException(Send(ApiProblems.From(inManagement), ApiJson.Default.ApiProblem));
 
         Assert.Equivalent(Error.Details, inClient.Details, strict: true);
+    }
+
+    [Fact]
+    public async Task A_JSON_value_that_cannot_be_parsed_is_listed_with_its_key()
+    {
+        var http = new DefaultHttpContext();
+        http.Request.Body = new MemoryStream("""{"lifetimeSeconds":"long"}"""u8.ToArray());
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => NodeApi.BodyAsync(http, ApiJson.Default.TokenRequest));
+
+        Assert.Equal([new("lifetimeSeconds", "must be a whole number within its range.")], error.Details!.InvalidKeys!);
     }
 
     [Fact]

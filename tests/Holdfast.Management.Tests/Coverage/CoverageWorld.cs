@@ -42,6 +42,7 @@ internal sealed class CoverageWorld
     public List<SyncInfo> Syncs { get; } = [];
     public Dictionary<string, IPAddress[]> Hosts { get; } = [];
     public Dictionary<string, DateTimeOffset> Predecessors { get; } = [];
+    public bool IsPrivileged { get; set; } = true;
 
     /// <summary>Gets or sets what is known of a job beside its declaration.</summary>
     public Func<VaultJobFacts, VaultJobFacts> Runs { get; set; } = job => job;
@@ -108,6 +109,7 @@ internal sealed class CoverageWorld
                 Policies = Policies,
                 Acceptances = Acceptances,
                 Predecessors = Predecessors,
+                IsPrivileged = IsPrivileged,
             }
         );
 

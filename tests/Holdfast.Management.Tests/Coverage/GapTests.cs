@@ -34,6 +34,15 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void Without_root_no_policy_is_offered_for_a_machine()
+    {
+        _world.IsPrivileged = false;
+
+        Assert.True(_world["machine:a"].Gaps is [{ NeedsRoot: true, Vault: null, Job: null }]);
+        Assert.True(_world[Disk].Gaps is [{ NeedsRoot: false, Vault: "far" }]);
+    }
+
+    [Fact]
     public void A_missing_off_node_copy_is_closed_with_a_vault_off_the_node_that_the_job_can_open()
     {
         _world.UseVault("/srv/vault");

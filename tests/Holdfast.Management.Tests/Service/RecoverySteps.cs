@@ -25,6 +25,20 @@ internal static class RecoverySteps
         return (await vault.ListAsync())[0].GetProperty("id").GetString()!;
     }
 
+    /// <summary>Waits for an image's helper VM. Emulated on a busy machine, its start outlasts a request.</summary>
+    public static async Task StartHelperAsync(this DevService dev, KnownVault vault, string snapshot)
+    {
+        using var api = await dev.WithTokenAsync("admin");
+        api.Http.Timeout = TimeSpan.FromMinutes(5);
+        var url = $"api/v1/snapshots/{snapshot}/files?vault={vault.Name}&inside=true";
+        for (var attempt = 0; attempt < 4; attempt++)
+        {
+            using var response = await api.Http.GetAsync(url);
+            if (JsonElement.Parse(await response.Content.ReadAsStringAsync()).Text("code") != "look.timeout")
+                return;
+        }
+    }
+
     public static async Task RunAsync(string program, params string[] arguments) =>
         (await TestProcess.RunAsync(program, arguments)).Succeeded();
 

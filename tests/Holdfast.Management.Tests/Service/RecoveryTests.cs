@@ -81,6 +81,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
         string[] paths = ["/note.txt"];
         using var api = await dev.WithTokenAsync("admin");
         api.Http.Timeout = TimeSpan.FromMinutes(5); // The helper VM may be emulated, and first builds its appliance.
+        await dev.StartHelperAsync(vault, snapshot);
 
         var files = await api.GetAsync($"snapshots/{snapshot}/files?vault=images&inside=true");
         var note = await api.Http.GetStringAsync(

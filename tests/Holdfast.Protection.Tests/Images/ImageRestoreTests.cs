@@ -29,6 +29,28 @@ public sealed class ImageRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Holes_are_read_only_where_the_target_has_data_or_was_truncated()
+    {
+        _content.AsSpan(1 << 20).Clear();
+        var image = await BackUpAsync();
+        await RestoreAsync(image);
+        using var target = new CountingTarget(VolumeTarget.Open(Target, image.Layout.Length));
+        var restore = new ImageRestore(image, _vault, workers: 1);
+
+        Assert.Equal(_content.Length, (await restore.RunAsync(target, null, default)).KeptBytes);
+        await restore.VerifyAsync(target, default);
+        Assert.InRange(target.ReadBytes, 1, 2 * ImageLayout.LargestBlob);
+
+        target.Write(8 << 20, "oops"u8);
+        Assert.Equal("restore.differs", await VerifyAsync());
+        TestProcess.Run("truncate", "--size=6M", Target).Succeeded();
+        Assert.Equal("volume.unreadable", await VerifyAsync());
+
+        async Task<string> VerifyAsync() =>
+            (await Assert.ThrowsAsync<HoldfastException>(() => restore.VerifyAsync(target, default))).Code;
+    }
+
+    [Fact]
     public async Task Only_what_differs_is_written()
     {
         var image = await BackUpAsync();
@@ -100,5 +122,28 @@ public sealed class ImageRestoreTests : IDisposable
     {
         var result = await new ImageBackup(_vault, _vault, new()).RunAsync(new() { Source = new MemoryVolume(_content) }, default);
         return await StoredImage.OpenAsync(_vault, result.Tree, default);
+    }
+
+    private sealed class CountingTarget(VolumeTarget file) : IImageTarget
+    {
+        public long ReadBytes { get; private set; }
+
+        public bool IsEmpty => file.IsEmpty;
+
+        public RangeSet? FindData() => file.FindData();
+
+        public void Read(long offset, Span<byte> buffer)
+        {
+            ReadBytes += buffer.Length;
+            file.Read(offset, buffer);
+        }
+
+        public void Write(long offset, ReadOnlySpan<byte> content) => file.Write(offset, content);
+
+        public void Clear(long offset, long length) => file.Clear(offset, length);
+
+        public void Flush() => file.Flush();
+
+        public void Dispose() => file.Dispose();
     }
 }

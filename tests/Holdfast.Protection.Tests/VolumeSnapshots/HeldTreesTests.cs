@@ -32,6 +32,49 @@ public sealed class HeldTreesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_nested_subvolume_makes_only_the_paths_live_that_need_its_files()
+    {
+        var top = Path.Join(_volume.Mount, "top");
+        LoopVolume.Run("btrfs", "subvolume", "create", top);
+        var (data, beside, inner) = (Folder("top/data"), Folder("top/beside"), Path.Join(top, "data/in ner"));
+        LoopVolume.Run("btrfs", "subvolume", "create", inner);
+
+        Assert.Equal(SnapshotKind.Btrfs, await KindAsync([beside]));
+        Assert.Equal(SnapshotKind.Btrfs, await KindAsync([data], inner));
+        Assert.Equal(SnapshotKind.Btrfs, await KindAsync([data, inner]));
+        Assert.Equal(SnapshotKind.None, await KindAsync([data]));
+        Assert.Equal(SnapshotKind.None, await KindAsync([data], inner, "!in*"));
+        Assert.Equal(SnapshotKind.None, await KindAsync([top], "/")); // As a machine backup asks.
+    }
+
+    [Fact]
+    public async Task A_bind_mount_within_a_subvolume_is_read_live_because_a_snapshot_shows_what_is_beneath_it()
+    {
+        var bound = Folder("bound");
+        LoopVolume.Run("mount", "--bind", Folder("data"), bound);
+        try
+        {
+            Assert.Equal(SnapshotKind.None, await KindAsync([bound]));
+        }
+        finally
+        {
+            LoopVolume.UnmountWhenIdle(bound);
+        }
+    }
+
+    [Fact]
+    public async Task The_snapshots_of_a_killed_job_are_removed_without_another_backup()
+    {
+        var data = Folder("data");
+        var job = $"{Guid.NewGuid():N}";
+        await HeldTrees.TakeAsync([data], [], TreeSource.Auto, job, "1", _told.Add, TimeProvider.System, default);
+
+        Assert.Empty(await LeftoverSnapshots.RemoveAsync($"{job}2", [data], default));
+        Assert.Single(await LeftoverSnapshots.RemoveAsync(job, [data], default));
+        Assert.Empty(Directory.EnumerateDirectories(_volume.Mount, ".holdfast.*"));
+    }
+
+    [Fact]
     public async Task A_tree_with_another_volume_in_it_is_read_as_it_is_or_not_at_all()
     {
         var data = Folder("data");
@@ -72,6 +115,13 @@ public sealed class HeldTreesTests : IDisposable
         await using var next = await HeldTrees.TakeAsync([data], [], TreeSource.Auto, "job", "2", _told.Add, TimeProvider.System, default);
 
         Assert.Single(Directory.EnumerateDirectories(_volume.Mount, ".holdfast.*"));
+    }
+
+    private async Task<SnapshotKind> KindAsync(string[] paths, params string[] excludes)
+    {
+        var (source, time) = (TreeSource.Auto, TimeProvider.System);
+        await using var held = await HeldTrees.TakeAsync(paths, excludes, source, "job", "1", _told.Add, time, default);
+        return held.KindOf(paths[0]);
     }
 
     private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_volume.Mount, name)).FullName;

@@ -152,7 +152,10 @@ internal sealed class HelperVmClient : IImageHelper
                 .ToDictionary(entry => $"{entry.Key}", entry => (string?)entry.Value),
         };
 
-        // A shared helper is not disposed, which would kill it.
+        // A command that times out is killed with its descendants. A shared helper must not be one of them, or a slow
+        // start would begin anew at each retry.
+        if (idleLimit > TimeSpan.Zero)
+            spec = spec with { Program = "setsid", Arguments = ["--fork", spec.Program, .. arguments] };
         var helper = ChildProcess.Start(spec);
         _private = idleLimit > TimeSpan.Zero ? null : helper;
         return await helper.StandardOutput.ReadLineAsync(cancellationToken)

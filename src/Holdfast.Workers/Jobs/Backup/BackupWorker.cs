@@ -144,7 +144,8 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
         if (missing.Count > 0)
             return $"{Missing(missing)}; the rest is in {name} [backup.path-missing]";
         if (findings.FirstOrDefault(finding => finding.IsMissed) is { } missed)
-            return $"{missed}; {name} is incomplete. If a source may be empty, set allow-empty [backup.source-empty]";
+            return $"{missed}; {name} is incomplete. "
+                + $"{missed.Advice ?? "If a source may be empty, set allow-empty"} [backup.source-empty]";
         if (snapshot.Facts.IsIncomplete)
             return $"{name}, but some files could not be read: see the job's log";
         return findings.Count > 0 ? $"{name}, but {findings[0]}" : name;

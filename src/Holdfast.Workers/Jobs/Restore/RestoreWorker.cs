@@ -76,7 +76,7 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         );
         if (outcome.Failure is { } failure)
             return ResultOf(failure) with { Figures = result.Figures };
-        return (RepairFailure(restore.Snapshot, job.Target) ?? MatchFailure(outcome, restore.Snapshot)) is { } lack
+        return (RepairFailure(restore.Snapshot, job.Target) ?? outcome.MatchFailure) is { } lack
             ? WorkerReport.Partial(ResultOf(lack) with { Figures = result.Figures })
             : result;
 
@@ -100,18 +100,6 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
                 $"Snapshot {snapshot.ShortId} was repaired and lacks data. "
                     + $"The rest was restored to {NameText.ForPeople(target)}.",
                 "Restore missing or corrupt files from an older snapshot or a copy of the vault."
-            )
-            : null;
-
-    private static HoldfastException? MatchFailure(RestoreOutcome outcome, Snapshot snapshot) =>
-        outcome.Files is { Unmatched: { Count: > 0 } patterns }
-            ? new(
-                ErrorKind.NotFound,
-                "restore.partial-match",
-                NameText.ForPeople(
-                    $"No file in snapshot {snapshot.ShortId} matches '{string.Join("', '", patterns)}'."
-                ),
-                $"The rest was restored. List the paths with 'holdfast ls {snapshot.ShortId}', and correct include."
             )
             : null;
 

@@ -85,9 +85,9 @@ internal static class MachineCommands
                     if (run.Get(paths).Append(run.Get(target)).Contains(""))
                         throw new UsageException("invalid", "TARGET and PATH cannot be empty.", "Nothing was changed.");
                     var (display, time) = (new RunDisplay(run), run.Surroundings.Time);
-                    await using var opened = await MachineDirectory
-                        .Find(run.Variable)
-                        .OpenVaultAsync(run.Surroundings.ForWorker(), display.Warn, TimeSpan.Zero, null, token);
+                    var (directory, worker) = (MachineDirectory.Find(run.Variable), run.Surroundings.ForWorker());
+                    var (config, warn) = (directory.ReadConfig(), (Action<string>)display.Warn);
+                    await using var opened = await directory.OpenVaultAsync(config, worker, warn, default, null, token);
                     var (vault, choice) = (await opened.LockedAsync(token), SnapshotChoice.Parse(run.Get(snapshot)));
                     var any = SnapshotSelection.Any(time);
                     var restore = await SnapshotRestore.FindAsync(vault, choice, any, display, time, token);
@@ -95,11 +95,13 @@ internal static class MachineCommands
                     {
                         Target = run.Get(target),
                         Includes = [.. run.Get(paths).Select(OtherVolumes.PatternOf)],
+                        CommandPrefix = MachineDirectory.CommandPrefix,
                         Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
                         ConfirmOverwrite = (inPlace, find) => guards.ConfirmOverwriteAsync(run, inPlace, find),
                         DryRun = run.IsDryRun ? display.Item : null,
                     };
-                    return TreeRestoreCommand.Conclude(run, await restore.RunAsync(options, token));
+                    var done = await restore.RunAsync(options, token);
+                    return TreeRestoreCommand.Conclude(run, done with { Failure = done.Failure ?? done.MatchFailure });
                 }
             );
     }

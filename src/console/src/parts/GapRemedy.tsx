@@ -17,6 +17,7 @@ const touches = ['/coverage', '/overview', '/policies', '/jobs'];
 export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem['gaps'][number] }) {
   if (item.kind === 'fleet-machine')
     return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
+  if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;
   if (!job) return <Link to="/vaults">Add a vault outside the nodes</Link>;
