@@ -37,7 +37,7 @@ needs_of() {
         needs+=("${shared_volume_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" "${type_needs[@]}")
         needs+=("${console_needs[@]}")
         ;;
-      disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}") ;;
+      disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" cpio) ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)
         needs+=("${management_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" "${database_needs[@]}")

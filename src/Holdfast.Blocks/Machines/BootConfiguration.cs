@@ -30,6 +30,8 @@ internal sealed record BootConfiguration(string Kernel, string? Initrd, IReadOnl
 
     private static readonly string[] DroppedPrefixes = ["rd.lvm", "rd.luks", "rd.md", "rd.dm"];
 
+    public string Release => Kernel[KernelPrefix.Length..];
+
     /// <summary>Chooses the kernel that was running, or else the newest.</summary>
     /// <param name="files">The files in <c>/boot</c>.</param>
     /// <exception cref="HoldfastException"><c>machine.not-bootable</c>.</exception>
@@ -53,10 +55,10 @@ internal sealed record BootConfiguration(string Kernel, string? Initrd, IReadOnl
     }
 
     /// <summary>Returns <c>grub.cfg</c>. A kernel without an initrd finds its root only by the partition's UUID.</summary>
-    public string ToGrub(Guid root) =>
+    public string ToGrub(Guid root, bool addsDrivers = false) =>
         $"linux '/boot/{Kernel}' root={(Initrd is null ? "PARTUUID" : "UUID")}={root} ro noresume console=tty0 console=ttyS0"
         + string.Concat(Arguments.Select(argument => $" '{argument}'"))
-        + (Initrd is null ? "" : $"\ninitrd '/boot/{Initrd}'")
+        + (Initrd is null ? "" : $"\ninitrd {(addsDrivers ? $"{DriverInitrd.Location} " : "")}'/boot/{Initrd}'")
         + "\nboot\n";
 
     private static bool IsPlain(string word) => !word.Any(letter => letter is '\'' or '"' || char.IsControl(letter));

@@ -17,7 +17,14 @@ internal static class GuestFiles
         CancellationToken cancellationToken
     )
     {
-        Write(root, $"{DiskFormat.GrubDirectory}/grub.cfg", boot.ToGrub(uuid));
+        var drivers = await DriverInitrd.FindAsync(machine, boot, cancellationToken);
+        Write(root, $"{DiskFormat.GrubDirectory}/grub.cfg", boot.ToGrub(uuid, addsDrivers: drivers is not null));
+        if (drivers is not null)
+        {
+            var archive = await drivers.BuildAsync(cancellationToken);
+            await File.WriteAllBytesAsync(RestoredPath.Of(root, DriverInitrd.Location), archive, cancellationToken);
+        }
+
         var fstab = await machine.ReadTextAsync(Fstab.Path, cancellationToken) ?? "";
         Write(root, Fstab.Path, Fstab.ForSingleDisk(fstab, machine.Description, uuid));
         if (await machine.ReadTextAsync(Crypttab, cancellationToken) is { } crypttab)

@@ -55,6 +55,16 @@ public sealed class MachineDisk(MachineSnapshot machine, TimeProvider time)
     /// <exception cref="HoldfastException"><c>machine.*</c> or <c>tool.missing</c>.</exception>
     public Task ValidateAsync(CancellationToken cancellationToken) => ChooseKernelAsync(cancellationToken);
 
+    /// <summary>Validates, and warns of what depends on the original's devices and is not adapted.</summary>
+    public async Task<string[]> InspectAsync(CancellationToken token)
+    {
+        var boot = await ChooseKernelAsync(token);
+        var warnings = await DeviceReferences.OnSingleDisk(machine.Description).FindWarningsAsync(machine, token);
+        return boot.Initrd is not null && await DriverInitrd.FindAsync(machine, boot, token) is null
+            ? [DriverInitrd.UnavailableWarning, .. warnings]
+            : warnings;
+    }
+
     /// <summary>Creates, completes or refreshes the disk. No overlay may be based on it.</summary>
     /// <exception cref="HoldfastException"><c>machine.*</c>, <c>image.in-use</c>, <c>tool.*</c> or <c>restore.*</c>.</exception>
     public async Task<MachineDiskResult> WriteAsync(string path, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 namespace Holdfast.Contracts.Coverage;
 
-/// <param name="Kind">no-restore-point, rpo-missed or no-off-node-copy.</param>
+/// <param name="Kind">no-restore-point, rpo-missed, volume-missing or no-off-node-copy.</param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
 /// <param name="Job">The job that the command runs, if any.</param>
@@ -18,6 +18,7 @@ public sealed record CoverageGap(
 {
     public const string NoRestorePoint = "no-restore-point";
     public const string RpoMissed = "rpo-missed";
+    public const string VolumeMissing = "volume-missing";
     public const string NoOffNodeCopy = "no-off-node-copy";
 }
 

@@ -75,7 +75,8 @@ internal sealed class NodeScenario : IDisasterScenario
         var (snapshot, node) = (MachineBackups.Describe(machine.Snapshot), machine.Description.Node);
         var presence = node is null ? null : await NodePresence.ReadAsync(context, node, cancellationToken);
         List<string> blockers = [.. presence?.Blockers() ?? []];
-        if (await MachineBackups.FindDamageAsync(context, machine.Snapshot, cancellationToken) is { } damage)
+        var damage = await MachineBackups.FindDamageAsync(context, machine.Snapshot, cancellationToken);
+        if (damage is not null)
             blockers.Add($"{damage} Choose another with --snapshot.");
         else
             await SealedNodeState.UnsealAsync(machine, context.RecoveryKeys, cancellationToken);
@@ -91,6 +92,7 @@ internal sealed class NodeScenario : IDisasterScenario
             Warnings =
             [
                 .. skipped,
+                .. damage is null ? await AbsentVolumeWarnings.FindAsync(context, machine, cancellationToken) : [],
                 .. MachineBackups.Warnings(machine.Snapshot, machine.Description),
                 .. presence?.Warnings() ?? [],
             ],
@@ -198,9 +200,10 @@ internal sealed class NodeScenario : IDisasterScenario
     {
         file = Path.GetFullPath(file);
         List<string> blockers = [.. plan.Blockers];
+        string[] unadapted = [];
         try
         {
-            await new MachineDisk(machine, context.Time).ValidateAsync(token);
+            unadapted = await new MachineDisk(machine, context.Time).InspectAsync(token);
         }
         catch (HoldfastException error)
         {
@@ -223,6 +226,7 @@ internal sealed class NodeScenario : IDisasterScenario
             [
                 .. plan.Warnings,
                 .. MachineChanges.OnSingleDisk(machine.Description),
+                .. unadapted,
                 $"Start the virtual machine with BIOS firmware{(cards.Length > 0 ? $" and these MAC addresses: {cards}" : "")}.",
             ],
             EstimatedSeconds = 2 * plan.EstimatedSeconds,
@@ -272,11 +276,13 @@ internal sealed class NodeScenario : IDisasterScenario
                 $"The network cards differ from the original's ({Cards(machine.Description)}). The restored network settings may need new interface names.",
             ]
             : [];
+        var references = DeviceReferences.OnBareMetal(machine.Description, disks);
+        var unadapted = plan.Blockers.Count == 0 ? await references.FindWarningsAsync(machine, token) : [];
         plan = plan with
         {
             Blockers = [.. blockers, .. check.PlacementProblems(disks)],
             Overwrites = overwrites,
-            Warnings = [.. plan.Warnings, .. network],
+            Warnings = [.. plan.Warnings, .. network, .. unadapted],
             EstimatedSeconds = plan.EstimatedSeconds + LayoutSeconds,
             Parameters = new Dictionary<string, string>
             {

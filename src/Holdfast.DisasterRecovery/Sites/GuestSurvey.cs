@@ -118,8 +118,9 @@ internal static class GuestSurvey
             return backup with { Problem = $"{damage} {VolumeSnapshots.SkipHint(snapshot)}" };
         try
         {
-            await new MachineDisk(machine, context.Time).ValidateAsync(stop);
-            return backup;
+            var unadapted = await new MachineDisk(machine, context.Time).InspectAsync(stop);
+            var absent = await AbsentVolumeWarnings.FindAsync(context, machine, stop);
+            return backup with { Warnings = [.. absent, .. backup.Warnings, .. unadapted] };
         }
         catch (HoldfastException error)
         {

@@ -139,6 +139,13 @@ internal sealed class CoverageRules
             yield break;
         }
 
+        var backups =
+            from source in sources
+            from snapshot in source.Series.Snapshots
+            where Objection(source, snapshot) is null
+            select (source.Series.Content, snapshot);
+        if (item.Kind == ItemKinds.Machine && MissingVolumeGap.Find(backups) is { } missing)
+            yield return (CoverageGap.VolumeMissing, missing);
         if (_input.Now - newest > rpo)
             yield return (
                 CoverageGap.RpoMissed,

@@ -63,6 +63,7 @@ internal static class CoverageSignals
         {
             CoverageGap.NoRestorePoint => "has no usable restore point",
             CoverageGap.RpoMissed => "has no restore point within its RPO",
+            CoverageGap.VolumeMissing => "lacks a volume in its newest backup",
             _ => "has no copy off its node",
         };
 }

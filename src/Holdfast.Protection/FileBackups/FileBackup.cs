@@ -149,7 +149,12 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
             return [new(sources.Paths[0], "is empty: the input had no data", IsMissed: true)];
         var found = await SourceAudit.RunAsync(vault, result, parents.Earlier, request.AllowEmpty, token);
         var missing = request.MissingPaths.Select(PathParts.Clean).Select(SourceFinding.Missing);
-        return [.. missing, .. found.Where(finding => sources.Machine?.Explains(finding) != true)];
+        if (sources.Machine is not { } machine)
+            return [.. missing, .. found];
+        var node = machine.Label(request.Facts).Node;
+        var earlier = parents.Earlier.Where(snapshot => snapshot.Facts.IsMachine && snapshot.Facts.Node == node);
+        var absent = machine.FindAbsent(earlier, sources.Filter, request.AllowEmpty);
+        return [.. missing, .. absent, .. found.Where(finding => !machine.Explains(finding))];
     }
 
     private DateTimeOffset Now(FileBackupRequest request) =>

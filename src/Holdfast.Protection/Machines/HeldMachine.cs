@@ -145,6 +145,17 @@ public sealed class HeldMachine : IAsyncDisposable
             ],
         };
 
+    /// <summary>Reports the volumes that are expected, but not mounted.</summary>
+    /// <param name="earlier">The earlier backups of this machine.</param>
+    public IEnumerable<SourceFinding> FindAbsent(IEnumerable<Snapshot> earlier, SourceFilter filter, bool allowEmpty)
+    {
+        var fstab = Fstab.LocalMountPoints(File.Exists(Fstab.Path) ? File.ReadAllText(Fstab.Path) : "");
+        string[] configured = [.. fstab.Select(path => BytePaths.Resolve(path) ?? path)];
+        return from volume in AbsentVolume.Find(Description, configured, earlier)
+            where !filter.LeavesOut(volume.MountPoint)
+            select volume.ToFinding(!allowEmpty && IsEmptyDirectory(volume.MountPoint));
+    }
+
     /// <summary>Whether a finding is about a volume that is empty only because the recovery key protects its files.</summary>
     public bool Explains(SourceFinding finding) => Secrets?.Fills(finding.Path) == true;
 
@@ -163,6 +174,18 @@ public sealed class HeldMachine : IAsyncDisposable
         // Nothing writes to the description, so it must not make the snapshot live.
         var instant = volumes.LastOrDefault()?.Instant;
         return [new(MachineSnapshot.MetadataDirectory) { ReadFrom = Metadata, Instant = instant }, .. volumes];
+    }
+
+    private static bool IsEmptyDirectory(string path)
+    {
+        try
+        {
+            return Directory.Exists(path) && !Directory.EnumerateFileSystemEntries(path).Any();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return true; // An automount whose device is gone cannot be listed.
+        }
     }
 
     private static void RequireMetadata(SourceFilter filter)

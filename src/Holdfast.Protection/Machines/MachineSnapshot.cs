@@ -80,6 +80,10 @@ public sealed class MachineSnapshot
     public async Task<string?> ReadTextAsync(string path, CancellationToken cancellationToken) =>
         await ReadAsync(Vault, Snapshot, path, cancellationToken) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
+    /// <inheritdoc cref="ReadTextAsync"/>
+    public Task<byte[]?> ReadBytesAsync(string path, CancellationToken cancellationToken) =>
+        ReadAsync(Vault, Snapshot, path, cancellationToken);
+
     /// <summary>Returns the names of the regular files in a directory.</summary>
     public async Task<IReadOnlyList<string>> ListFilesAsync(string path, CancellationToken cancellationToken)
     {

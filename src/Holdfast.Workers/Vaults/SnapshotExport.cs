@@ -45,6 +45,8 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         foreach (var change in machine is null ? [] : MachineChanges.OnCopy(machine.Description))
             report.Warn(NameText.ForPeople(change));
         var disk = machine is null ? null : new MachineDisk(machine, time) { OnIssue = report.Issue };
+        foreach (var warning in disk is null ? [] : await disk.InspectAsync(cancellationToken))
+            report.Warn(warning);
         var result = await report.WhileAsync(
             () =>
                 disk is null

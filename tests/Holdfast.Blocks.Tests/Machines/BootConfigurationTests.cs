@@ -38,6 +38,40 @@ public sealed class BootConfigurationTests
         Assert.Equal(["net.ifnames=0"], boot.Arguments);
     }
 
+    [Theory]
+    [InlineData("UUID=1 /my\\040data/ ext4 nofail 0 2", "/my data")]
+    [InlineData("tank/home /home zfs", "/home")]
+    [InlineData("#tank/home /home zfs", null)]
+    [InlineData("/dev/sr0 /media/cdrom iso9660 user,noauto", null)]
+    [InlineData("/dev/sdb /san xfs _netdev", null)]
+    [InlineData("host:/x /nfs nfs defaults", null)]
+    [InlineData("/dev/sda2 none swap sw", null)]
+    public void Only_local_file_systems_that_mount_at_boot_are_expected(string line, string? expected) =>
+        Assert.Equal(expected, Fstab.LocalMountPoints(line).SingleOrDefault());
+
+    [Theory]
+    [InlineData("/dev/sda -a", "/dev/sda", "/dev/sda")]
+    [InlineData("/dev/disk/by-id/ata-Disk_S3Z9NB0K-part1", "S3Z9NB0K", "S3Z9NB0K")]
+    [InlineData("What=/dev/my-vg/data", "/dev/my-vg/data", null)]
+    [InlineData("mount LABEL=\"data\"", "LABEL=data", null)]
+    [InlineData("  # /dev/sda\n/dev/sdaa /dev/shared data", null, null)]
+    public void A_setting_that_names_a_replaced_device_is_found(string text, string? onSingleDisk, string? onBareMetal)
+    {
+        var machine = Machine with
+        {
+            Devices =
+            [
+                new("/dev/sda", "disk", 1, []) { Serial = "S3Z9NB0K" },
+                new("/dev/mapper/my--vg-data", "lvm", 1, ["/dev/sda"]) { Label = "data" },
+                new("/dev/shared", "disk", 1, []) { Uuid = "abc" },
+            ],
+            SharedDisks = [new("db/disk", "/db", "UUID=abc") { Identifiers = ["abc"] }],
+        };
+
+        Assert.Equal(onSingleDisk, DeviceReferences.OnSingleDisk(machine).FindIn(text));
+        Assert.Equal(onBareMetal, DeviceReferences.OnBareMetal(machine, [new("/dev/sda", "/dev/vda")]).FindIn(text));
+    }
+
     [Fact]
     public void A_backup_without_a_kernel_is_refused() =>
         Assert.Equal(

@@ -39,6 +39,67 @@ public sealed class MachineBackupTests
         (await machine.TryBackUpAsync("/etc")).FailedWith("usage.paths-and-machine");
     }
 
+    [RootFact, Slow]
+    public async Task A_lost_volume_fails_each_backup_until_it_is_retired_and_the_plan_names_its_last_backup()
+    {
+        using var machine = await SmallMachine.CreateAsync();
+        await machine.ShellAsync("echo '/dev/usb /never ext4 nofail' >>root/etc/fstab");
+        await machine.BackUpAsync();
+        await machine.ShellAsync("umount root/data");
+
+        (await machine.TryBackUpAsync("--allow-empty")).FailedWith("/data is not mounted");
+        var snapshots = await machine.Space.SnapshotsAsync();
+        var (whole, partial) = (snapshots[0].ShortId, snapshots[1].ShortId);
+        Assert.Matches($"no data from /data.*--snapshot {partial}", await PlanAsync("latest"));
+        Assert.Matches($"(?s)lacks the volume /data.*has it is {whole}.*volume /never", await PlanAsync(partial));
+
+        await machine.ShellAsync("sed -i /data/d root/etc/fstab");
+        (await machine.TryBackUpAsync()).FailedWith("remove its mount point");
+        await machine.ShellAsync("rmdir root/data");
+        await machine.BackUpAsync();
+
+        async Task<string> PlanAsync(string snapshot)
+        {
+            string[] options = ["--file", machine.Space["new.raw"], "--snapshot", snapshot, "--dry-run", "--json"];
+            return (await machine.Space.HoldfastAsync(["recover", "node", snapshots[0].Facts.Node!, .. options])).Succeeded();
+        }
+    }
+
+    [RootFact, Slow]
+    public async Task A_disk_gets_the_drivers_that_its_initrd_may_lack_and_other_references_are_named()
+    {
+        using var machine = await SmallMachine.CreateAsync();
+        await machine.ShellAsync("cd root; echo What=$(findmnt -no SOURCE data) >etc/data.mount");
+        await machine.BackUpAsync();
+        await using (var first = await machine.Space.OpenVaultAsync())
+        {
+            var original = new MachineDisk(await machine.LatestAsync(first), TimeProvider.System);
+            Assert.Contains(DriverInitrd.UnavailableWarning, await original.InspectAsync(default));
+        }
+
+        await machine.ShellAsync(
+            """
+            cd root; rm usr; mkdir -p usr/lib/modules/6.1.0-9/fs etc/initramfs-tools
+            touch etc/initramfs-tools/initramfs.conf
+            for path in host/usr/* host/usr/lib/*; do test -e ${path#host/} || ln -s /$path ${path#host/}; done
+            cd usr/lib/modules/6.1.0-9
+            printf 'fs/ext4.ko.xz: fs/jbd2.ko.xz\nfs/jbd2.ko.xz:\nfs/xfs.ko.xz:\n' >modules.dep
+            for name in ext4 jbd2 xfs; do echo $name >fs/$name.ko.xz; done
+            """
+        );
+        await machine.BackUpAsync();
+        await using var vault = await machine.Space.OpenVaultAsync();
+        var disk = new MachineDisk(await machine.LatestAsync(vault), TimeProvider.System);
+
+        await disk.WriteAsync(machine.Space["disk.raw"], default);
+
+        Assert.Contains(": /etc/data.mount (/dev/loop", Assert.Single(await disk.InspectAsync(default)));
+        Assert.Matches(
+            @"initrd /\.holdfast-boot/drivers\.cpio '/boot/initrd.*\nboot\next4\njbd2\n/sbin/modprobe .* ext4 ",
+            await machine.InDiskAsync("disk.raw", "cd .holdfast-boot; cat grub.cfg; cpio -i --to-stdout <drivers.cpio")
+        );
+    }
+
     [RootFact]
     public async Task A_refresh_writes_only_the_changes_and_never_over_a_disk_that_was_used()
     {

@@ -34,6 +34,21 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void A_volume_that_a_machine_backup_missed_is_a_gap_until_a_backup_is_complete()
+    {
+        _world.Snapshot(new() { Machine = true }, ["/", "/data"], hoursAgo: 4);
+        _world.Snapshot(new() { Machine = true, Incomplete = true }, ["/", "/data"], hoursAgo: 3);
+        Assert.Empty(_world.GapsOf("machine:a"));
+
+        _world.Snapshot(new() { Machine = true, Incomplete = true }, ["/"], hoursAgo: 2);
+        Assert.Equal([VolumeMissing], _world.GapsOf("machine:a"));
+        Assert.Contains("lacks /data.", _world["machine:a"].Gaps[0].Reason);
+
+        _world.Snapshot(new() { Machine = true }, ["/"]);
+        Assert.Empty(_world.GapsOf("machine:a"));
+    }
+
+    [Fact]
     public void Without_root_no_policy_is_offered_for_a_machine()
     {
         _world.IsPrivileged = false;

@@ -1,0 +1,88 @@
+using System.Text;
+using Holdfast.Protection.Machines;
+
+namespace Holdfast.Blocks.Machines;
+
+/// <summary>
+/// An additional initrd with the guest's own modules for ext4 and for the disk controllers of virtual machines. An
+/// initrd that was built for the original's hardware lacks them (ADR 143).
+/// </summary>
+/// <param name="directory">The kernel's module directory in the backup.</param>
+/// <param name="dependencies">The text of its <c>modules.dep</c>.</param>
+internal sealed class DriverInitrd(MachineSnapshot machine, string directory, string dependencies)
+{
+    public const string Location = $"{DiskFormat.GrubDirectory}/drivers.cpio";
+
+    public const string UnavailableWarning =
+        "The initrd is used unchanged. If it was built only for the original's hardware, it may lack ext4 or the new "
+        + "disk controller. Then name a generic or rescue initrd and its kernel in "
+        + $"{DiskFormat.GrubDirectory}/grub.cfg.";
+
+    private const string Root = "holdfast-drivers";
+
+    // The checksums come first: ext4 and sd_mod need them, although modules.dep does not say so.
+    private static readonly string[] Drivers =
+    [
+        "crc32c_generic",
+        "crct10dif_generic",
+        "crc64_rocksoft_generic",
+        "ext4",
+        "sd_mod",
+        "virtio_pci",
+        "virtio_blk",
+        "virtio_scsi",
+        "ahci",
+        "ata_piix",
+        "nvme",
+        "vmw_pvscsi",
+        "mptspi",
+        "mptsas",
+        "hv_storvsc",
+        "xen-blkfront",
+    ];
+
+    /// <summary>Returns null unless initramfs-tools built the initrd, and the backup has the modules.</summary>
+    public static async Task<DriverInitrd?> FindAsync(
+        MachineSnapshot machine,
+        BootConfiguration boot,
+        CancellationToken token
+    )
+    {
+        if (boot.Initrd is null || await machine.ReadTextAsync("/etc/initramfs-tools/initramfs.conf", token) is null)
+            return null;
+        if ((await machine.ListFilesAsync("/etc/kernel/postinst.d", token)).Contains("dracut"))
+            return null;
+        foreach (var path in (string[])[$"/usr/lib/modules/{boot.Release}", $"/lib/modules/{boot.Release}"])
+        {
+            if (await machine.ReadTextAsync($"{path}/modules.dep", token) is { } text)
+                return new(machine, path, text);
+        }
+
+        return null;
+    }
+
+    public async Task<byte[]> BuildAsync(CancellationToken cancellationToken)
+    {
+        // Each line has a module and all that it depends on. A driver that is built into the kernel has none.
+        var files = dependencies
+            .Split('\n')
+            .Select(line => line.Split([':', ' '], StringSplitOptions.RemoveEmptyEntries))
+            .Where(paths => paths.Length > 0)
+            .ToLookup(paths => Path.GetFileName(paths[0]).Split('.')[0]);
+        var modules = Drivers.Where(files.Contains).ToList();
+        var archive = new CpioArchive();
+        foreach (var path in modules.SelectMany(name => files[name].First()).Distinct().Append("modules.dep.bin"))
+        {
+            if (await machine.ReadBytesAsync($"{directory}/{path}", cancellationToken) is { } content)
+                archive.AddFile($"{Root}/lib/modules/{Path.GetFileName(directory)}/{path}", content);
+        }
+
+        // kmod looks in lib or in usr/lib, depending on its build.
+        archive.AddLink($"{Root}/usr", ".");
+
+        // The init script sources this directory. The drivers of other hypervisors refuse to load, which is harmless.
+        var script = $"/sbin/modprobe -d /{Root} -qab {string.Join(' ', modules)} 2>/dev/null || true\n";
+        archive.AddFile($"conf/conf.d/{Root}", Encoding.UTF8.GetBytes(script));
+        return archive.Finish();
+    }
+}
