@@ -15,6 +15,7 @@ using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 using Holdfast.Store.State;
@@ -94,6 +95,24 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         static IEnumerable<RoleName> Failed(ClusterView view, RoleName role) => view.Placements.Values.Where(placement => placement.Value.Role.Role == role && placement.Value.Phase == PlacementPhase.Failed).Select(placement => placement.Value.Role);
         if (Failed(Situation().View, role).Any())
             await CommitAsync((view, seen) => [.. Failed(view, role).Select(failed => Planner.PlanRestartAfterFailure(view, failed, seen.Wall))], cancellationToken);
+    }
+
+    /// <summary>Accepts what a resource has found instead of its data, and retries its role.</summary>
+    public async Task<string> AcceptDataAsync(
+        RoleName role, ResourceName resource, AcceptDataRequest request, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < Attempts; attempt++)
+        {
+            var (transaction, problem) = DataAcceptance.Plan(CurrentSituation().View, role, resource, request);
+            if (!await TryAsync(await registry.Store.CommitAsync(transaction, cancellationToken), cancellationToken))
+                continue;
+            var message = $"{problem.Message} This is now accepted{(request.Keep ? " too" : "")}.";
+            journal.Add("resource.data-accepted", message, role.Value, resource.Value);
+            await RetryFailedAsync(role, cancellationToken);
+            return message;
+        }
+
+        throw Contended($"role {role}");
     }
 
     /// <summary>Wants a role offline.</summary>

@@ -65,6 +65,15 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
         routes.Map(RoleApi.OfflineResource, http =>
             ChangeAsync(http, r => r with { Desired = DesiredState.Offline }, "is set to offline")
         );
+        routes.Map(RoleApi.PreviewAcceptData, http =>
+        {
+            var request = new AcceptDataRequest(http.Query("node"), Booleans.Parse(http.Query("keep")) is true);
+            var (_, problem) = DataAcceptance.Plan(Cluster.CurrentSituation().View, http.Role(), Resource(http), request);
+            return new Done($"{problem.Message} Clients and backups would use what is there now.");
+        });
+        routes.Map(RoleApi.AcceptData, (http, request) =>
+            Cluster.AcceptDataAsync(http.Role(), Resource(http), request, http.RequestAborted)
+        );
         routes.Map(RoleApi.RestartResource, http =>
             ChangeAsync(http, r => r with { RestartRequests = r.RestartRequests + 1 }, "will restart")
         );

@@ -98,6 +98,9 @@ public sealed record ResourceContext
     /// <summary>Gets where devices are claimed; null where there is no store, as in a simulation.</summary>
     internal Disks.DeviceClaims? DeviceClaims { get; init; }
 
+    /// <summary>Gets what verifies the data; null where there is no store, as in a simulation.</summary>
+    internal DataIdentity.DataGuard? DataGuard { get; init; }
+
     /// <summary>Gets this node's live migrations; null where there are none, as in a simulation.</summary>
     internal VirtualMachines.LiveMigrations? Migrations { get; init; }
 
@@ -136,6 +139,10 @@ public sealed record ResourceContext
 
     /// <summary>Whether what the leash holds was started for this placement, by the declaration that a tag stands for.</summary>
     public bool Started(HeldUnit held, string tag) => held.Tag == tag && held.Epoch == Warrant.Epoch;
+
+    /// <summary>Refuses a start with other data than the recorded data, or with none.</summary>
+    internal Task VerifyDataAsync(CancellationToken cancellationToken) =>
+        DataGuard?.VerifyAsync(Role.Name, Resource, cancellationToken) ?? Task.CompletedTask;
 }
 
 /// <summary>

@@ -10,6 +10,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Addresses;
+using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Postgres;
@@ -22,6 +23,7 @@ using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Vaults;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
+
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Roles;
@@ -34,6 +36,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     private readonly RoleRunner _runner;
     private readonly NodeShutdown _shutdown;
     private readonly DeviceClaimKeeper _claimKeeper;
+    private readonly DataGuard _dataGuard;
     private readonly DatabaseMembers _databases;
     private readonly LiveMigrations _migrations;
     private bool _adoptedAny;
@@ -79,6 +82,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         _migrations = CreateMigrations(node, leases.Keeper, GuestBackups);
         var claims = new DeviceClaims(node.Registry.Store, node.Feed, node.Time);
         _claimKeeper = new DeviceClaimKeeper(node.Name, claims, node.Feed, node.Leash);
+        _dataGuard = new(node.Name, node.Registry.Store, node.Feed, node.Time);
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -104,6 +108,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             Migrations = _migrations,
             WriteBacks = operations.WriteBacks,
             DeviceClaims = claims,
+            DataGuard = _dataGuard,
         };
         _runner = new RoleRunner(
             node.Registry,
@@ -143,6 +148,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         loops.AddCritical(_runner.RunAsync);
         loops.Add("live migrations", _migrations.RunAsync);
         loops.Add("device claims", _claimKeeper.RunAsync);
+        loops.Add("data records", _dataGuard.RemoveUnusedAsync);
         // A development node would remove the lines of a real node on the same machine, and leave its own behind.
         if (Environment.IsPrivilegedProcess && !_node.Options.Development)
             loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);

@@ -6,6 +6,7 @@ using Holdfast.Agent.Local;
 using Holdfast.Agent.Logs;
 using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.VirtualMachines;
@@ -52,6 +53,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets where devices are claimed.</summary>
     public DeviceClaims? DeviceClaims { get; init; }
+
+    /// <summary>Gets what verifies and records the data of resources.</summary>
+    public DataGuard? DataGuard { get; init; }
 
     /// <summary>Gets this node's live migrations.</summary>
     public LiveMigrations? Migrations { get; init; }
@@ -258,6 +262,7 @@ internal sealed class RoleRun
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, Logs = _context.Logs, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
+                DataGuard = _context.DataGuard,
                 ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
@@ -316,6 +321,7 @@ internal sealed class RoleRun
             }
 
             _inputs.Writer.TryWrite(new RoleInput.CameOnline(name));
+            _ = WatchDataAsync(run.Spec, stopped);
             while (!await _watch.WatchAsync(run, run.Changed, stopped))
             {
             }
@@ -332,7 +338,25 @@ internal sealed class RoleRun
         catch (Exception exception)
         {
             // Also what nobody thought of: a resource that is neither online nor failed could never be stopped or moved.
-            _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.'), WorksElsewhere: exception is HoldfastException { Code: "resource.interface-down" }));
+            var local = exception is HoldfastException { Code: "resource.interface-down" or "resource.data-different" };
+            _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.'), WorksElsewhere: local));
+        }
+    }
+
+    /// <summary>Runs beside an online resource. It can neither delay its stop nor make it fail.</summary>
+    private async Task WatchDataAsync(ResourceSpec resource, CancellationToken stopped)
+    {
+        if (_context.DataGuard is not { } guard) return;
+        try
+        {
+            await guard.WatchAsync(Spec.Name, resource, (kind, message) => Tell(kind, resource.Name, message), stopped);
+        }
+        catch (OperationCanceledException) when (stopped.IsCancellationRequested)
+        {
+        }
+        catch (Exception error)
+        {
+            Tell("resource.problem", resource.Name, $"The data of {resource.Name} cannot be checked: {error.Message}");
         }
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -33,6 +34,8 @@ internal sealed partial class StatusReport
     {
         if (local.Feed.Trouble is { } trouble)
             yield return new($"The cluster store is unreachable: {trouble} Showing the last known state.");
+        foreach (var (_, problem) in view.Roles.Keys.SelectMany(role => DataProblems.Of(view, role)))
+            yield return new($"{problem.Message} {problem.Hint}");
         if (view.Settings is { Stopped: true })
             yield return new(
                 "The cluster is stopped: roles and jobs, including backups, do not run. To start it: "

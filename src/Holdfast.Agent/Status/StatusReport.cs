@@ -5,6 +5,7 @@ using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Migration;
@@ -275,13 +276,17 @@ internal sealed partial class StatusReport(
         };
     }
 
-    private RoleSummary Role(ClusterView view, Observations seen, RoleSpec spec) =>
-        spec switch
+    private RoleSummary Role(ClusterView view, Observations seen, RoleSpec spec)
+    {
+        var summary = spec switch
         {
             { Mode: RoleMode.Everywhere, Name.Node: null } => Everywhere(view, seen, spec),
             { Replication: not null } => Replicated(view, seen, spec, Database(view, seen, spec)),
             _ => Placed(view, seen, spec),
         };
+        var problems = DataProblems.Of(view, spec.Name).Select(one => one.Problem).ToList();
+        return problems.Count == 0 ? summary : summary with { DataProblems = problems };
+    }
 
     private RoleSummary Placed(ClusterView view, Observations seen, RoleSpec spec)
     {

@@ -1,5 +1,7 @@
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+
 using static Holdfast.Cluster.Replication.PromotionVerdict;
 
 namespace Holdfast.Cluster.Replication;
@@ -30,6 +32,8 @@ internal static class MemberSurvey
         var record = view.ReplicationOf(role);
         if (record?.WasPromotedByHand(copy.Copy) == true)
             return Refuse("was promoted by hand");
+        if (record is null && view.ExpectedDatabase(role) is { } expected && !expected.Matches([copy.SystemId]))
+            return Refuse($"has another database (system identifier {copy.SystemId}, expected {expected.Ids[0]})");
 
         List<CopyState> copies = [];
         foreach (var other in Others(view, role, copy.Copy.Node))

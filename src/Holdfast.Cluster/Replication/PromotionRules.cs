@@ -1,6 +1,8 @@
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+
 using static Holdfast.Cluster.Replication.PromotionVerdict;
 
 namespace Holdfast.Cluster.Replication;
@@ -45,7 +47,7 @@ public static class PromotionRules
     /// starts with its name; null when it may.
     /// </summary>
     public static string? WhyNotCreate(ClusterView view, RoleName role, NodeName node) =>
-        view.ReplicationOf(role) is not null
+        view.ReplicationOf(role) is not null || view.ExpectedDatabase(role) is not null
             ? "has no copy of the database"
             : view.Roles[role].Value.Replication!.WhyNeverPromoted(node) ?? MemberSurvey.WhyNotCreate(view, role, node);
 

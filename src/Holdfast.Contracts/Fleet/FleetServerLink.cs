@@ -10,6 +10,10 @@ public static class FleetServerLink
     public const int SinceFormat = 3;
     public const int DefaultPort = 7410;
 
+    /// <summary>The file in the data directory by which the agent recognizes the fleet.</summary>
+    public const string IdFile = "id.json";
+    public const int IdLength = 16;
+
     /// <summary>The variable with the cluster's secrets for the fleet, oldest first and separated by commas.</summary>
     public const string SecretVariable = "HOLDFAST_FLEET_SECRET";
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -133,6 +134,10 @@ public sealed record RoleSummary(string Name, string? Owner, string Epoch, Place
     /// <summary>Gets the volume recovery that holds it; null when there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WriteBack? WriteBack { get; init; }
+
+    /// <summary>Gets the resources whose data is missing or different; null when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DataProblem>? DataProblems { get; init; }
 
     /// <summary>Gets the last lines that the role or its resource printed; null unless it has failed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

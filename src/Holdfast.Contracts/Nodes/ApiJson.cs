@@ -34,6 +34,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(RoleExplain))]
 [JsonSerializable(typeof(IReadOnlyList<Standby>))]
 [JsonSerializable(typeof(MoveRequest))]
+[JsonSerializable(typeof(AcceptDataRequest))]
 [JsonSerializable(typeof(Vms.VmStatus))]
 [JsonSerializable(typeof(Vms.VmResizeRequest))]
 [JsonSerializable(typeof(MaintenanceRequest))]

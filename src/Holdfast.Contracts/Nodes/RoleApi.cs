@@ -81,6 +81,21 @@ public static class RoleApi
     public static Contract<Done> RestartResource =>
         new(Group, "POST /roles/{role}/resources/{resource}/restart", Controls, [], "Restarts a resource.");
 
+    public static Contract<Done> PreviewAcceptData =>
+        new(Group, "/roles/{role}/resources/{resource}/accept-data", "Explains what accepting a resource's data would do.")
+        {
+            Query = [("node", "Whose data to accept."), ("keep", "Set to true to keep the recorded data valid.")],
+        };
+
+    public static Contract<AcceptDataRequest, Done> AcceptData =>
+        new(
+            Group,
+            "POST /roles/{role}/resources/{resource}/accept-data",
+            Deletes,
+            [DeclarationChange],
+            "Lets a resource start although its data is missing or different."
+        );
+
     public static Contract<Done> UseNetworkName =>
         new(
             Group,

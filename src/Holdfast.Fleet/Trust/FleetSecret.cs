@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Fleet.Trust;
 
@@ -7,6 +8,9 @@ namespace Holdfast.Fleet.Trust;
 internal sealed class FleetSecret(string secret)
 {
     public string AuthorityPassword => Derive("authority");
+
+    /// <summary>Gets the fleet's public ID.</summary>
+    public string Id => Derive("id")[..FleetServerLink.IdLength];
 
     /// <summary>What is stored of a token's secret or a credential. Both are random, so a fast hash suffices.</summary>
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

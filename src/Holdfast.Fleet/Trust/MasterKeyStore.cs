@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Storage;
 
 namespace Holdfast.Fleet.Trust;
@@ -18,6 +19,7 @@ internal sealed class MasterKeyStore
         {
             Key = new(RandomNumberGenerator.GetHexString(64, lowercase: true));
             Rotate(secrets[^1]);
+            SaveId(directory, warnings);
             return;
         }
 
@@ -42,6 +44,7 @@ internal sealed class MasterKeyStore
         }
 
         Key = opened[^1].Key;
+        SaveId(directory, warnings);
         if (opened is [var first, var second] && first.Secret == second.Secret)
             return;
         Rotate(opened[^1].Secret);
@@ -58,6 +61,21 @@ internal sealed class MasterKeyStore
         {
             foreach (var path in _paths)
                 RecordFile.Write(path, Key.Wrap(secret), StoredJson.Default.WrappedKey);
+        }
+    }
+
+    // A full disk must not prevent the start.
+    private void SaveId(string directory, List<string> warnings)
+    {
+        var path = Path.Join(directory, FleetServerLink.IdFile);
+        try
+        {
+            if (RecordFile.TryRead(path, StoredJson.Default.String, warnings) != Key.Id)
+                RecordFile.Write(path, Key.Id, StoredJson.Default.String);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            warnings.Add($"{path} cannot be written: {error.Message}");
         }
     }
 }

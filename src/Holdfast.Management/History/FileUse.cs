@@ -11,6 +11,13 @@ internal sealed record FileUse(string Epoch, DateTimeOffset Since, DateTimeOffse
 {
     public const string Document = "history-files";
 
+    /// <summary>Describes the loss if this file was still in use when another took its place; otherwise null.</summary>
+    public string? DescribeReplacement(FileUse current, string path, string node) =>
+        Until is null && Since != current.Since
+            ? $"{path} on node {node} was missing or replaced. It held the history{HistoryReport.Period(Since, null)}, "
+                + $"and now holds that{HistoryReport.Period(current.Since, null)} and what the nodes still had."
+            : null;
+
     /// <summary>Ends the use of every file, and then records the current one, if any.</summary>
     public static ImmutableSortedDictionary<string, FileUse> Update(
         ImmutableSortedDictionary<string, FileUse> uses,

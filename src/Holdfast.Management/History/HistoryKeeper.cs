@@ -247,6 +247,17 @@ internal sealed partial class HistoryKeeper(
             ? new FileUse($"{options.Epoch}", Stamp.From(Repository.Identity!.Value), null)
             : null;
         var before = FileUses;
+        var (node, path) = (options.Node, ManagementRole.HistoryIn(options.StateDirectory));
+        if (
+            current is not null
+            && before.GetValueOrDefault(node)?.DescribeReplacement(current, path, node) is { } message
+            && !_losses.Exists(known => known.Message == message)
+        )
+        {
+            EventRow loss = new(0, time.GetUtcNow(), node, FileImporter.FileLost, null, null, null, message, null);
+            await RecordLossAsync(loss, cancellationToken);
+        }
+
         var after = FileUse.Update(before, options.Node, current, time.GetUtcNow());
         if (!after.SequenceEqual(before))
             await documents.ChangeAsync(

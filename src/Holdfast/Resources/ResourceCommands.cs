@@ -17,6 +17,7 @@ internal static class ResourceCommands
         Act("online", () => RoleApi.OnlineResource, "Bring a resource online. It runs only while its role is online."),
         Act("offline", () => RoleApi.OfflineResource, "Take a resource offline and keep it offline.", interruption: "stop"),
         Act("restart", () => RoleApi.RestartResource, "Restart a resource and the resources that depend on it.", interruption: "restart"),
+        AcceptDataCommand.Create(),
     };
 
     private static Verb Act(string act, Func<Contract<Done>> contract, string description, string? interruption = null)

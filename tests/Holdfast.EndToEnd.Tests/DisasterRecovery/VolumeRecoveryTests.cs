@@ -105,6 +105,21 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
 
     [ClusterFact]
     [Slow]
+    public async Task A_new_file_system_is_mounted_only_after_it_is_accepted()
+    {
+        var a = lab["a"];
+        var disk = $"disk: {{ type: disk, device: {Device}, fence: lease, target: {Data} }}";
+        await Cluster.ApplyAsync(a, $"roles: {{ {Role}: {{ possible-owners: [a], resources: {{ {disk} }} }} }}");
+        await a.ShellAsync($"holdfast role start {Role} --wait; holdfast role stop {Role} --wait");
+
+        await a.ShellAsync($"mkfs.ext4 -q -F {Device}");
+        Assert.Contains("accept-data", await a.ShellAsync($"! holdfast role start {Role} --wait 2>&1"));
+
+        await a.ShellAsync($"holdfast resource accept-data {Role} disk --yes && holdfast role start {Role} --wait");
+    }
+
+    [ClusterFact]
+    [Slow]
     public async Task Nested_disks_are_recovered_from_one_run_and_the_printed_command_undoes_it()
     {
         var (a, b) = (lab["a"], lab["b"]);

@@ -10,7 +10,7 @@ namespace Holdfast.Management.Tests.FleetServers;
 public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevService>
 {
     [Fact]
-    public async Task The_agent_runs_the_server_and_a_new_declaration_gets_the_rotated_sealed_secret()
+    public async Task The_server_restarts_with_a_rotated_secret_but_not_with_an_empty_directory()
     {
         using var data = new TempDirectory();
         Assert.Contains("fleet.no-server", await dev.RunAsync(3, ["fleet", "add", "pc"]), StringComparison.Ordinal);
@@ -27,6 +27,24 @@ public sealed class FleetResourceTests(DevService dev) : IClassFixture<DevServic
 
         Assert.Equal("pc", Assert.Single((await GetAsync()).Machines).Name);
         Assert.DoesNotContain("fleet", await dev.RunAsync(0, ["secret", "list"]), StringComparison.Ordinal);
+        await AssertEmptyDirectoryIsRefusedAsync(data);
+    }
+
+    private async Task AssertEmptyDirectoryIsRefusedAsync(TempDirectory data)
+    {
+        await dev.RunAsync(0, ["role", "stop", "fleet", "--wait"]);
+        Directory.Delete(data.Path, recursive: true);
+        Directory.CreateDirectory(data.Path);
+        await dev.RunAsync(0, ["role", "start", "fleet"]);
+        await Wait.AssertAsync(
+            async () => Assert.Contains("has no fleet", await dev.Admin.Http.GetStringAsync("api/v1/alerts")),
+            TimeSpan.FromSeconds(60)
+        );
+        await dev.RunAsync(0, ["resource", "accept-data", "fleet", "server", "--dry-run"]);
+        Assert.Empty(Directory.GetFileSystemEntries(data.Path));
+
+        await dev.RunAsync(0, ["resource", "accept-data", "fleet", "server", "--yes"]);
+        await Wait.AssertAsync(async () => Assert.NotNull((await GetAsync()).Server), TimeSpan.FromSeconds(40));
     }
 
     private async Task DeclareAsync(TempDirectory data, string url)

@@ -15,6 +15,17 @@ public sealed class HistoryReportTests
     private static readonly DateTimeOffset Noon = new(2026, 11, 1, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
+    public void A_new_file_is_a_loss_only_in_place_of_one_that_was_in_use()
+    {
+        FileUse old = new("1.1", Noon, null);
+        FileUse fresh = new("1.2", Noon.AddDays(1), null);
+
+        Assert.NotNull(old.DescribeReplacement(fresh, "/history.db", "a"));
+        Assert.Null(old.DescribeReplacement(old with { Epoch = "1.2" }, "/history.db", "a"));
+        Assert.Null((old with { Until = Noon }).DescribeReplacement(fresh, "/history.db", "a"));
+    }
+
+    [Fact]
     public void One_member_gets_no_warning()
     {
         var status = HistoryReport.Of(Facts(Healthy("b"), Healthy("w") with { IsMember = false }));

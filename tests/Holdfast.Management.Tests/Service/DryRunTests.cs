@@ -109,6 +109,7 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
             "sync delete x",
             "sync start x",
             "sync unlock x y",
+            "resource accept-data x y",
             "database restart x",
             "database reinit x --node y",
             "database upgrade x --rollback",

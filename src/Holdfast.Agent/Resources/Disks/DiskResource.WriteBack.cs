@@ -136,8 +136,10 @@ internal sealed partial class DiskResource
         try
         {
             // An image brings the claim of its time, and a new file system has none.
-            var header = ReadHeader(order.Device);
+            var header = await ReadHeaderWithUuidAsync(order.Device, cancellationToken);
             await ClaimAsync(header, order.Device, ClaimState.Claimed, cancellationToken);
+            if (context.DataGuard is { } guard && header.Uuid.Length > 0)
+                await guard.RecordDiskAsync(context.Role.Name, context.Resource, header.Uuid, cancellationToken);
             if (order.FileSystem is not { } fileSystem)
                 return null;
 

@@ -37,7 +37,13 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
         var path = lun ?? await BlockDevices.FindAsync(Device, cancellationToken)
             ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "Run 'lsblk --fs' on that node, and check its cables and paths.");
-        var header = ReadHeader(path);
+        var header = await ReadHeaderWithUuidAsync(path, cancellationToken);
+        if (context.DataGuard is { } guard)
+        {
+            await guard.VerifyAsync(
+                context.Role.Name, context.Resource, header.Uuid.Length > 0 ? [header.Uuid] : [], cancellationToken);
+        }
+
         var fileSystem = context.Resource.Text("filesystem") ?? header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(path, cancellationToken)
             ?? throw ResourceFailure.Of("disk-no-filesystem", $"{path} has no file system.", $"Check the device name. If the disk is new, create one, for example with 'mkfs.ext4 {path}'.");
 
@@ -210,6 +216,14 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         if (!fileSystem.StartsWith("ext", StringComparison.Ordinal) || options.Split(',').Any(option => option.StartsWith("errors=", StringComparison.Ordinal))) return options;
 
         return options.Length == 0 ? "errors=remount-ro" : $"{options},errors=remount-ro";
+    }
+
+    private async Task<DiskHeader> ReadHeaderWithUuidAsync(string path, CancellationToken cancellationToken)
+    {
+        var header = ReadHeader(path);
+        return header.Uuid.Length > 0
+            ? header
+            : header with { Uuid = await BlockDevices.UuidAsync(path, cancellationToken) ?? "" };
     }
 
     private DiskHeader ReadHeader(string path)

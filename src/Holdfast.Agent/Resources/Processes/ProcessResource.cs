@@ -22,6 +22,7 @@ internal sealed class ProcessResource(ResourceContext context, string tag, Func<
 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
+        await context.VerifyDataAsync(cancellationToken);
         var runAs = await RunAs.OpenAsync(context.Resource, context.Node, context.Secrets, cancellationToken);
         ProcessId = await context.Leash.StartAsync(new StartRequest
         {

@@ -107,6 +107,8 @@ internal sealed partial class VirtualMachineResource(ResourceContext context, Li
             migration is { } id && await _unit.FindAsync(cancellationToken) is { } held && _unit.IsCopyOf(held, id)
                 ? held
                 : null;
+        if (copy is null)
+            await context.VerifyDataAsync(cancellationToken);
         var processId = copy?.ProcessId ?? await _unit.StartAsync(migration: null, cancellationToken);
         using var qemu = await _unit.ConnectAsync(_unit.ControlSocket, cancellationToken);
         await qemu.ContinueAsync(cancellationToken);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 
@@ -67,6 +68,9 @@ internal static class PromotionWait
         ImmutableArray<Contender> candidates
     )
     {
+        if (DataProblems.OfDatabase(view, role.Name) is { } lost)
+            return $"{lost.Message} {lost.Hint}";
+
         var members = candidates.Where(one => role.Spec.PossibleOwners.Contains(one.Node));
         if ((record is null ? "has no primary yet" : PromotionRules.WhyStale(view, role.Name, record)) is { } why)
             return $"{role.Name} {why}, and all members must be compared: {string.Join("; ", members)}.";

@@ -6,6 +6,7 @@ import { useCan } from '../api/features';
 import { useGet, usePaged } from '../api/hooks';
 import { State } from '../parts/Badge';
 import { NodeLink } from '../parts/ConsoleLink';
+import { DataProblems } from '../parts/DataProblems';
 import { DataTable } from '../parts/DataTable';
 import { EventTable } from '../parts/EventTable';
 import { Facts } from '../parts/Facts';
@@ -35,6 +36,7 @@ export function Role({ role: name }: { role: string }) {
   if (!role) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   return (
     <PageFrame title={name} trail={trail} badge={<State of={role.state} />} actions={<RoleActions role={role} />}>
+      <DataProblems role={role} />
       {data?.summary.lastOutput && <Panel title="Failure"><Text size="sm" style={{ overflowWrap: 'anywhere' }}>{role.reason}</Text><LastOutput key={name} role={name} /></Panel>}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Placement">

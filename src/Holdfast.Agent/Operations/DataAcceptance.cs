@@ -1,0 +1,90 @@
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Operations;
+
+/// <summary>Judges a request to accept missing or different data, and returns the transaction that does so.</summary>
+internal static class DataAcceptance
+{
+    public static (StoreTransaction Transaction, DataProblem Problem) Plan(
+        ClusterView view,
+        RoleName role,
+        ResourceName resource,
+        AcceptDataRequest request
+    )
+    {
+        var (record, problem) = Select(view, role, resource, request.Node);
+        if (request.Keep && (problem.Found.Count == 0 || record.Kind is DataKind.Database or DataKind.DiskImages))
+        {
+            throw Refuse(
+                $"{problem.Message} Only a second file system, fleet or set of vaults can be accepted in addition.",
+                "Repeat the command without --keep."
+            );
+        }
+
+        var placement = view.Placements.GetValueOrDefault(record.Role);
+        if (
+            !request.Keep
+            && placement.Value is { IsFree: false, Owner: { } owner }
+            && record.Mismatches.All(mismatch => mismatch.Node != owner)
+        )
+        {
+            throw Refuse(
+                $"Role {role} is running on {owner}, which has reported no problem with its data.",
+                $"Fix node {problem.Node}, or use --keep if each node has its own data. "
+                    + $"To give up the data on {owner}, stop the role first."
+            );
+        }
+
+        var isDatabase = record.Kind == DataKind.Database;
+        var next = isDatabase ? null : record.Accept([.. problem.Found], request.Keep);
+        var (conditions, writes) = DataWrites.Replace(view, record.Role, resource, next);
+        conditions = conditions.Add(new(RegistryKeys.Placement(record.Role), placement.Revision));
+        if (isDatabase)
+        {
+            // Without this record the members are compared, and create a database only if all are still empty.
+            var key = RegistryKeys.Replication(role);
+            conditions = conditions.Add(new(key, view.Replications.GetValueOrDefault(role).Revision));
+            writes = writes.Add(new(key, null));
+        }
+
+        return (new(conditions, writes), problem);
+    }
+
+    private static (DataRecord Record, DataProblem Problem) Select(
+        ClusterView view,
+        RoleName role,
+        ResourceName resource,
+        string? node
+    )
+    {
+        if (!view.Roles.TryGetValue(role, out var spec))
+            throw NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(name => name.Value));
+        if (view.FindResource(role, resource) is null)
+            throw NearestName.NotFound("resource", resource.Value, spec.Value.Resources.Select(one => one.Name.Value));
+
+        var problems = DataProblems
+            .Of(view, role)
+            .Where(one => one.Record.Resource == resource && (node is null || one.Problem.Node == node))
+            .ToList();
+        if (problems is not [var first, ..])
+        {
+            throw Refuse(
+                $"Resource {role}/{resource} has reported no missing or different data{(node is null ? "" : $" on {node}")}.",
+                $"The data is checked when the role starts. See 'holdfast role explain {role}'."
+            );
+        }
+
+        return problems.TrueForAll(one => one.Record == first.Record && one.Problem.Found.SequenceEqual(first.Problem.Found))
+            ? first
+            : throw Refuse(string.Join(' ', problems.Select(one => one.Problem.Message)), "Choose one with --node.");
+    }
+
+    private static HoldfastException Refuse(string cause, string hint) =>
+        new(ErrorKind.Conflict, "resource.cannot-accept", $"The data was not accepted. {cause}", hint);
+}

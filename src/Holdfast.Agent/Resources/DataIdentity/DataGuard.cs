@@ -1,0 +1,184 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Resources.DataIdentity;
+
+/// <summary>
+/// Compares the data on this node with the cluster's records, and maintains them (ADR 141). A start with the right data
+/// never waits for the store.
+/// </summary>
+internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed feed, TimeProvider time)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UnsettledInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private ClusterView View => feed.Current!.View;
+
+    /// <summary>Reads a resource's data before it starts, if there is a record to compare it with.</summary>
+    /// <exception cref="HoldfastException">Codes <c>resource.data-missing</c>, <c>resource.data-different</c>.</exception>
+    public async Task VerifyAsync(RoleName role, ResourceSpec resource, CancellationToken cancellationToken)
+    {
+        if (
+            Find(View, role, resource) is { } record
+            && await ResourceData.ReadAsync(resource, record.Ids, cancellationToken) is { } found
+        )
+            await VerifyAsync(role, resource, found, cancellationToken);
+    }
+
+    /// <summary>Verifies IDs that the resource has read itself.</summary>
+    public async Task VerifyAsync(
+        RoleName role,
+        ResourceSpec resource,
+        ImmutableArray<string> found,
+        CancellationToken cancellationToken
+    )
+    {
+        var view = View;
+        if (Find(view, role, resource) is not { } record || record.Matches(found))
+            return;
+
+        await TryStoreAsync(view, role, resource, record.AfterCheck(node, found), cancellationToken);
+        var problem = DataProblems.Describe(record, node, found);
+
+        // A role's status shows only the message.
+        throw found.IsEmpty
+            ? ResourceFailure.Of("data-missing", $"Its data is missing. {problem.Message} {problem.Hint}")
+            : ResourceFailure.Of("data-different", $"Its data is different. {problem.Message} {problem.Hint}");
+    }
+
+    /// <summary>Records the data of an online resource until cancelled. A mismatch is reported, but stops nothing.</summary>
+    /// <param name="addEvent">Records an event from its kind and message.</param>
+    public async Task WatchAsync(
+        RoleName role,
+        ResourceSpec resource,
+        Action<string, string> addEvent,
+        CancellationToken cancellationToken
+    )
+    {
+        if (ResourceData.KindByType.GetValueOrDefault(resource.Type) is not { } kind || kind == DataKind.Database)
+            return;
+
+        var wasWrong = false;
+        while (true)
+            await Task.Delay(await CheckAsync(), time, cancellationToken);
+
+        async Task<TimeSpan> CheckAsync()
+        {
+            var view = View;
+            var record = Find(view, role, resource);
+
+            // A disk counts as online during the write-back of another, whatever it holds.
+            if (
+                view.Roles.GetValueOrDefault(role.Role).Value is not { WriteBack: null }
+                || await ResourceData.ReadAsync(resource, record?.Ids ?? [], cancellationToken) is not { } found
+            )
+                return Interval;
+            if (record is null && found.IsEmpty)
+                return UnsettledInterval;
+
+            // A mismatch must be seen twice: when a lease ends, the leash unmounts before the agent learns of it.
+            var isWrong = record?.Matches(found) == false;
+            (var isUnconfirmed, wasWrong) = (isWrong && !wasWrong, isWrong);
+            if (isUnconfirmed)
+                return UnsettledInterval;
+
+            var next = record?.AfterCheck(node, found) ?? DataRecords.Expect(role, resource, kind, found);
+            if (!await TryStoreAsync(view, role, resource, next, cancellationToken))
+                return UnsettledInterval;
+            if (record is null && view.Data.GetValueOrDefault(next.Unit()).Value is { } old && !old.Matches(found))
+            {
+                addEvent(
+                    "resource.data-changed",
+                    $"{resource.Name} now uses {next.Location}, which does not hold its data from {old.Location}."
+                );
+            }
+
+            return isWrong ? UnsettledInterval : Interval;
+        }
+    }
+
+    /// <summary>Records the file system that a recovery has written, and returns when that is stored.</summary>
+    public async Task RecordDiskAsync(RoleName role, ResourceSpec disk, string uuid, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var view = View;
+            var next =
+                Find(view, role, disk) is { } record && record.Matches([uuid])
+                    ? record
+                    : DataRecords.Expect(role, disk, DataKind.FileSystem, uuid);
+
+            // What the nodes found before the recovery is gone.
+            if (await TryStoreAsync(view, role, disk, next with { Mismatches = [] }, cancellationToken))
+                return;
+            await Task.Delay(RetryDelay, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Removes the records of removed resources, and of roles that an older build deleted, until cancelled.</summary>
+    public async Task RemoveUnusedAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var state = feed.Current;
+            if (state is { View: var view } && feed.Trouble is null)
+            {
+                foreach (var record in view.Data.Values.Select(one => one.Value).Where(one => IsUnused(view, one)))
+                {
+                    var removal = DataWrites.Replace(view, record.Role, record.Resource, null);
+                    await TryCommitAsync(view, removal, cancellationToken);
+                }
+            }
+
+            await feed.WaitForNewsAsync(state, cancellationToken);
+        }
+    }
+
+    // A deleted role leaves its placement. Without one, a restore has yet to create the role.
+    private static bool IsUnused(ClusterView view, DataRecord record) =>
+        view.FindResource(record.Role, record.Resource) is null
+        && view.Placements.ContainsKey(record.Role)
+        && view.WhyFrozen(record.Role) is null;
+
+    private static DataRecord? Find(ClusterView view, RoleName role, ResourceSpec resource) =>
+        view.ExpectedData(role, resource) is { } record && record.Kind == ResourceData.KindByType[resource.Type]
+            ? record
+            : null;
+
+    /// <summary>Returns whether nothing is left to store. That includes a resource that has been reconfigured.</summary>
+    private async Task<bool> TryStoreAsync(
+        ClusterView view,
+        RoleName role,
+        ResourceSpec resource,
+        DataRecord next,
+        CancellationToken cancellationToken
+    ) =>
+        ReferenceEquals(next, Find(view, role, resource))
+        || view.FindResource(role, resource.Name) is not { } declared
+        || DataRecords.LocationOf(next.Kind, declared) != next.Location
+        || await TryCommitAsync(view, DataWrites.Replace(view, role, resource.Name, next), cancellationToken);
+
+    private async Task<bool> TryCommitAsync(
+        ClusterView view,
+        StoreTransaction transaction,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var outcome = await store.CommitAsync(transaction, cancellationToken);
+            await feed.SeeAsync(outcome, view, cancellationToken);
+            return outcome is CommitOutcome.Committed;
+        }
+        catch (StoreUnavailableException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+
+namespace Holdfast.Agent.Resources.DataIdentity;
+
+/// <summary>What identifies the data of each resource type, and how a node reads it.</summary>
+internal static class ResourceData
+{
+    /// <summary>Gets an entry for every type. A type without a kind needs a reason.</summary>
+    public static IReadOnlyDictionary<string, DataKind?> KindByType { get; } =
+        new Dictionary<string, DataKind?>
+        {
+            ["disk"] = DataKind.FileSystem,
+            ["postgresql"] = DataKind.Database,
+            ["fleet-server"] = DataKind.Fleet,
+            ["vault-server"] = DataKind.Vaults,
+            ["virtual-machine"] = DataKind.DiskImages,
+
+            // Their data is on a disk that they depend on.
+            ["shared-volume"] = null,
+            ["file-share"] = null,
+
+            // A job never creates a vault, and the brake of a sync holds an empty or replaced endpoint.
+            ["job"] = null,
+
+            // It reports a lost history itself. It must start regardless, because it sends the alerts.
+            ["management"] = null,
+
+            // They serve a snapshot, and fail without it.
+            ["snapshot-mount"] = null,
+            ["instant-restore"] = null,
+            ["iscsi-target"] = null,
+            ["snapshot-vm"] = null,
+
+            // Only the program knows its data.
+            ["process"] = null,
+            ["script"] = null,
+            ["service"] = null,
+            ["ocf"] = null,
+
+            // They have no data besides their configuration.
+            ["ip-address"] = null,
+            ["network-name"] = null,
+            ["files"] = null,
+        };
+
+    /// <summary>Reads the IDs of a resource's data on this node.</summary>
+    /// <param name="expected">The recorded IDs, at which a search may stop.</param>
+    /// <returns>No IDs if there is no data; null if that cannot be told, which never prevents a start.</returns>
+    public static async Task<ImmutableArray<string>?> ReadAsync(
+        ResourceSpec resource,
+        ImmutableArray<string> expected,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            // Storage can hang, and a stop must not wait for it.
+            return await Task.Run(ReadIdsAsync, cancellationToken).WaitAsync(cancellationToken);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            return null;
+        }
+
+        async Task<ImmutableArray<string>?> ReadIdsAsync()
+        {
+            switch (KindByType[resource.Type])
+            {
+                case DataKind.FileSystem:
+                    var device = await DeviceIdReader.FindAsync(resource.RequiredText("device"), cancellationToken);
+                    return device?.Uuid is { } uuid ? [uuid] : null;
+                case DataKind.Fleet:
+                    return DirectoryIdReader.ReadFleet(resource.RequiredText("path"));
+                case DataKind.Vaults:
+                    return DirectoryIdReader.ReadVaults(resource.RequiredText("path"), expected);
+                case DataKind.DiskImages:
+                    var images = resource.Phrases("disks");
+                    return [.. images.Where(image => ImageContent.HasData(image) ?? expected.Contains(image))];
+                default:
+                    return null;
+            }
+        }
+    }
+}

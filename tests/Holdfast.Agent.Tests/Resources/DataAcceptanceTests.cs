@@ -1,0 +1,71 @@
+using Holdfast.Agent.Operations;
+using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Tests.Planning;
+using Holdfast.Cluster.Tests.Replication;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Store.Registry;
+using static Holdfast.Cluster.Tests.Planning.Scene;
+using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
+
+namespace Holdfast.Agent.Tests.Resources;
+
+[Tier(Tier.Quick), Area(Area.Resources)]
+public sealed class DataAcceptanceTests
+{
+    private static readonly ResourceSpec Disk = new() { Name = new("disk"), Type = "disk" };
+
+    [Fact]
+    public void A_restored_database_is_created_only_after_its_loss_is_accepted()
+    {
+        var scene = Restored("system").Empty("a").Empty("b");
+        Assert.Throws<HoldfastException>(() => Accept(scene, "postgres", new()));
+
+        scene = scene.Empty("c");
+        Assert.Contains("expects database system, but its members have no database", scene.WaitingOf("db").Sentence);
+        Assert.Equal("a", Accept(scene, "postgres", new()).NextOwner());
+    }
+
+    [Fact]
+    public void A_restored_role_promotes_only_its_own_database()
+    {
+        var own = Restored("system").Empty("a").Standby("b").Empty("c");
+        Assert.Equal("b", own.NextOwner());
+        Assert.Throws<HoldfastException>(() => Accept(own, "postgres", new()));
+
+        var other = Restored("lost").Empty("a").Standby("b").Empty("c");
+        Assert.Contains("expects database lost", other.WaitingOf("db").Sentence);
+    }
+
+    [Fact]
+    public void Data_in_use_is_not_given_up_and_different_findings_need_a_choice()
+    {
+        var record = DataRecords.Expect(Db, Disk, DataKind.FileSystem, "one");
+        record = record.AfterCheck(N("b"), ["two"]).AfterCheck(N("c"), ["three"]);
+        var stopped = With(Of("a", "b", "c").Role("db", role => role with { Resources = [Disk] }), record);
+        var running = stopped.OnlineOn("db", "a");
+
+        Assert.Contains("--node", Assert.Throws<HoldfastException>(() => Accept(stopped, "disk", new())).Hint);
+        Assert.Contains("--keep", Assert.Throws<HoldfastException>(() => Accept(running, "disk", new("b"))).Hint);
+        Assert.Equal("two", Assert.Single(Accept(stopped, "disk", new("b")).View.ExpectedData(Db, Disk)!.Ids));
+        var left = Assert.Single(DataProblems.Of(Accept(running, "disk", new("b", Keep: true)).View, Db)).Problem;
+        Assert.Equal(("c", "two one"), (left.Node, string.Join(' ', left.Expected)));
+    }
+
+    private static Scene Restored(string systemId)
+    {
+        var scene = Declared(Blocking);
+        return With(scene, DataRecords.Expect(Db, scene.View.Roles[Db].Value.Resources[0], DataKind.Database, systemId));
+    }
+
+    private static Scene With(Scene scene, DataRecord record) =>
+        scene with { View = scene.View with { Data = scene.View.Data.Add(record.Unit(), new(record, 1)) } };
+
+    private static Scene Accept(Scene scene, string resource, AcceptDataRequest request)
+    {
+        var writes = DataAcceptance.Plan(scene.View, Db, new(resource), request).Transaction.Writes;
+        var changes = writes.Select(write => new Store.StoreChange.Item(write.Key, write.Value));
+        return scene with { View = ViewBuilder.After(scene.View, new(scene.View.Revision + 1, [.. changes])) };
+    }
+}

@@ -1,0 +1,196 @@
+using Holdfast.Agent.Declarations;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.Resources.DataIdentity;
+using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
+
+namespace Holdfast.Agent.Tests.Resources;
+
+[Tier(Tier.Quick), Area(Area.Resources)]
+public sealed class DataGuardTests : IAsyncDisposable
+{
+    private static readonly RoleName Role = new("files");
+
+    private readonly MemoryClusterStore _store = new();
+    private readonly TempDirectory _directory = new();
+    private readonly ClusterFeed _feed;
+    private readonly DataGuard _guard;
+
+    public DataGuardTests()
+    {
+        _feed = new(_store, NodeClock.Instance, TimeProvider.System);
+        _guard = new(new("a"), _store, _feed, TimeProvider.System);
+    }
+
+    private ClusterView View => _feed.Current!.View;
+
+    public ValueTask DisposeAsync()
+    {
+        _directory.Dispose();
+        return _store.DisposeAsync();
+    }
+
+    [Fact]
+    public void Every_resource_type_declares_what_identifies_its_data() =>
+        Assert.Equal(ResourceTypes.All.Select(type => type.Name).Order(), ResourceData.KindByType.Keys.Order());
+
+    [Fact]
+    public async Task A_disk_needs_its_file_system_until_a_recovery_or_the_configuration_changes_it()
+    {
+        var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
+        await _guard.RecordDiskAsync(Role, disk, "old", default);
+        var revision = View.Revision;
+        await _guard.VerifyAsync(Role, disk, ["old"], default);
+        Assert.Equal(revision, View.Revision);
+
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => _guard.VerifyAsync(Role, disk, ["new"], default));
+        Assert.Contains("file system old, but /dev/sdb1 on node a has file system new", refusal.Message);
+        Assert.Single(View.ExpectedData(Role, disk)!.Mismatches);
+
+        await _guard.RecordDiskAsync(Role, disk, "new", default);
+        await _guard.VerifyAsync(Role, disk, ["new"], default);
+        Assert.Empty(View.ExpectedData(Role, disk)!.Mismatches);
+        var moved = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
+        await _guard.VerifyAsync(Role, moved, ["third"], default);
+    }
+
+    [Fact]
+    public async Task A_vault_server_needs_one_of_its_vaults_under_any_name()
+    {
+        var server = await DeclareAsync("vault-server", "path", PropertyValue.Of(_directory["vaults"]));
+        Write("vaults/office/pc/config", "first");
+        await LearnAsync(server);
+
+        Directory.Move(_directory["vaults/office"], _directory["away"]);
+        await AssertRefusedAsync(server, "resource.data-missing");
+        for (var number = 0; number < 10; number++)
+            Write($"vaults/{number}/config", $"other {number}");
+        await AssertRefusedAsync(server, "resource.data-different");
+
+        Directory.Move(_directory["away"], _directory["vaults/renamed"]);
+        await _guard.VerifyAsync(Role, server, default);
+        await LearnAsync(server);
+    }
+
+    [Fact]
+    public async Task A_fleet_server_needs_its_key_but_not_the_ID_that_older_builds_lack()
+    {
+        var server = await DeclareAsync("fleet-server", "path", PropertyValue.Of(_directory.Path));
+        Write("key.json", "{}");
+        Write("id.json", """{"format":1,"value":"0123456789abcdef"}""");
+        await LearnAsync(server);
+
+        Write("id.json", """{"format":1,"value":"ffffffffffffffff"}""");
+        await AssertRefusedAsync(server, "resource.data-different");
+        Write("id.json", "damaged");
+        await _guard.VerifyAsync(Role, server, default);
+        File.Delete(_directory["id.json"]);
+        await _guard.VerifyAsync(Role, server, default);
+        File.Delete(_directory["key.json"]);
+        await AssertRefusedAsync(server, "resource.data-missing");
+    }
+
+    [Theory]
+    [InlineData("disk.raw")]
+    [InlineData("disk.qcow2")]
+    public async Task A_guest_needs_data_in_each_image_that_had_some(string name)
+    {
+        var image = new byte[1024];
+        if (name == "disk.qcow2")
+        {
+            "QFI"u8.CopyTo(image);
+            (image[39], image[46]) = (1, 2); // An L1 table with one entry, at byte 512.
+        }
+
+        string[] disks = [_directory["boot.raw"], _directory[name], _directory["unused.raw"]];
+        var guest = await DeclareAsync("virtual-machine", "disks", PropertyValue.Of(disks));
+        Write("boot.raw", "boot");
+        Write("unused.raw", "");
+        await File.WriteAllBytesAsync(disks[1], [.. image[..512], 1]);
+        await LearnAsync(guest);
+        Write("boot.raw", "reinstalled");
+        await _guard.VerifyAsync(Role, guest, default);
+
+        await File.WriteAllBytesAsync(disks[1], image);
+        await AssertRefusedAsync(guest, "resource.data-different");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_deleted_role_loses_its_records(bool byOlderBuild)
+    {
+        var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
+        await _guard.RecordDiskAsync(Role, disk, "old", default);
+
+        if (byOlderBuild)
+        {
+            await CommitAsync(new StoreWrite(RegistryKeys.Role(Role), null));
+            await RunUntilAsync(_guard.RemoveUnusedAsync, () => View.Data.IsEmpty);
+            return;
+        }
+
+        var (declared, placed) = (View.Roles[Role].Revision, View.Placements[Role].Revision);
+        var step = new PlanStep.RemoveRole(Role, declared, placed, Because.Of("delete", "It is deleted."));
+        await new ClusterRegistry(_store).CommitPlanAsync(new("a"), View, [step], default);
+        Assert.Empty((await _store.ReadAsync(RegistryKeys.Data, default)).Records);
+    }
+
+    private static async Task RunUntilAsync(Func<CancellationToken, Task> loop, Func<bool> isDone)
+    {
+        using var stop = new CancellationTokenSource();
+        var running = loop(stop.Token);
+        try
+        {
+            await Wait.UntilAsync(isDone, "the record is stored");
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    private Task LearnAsync(ResourceSpec resource) =>
+        RunUntilAsync(
+            stop => _guard.WatchAsync(Role, resource, (_, _) => { }, stop),
+            () => View.ExpectedData(Role, resource) is { Mismatches: [] }
+        );
+
+    private async Task AssertRefusedAsync(ResourceSpec resource, string code)
+    {
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => _guard.VerifyAsync(Role, resource, default));
+        Assert.Equal(code, refusal.Code);
+    }
+
+    private void Write(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_directory[name])!);
+        File.WriteAllText(_directory[name], text);
+    }
+
+    private async Task<ResourceSpec> DeclareAsync(string type, string key, PropertyValue value)
+    {
+        var resource = new ResourceSpec { Name = new("main"), Type = type };
+        resource = resource with { Properties = resource.Properties.Add(key, value) };
+        var (role, placement) = (new RoleSpec { Name = Role, Resources = [resource] }, Placement.Unplaced(Role));
+        await CommitAsync(
+            new(RegistryKeys.Role(Role), RegistryJson.Encode(role, RegistryJson.Default.RoleSpec)),
+            new(RegistryKeys.Placement(Role), RegistryJson.Encode(placement, RegistryJson.Default.Placement))
+        );
+        return resource;
+    }
+
+    private async Task CommitAsync(params StoreWrite[] writes)
+    {
+        await _store.CommitAsync(new([], [.. writes]), default);
+        await _feed.RefreshAsync(default);
+    }
+}
