@@ -25,6 +25,7 @@ internal static class UpgradeRequests
         var role = Find(view, name);
         RequireFormat(view, name, "database upgrade");
         Planner.RequireNoMaintenance(view, name, seen.Wall);
+        RewindRequests.RequireNone(view, name);
         var status = $"See 'holdfast database status {name}'.";
         if (view.ReplicationOf(name) is { Upgrade: { } running } && running.IsRunning())
             throw Refuse("upgrade-running", $"Database {name} is already being upgraded or checked.", status);

@@ -41,12 +41,20 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         feed.Trouble is { } trouble ? throw new StoreUnavailableException($"The cluster store is unreachable: {trouble}") : Situation();
 
     /// <summary>Changes a database's replication record, on condition that the record and the role's placement are as judged.</summary>
-    public async Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken, Func<ClusterView, RoleSpec>? declare = null)
+    public Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken, Func<ClusterView, RoleSpec>? declare = null) =>
+        UpdateDatabaseAsync(
+            role,
+            (view, seen) => ReplicationWrites.Replace(view, role, change(view, seen), declare?.Invoke(view)),
+            cancellationToken);
+
+    /// <summary>Commits a change to a database's records, which is planned again after each conflict.</summary>
+    public async Task UpdateDatabaseAsync(
+        RoleName role, Func<ClusterView, Observations, StoreTransaction> plan, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var (view, seen) = CurrentSituation();
-            var transaction = ReplicationWrites.Replace(view, role, change(view, seen), declare?.Invoke(view));
+            var transaction = plan(view, seen);
             if (await TryAsync(await registry.Store.CommitAsync(transaction, cancellationToken), cancellationToken)) return;
         }
 

@@ -42,6 +42,7 @@ internal sealed class DatabaseStatus(
             WritesStalled = _primary is { WritesStalled: true },
             WriteTimeout = Durations.Format(_settings.WriteTimeout),
             Upgrade = _record?.Upgrade,
+            Rewind = view.RewindOf(role.Name) is { } rewind ? DatabaseRewind.Of(role.Name.Value, rewind) : null,
             RollbackVersion = view.RollbackVersion(role.Name),
             Primary = _primary is null ? null : _record!.Primary.Node.Value,
             SystemId = _record?.SystemId,

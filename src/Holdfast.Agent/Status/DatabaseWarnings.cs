@@ -16,6 +16,10 @@ internal static class DatabaseWarnings
             .. view.ReplicationOf(role.Name)?.Upgrade is { Error: { } error, IsDryRun: false } failed
                 ? [$"The last upgrade to PostgreSQL {failed.To} was not made. {error}"]
                 : (string[])[],
+            .. view.RewindOf(role.Name) is { Phase: not RewindPhase.Done } rewind
+            && (rewind.IsRunning() || rewind.Epoch == view.ReplicationOf(role.Name)?.Epoch)
+                ? [$"Rewind: {DatabaseRewind.Of(role.Name.Value, rewind).Message}"]
+                : (string[])[],
         ];
 
     private static IEnumerable<string> Of(ClusterView view, RoleSpec role, DatabaseMember member)

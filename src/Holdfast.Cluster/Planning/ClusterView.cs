@@ -93,6 +93,10 @@ public sealed record ClusterView
     /// <summary>Gets which copies of each replicated role hold every acknowledged commit.</summary>
     public ImmutableSortedDictionary<RoleName, Versioned<ReplicationRecord>> Replications { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<ReplicationRecord>>.Empty;
 
+    /// <summary>Gets the last rewind of each replicated role, as stored. See <see cref="RewindRules"/>.</summary>
+    public ImmutableSortedDictionary<RoleName, Versioned<RewindRecord>> Rewinds { get; init; } =
+        ImmutableSortedDictionary<RoleName, Versioned<RewindRecord>>.Empty;
+
     /// <summary>Gets what each member of a replicated role last reported, by <c>role@node</c>.</summary>
     public ImmutableSortedDictionary<RoleName, Versioned<MemberReport>> Members { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<MemberReport>>.Empty;
 

@@ -13,6 +13,7 @@ namespace Holdfast.Contracts.Databases;
         typeof(CamelCaseEnum<StandbyLossPolicy>),
         typeof(CamelCaseEnum<PromotionKind>),
         typeof(CamelCaseEnum<MajorUpgradePhase>),
+        typeof(CamelCaseEnum<RewindPhase>),
         typeof(CamelCaseEnum<DatabaseRotation>),
     ]
 )]
@@ -23,4 +24,5 @@ namespace Holdfast.Contracts.Databases;
 [JsonSerializable(typeof(PromotionPreview))]
 [JsonSerializable(typeof(DatabaseRotateRequest))]
 [JsonSerializable(typeof(DatabaseUpgradeRequest))]
+[JsonSerializable(typeof(DatabaseRewindRequest))]
 public sealed partial class DatabaseJson : JsonSerializerContext;

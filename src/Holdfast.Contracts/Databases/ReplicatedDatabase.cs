@@ -73,6 +73,9 @@ public sealed record ReplicatedDatabase
     /// <summary>Gets the last request for a major upgrade.</summary>
     public MajorUpgrade? Upgrade { get; init; }
 
+    /// <summary>Gets the running or last rewind.</summary>
+    public DatabaseRewind? Rewind { get; init; }
+
     /// <summary>Gets the major version that a rollback would return to; null if there is no way back.</summary>
     public int? RollbackVersion { get; init; }
 

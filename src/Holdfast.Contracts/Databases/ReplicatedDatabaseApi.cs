@@ -80,6 +80,18 @@ public static class ReplicatedDatabaseApi
             "Returns a stopped database to its state before the last major upgrade."
         );
 
+    public static Contract<DatabaseRewindRequest, Done> PreviewRewind =>
+        new(Group, "POST /replicated-databases/{role}/rewind/preview", Inspects, [], "Explains what a rewind would do, without reading the vault.");
+
+    public static Contract<DatabaseRewindRequest, DatabaseRewind> Rewind =>
+        new(
+            Group,
+            "POST /replicated-databases/{role}/rewind",
+            Overwrites | Deletes,
+            [SnapshotRestore],
+            "Begins to return a database to an earlier point, from its backups. Its status shows the outcome."
+        );
+
     public static Contract<Done> Reinit =>
         new(
             Group,

@@ -40,6 +40,9 @@ public sealed record DatabaseRestoreRequest
     /// <value>The default is false: it is an isolated copy.</value>
     public bool ReplaceSource { get; init; }
 
+    /// <summary>Gets whether the backed-up role continues with it. That role orders its timelines itself.</summary>
+    public bool IsInPlace { get; init; }
+
     /// <summary>Gets what measures the progress.</summary>
     public DatabaseRestoreMeter? Meter { get; init; }
 

@@ -86,6 +86,9 @@ public sealed class ClusterRegistry(IClusterStore store)
         PlanStep.RemoveRole remove => new(
             [new(RegistryKeys.Role(remove.Role), remove.JudgedRevision), new(RegistryKeys.Placement(remove.Role), remove.JudgedPlacementRevision)],
             [new(RegistryKeys.Role(remove.Role), null), new(RegistryKeys.Status(remove.Role), null), new(RegistryKeys.Replication(remove.Role), null),
+                .. judged.Rewinds.ContainsKey(remove.Role)
+                    ? [new(RegistryKeys.Rewinds + remove.Role, null)]
+                    : Array.Empty<StoreWrite>(),
                 .. judged.StoredDataOf(remove.Role).Select(data => DataWrites.Forget(data.Role, data.Resource)),
                 .. remove.Members.Select(node => new StoreWrite(RegistryKeys.Member(remove.Role, node), null))]),
         _ => throw new InvalidOperationException($"Unknown step {step.GetType().Name}."),

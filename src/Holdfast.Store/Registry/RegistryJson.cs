@@ -58,6 +58,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(ReplicationRecord))]
 [JsonSerializable(typeof(DeletedDatabase))]
 [JsonSerializable(typeof(MemberReport))]
+[JsonSerializable(typeof(RewindRecord))]
 [JsonSerializable(typeof(NodeReachability))]
 [JsonSerializable(typeof(DeviceClaim))]
 [JsonSerializable(typeof(DataRecord))]

@@ -52,6 +52,7 @@ public static class RegistryKeys
     /// <summary>The copies of each replicated role that may be promoted, and its members' reports.</summary>
     public const string Replications = "replication/";
     public const string Members = "members/";
+    public const string Rewinds = "rewinds/";
     public const string DeletedDatabases = "deleted-databases/";
     public const string Vaults = "vaults/";
 

@@ -133,6 +133,11 @@ public static class ViewBuilder
             RegistryKeys.SyncEndpoints => view with { SyncEndpoints = Set(view.SyncEndpoints, known.SyncEndpoints, name, value, RegistryJson.Default.EndpointRecord, revision) },
             RegistryKeys.SyncTrials => view with { SyncTrials = Set(view.SyncTrials, known.SyncTrials, name, value, RegistryJson.Default.TrialRecord, revision) },
             RegistryKeys.Replications => view with { Replications = Set(view.Replications, known.Replications, new RoleName(name), value, RegistryJson.Default.ReplicationRecord, revision) },
+            RegistryKeys.Rewinds => view with
+            {
+                Rewinds = Set(
+                    view.Rewinds, known.Rewinds, new(name), value, RegistryJson.Default.RewindRecord, revision),
+            },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.SetItem(key, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
@@ -178,6 +183,7 @@ public static class ViewBuilder
             RegistryKeys.Statuses => view with { Statuses = view.Statuses.Remove(new RoleName(name)) },
             RegistryKeys.Ledgers => view with { Ledgers = view.Ledgers.Remove(new RoleName(name)) },
             RegistryKeys.Replications => view with { Replications = view.Replications.Remove(new RoleName(name)) },
+            RegistryKeys.Rewinds => view with { Rewinds = view.Rewinds.Remove(new RoleName(name)) },
             RegistryKeys.Members => view with { Members = view.Members.Remove(new RoleName(name)) },
             RegistryKeys.Calendars => view with { Calendars = view.Calendars.Remove(name) },
             RegistryKeys.Schedulers => view with { StoppedSchedulers = view.StoppedSchedulers.Remove(new NodeName(name)) },

@@ -8,12 +8,24 @@ using Holdfast.Protection.Databases.Postgres.Replicated;
 namespace Holdfast.Workers.Postgres;
 
 /// <summary>
-/// The data directories of other major versions beside a member's own (ADR 107). An exchange moves entries, because the
+/// The data directories that upgrades and rewinds leave beside a member's own. An exchange moves entries, because the
 /// account may not be able to rename the directory. Its journal lets any later step finish it.
 /// </summary>
 internal static class KeptCopies
 {
     private const string Prefix = "postgresql-";
+    private const double Headroom = 1.1;
+
+    private static readonly string[] NotConfiguration =
+    [
+        "PG_VERSION",
+        "postmaster.",
+        "backup_",
+        "tablespace_map",
+        "current_logfiles",
+        "pgsql_tmp",
+        MemberFiles.Marker,
+    ];
 
     public static string PathOf(MemberStorage directory, int major, string copyId) =>
         Path.Combine(directory.Side, $"{Prefix}{major}-{copyId[..8]}");
@@ -36,6 +48,41 @@ internal static class KeptCopies
             ? "its pg_wal is a link or a mount point"
         : MountOf(directory.Data) != MountOf(directory.Side) ? "it is a mount point"
         : null;
+
+    /// <summary>Why no second copy can be made and exchanged for the present one; null if it can.</summary>
+    public static string? WhyNoSecondCopy(MemberStorage directory)
+    {
+        if (WhyImmovable(directory) is { } cause)
+            return cause;
+
+        // A file that the running server removes meanwhile has no length.
+        var needed = new DirectoryInfo(directory.PathOf("base"))
+            .EnumerateFiles("*", SearchOption.AllDirectories)
+            .Sum(file => file.Exists ? file.Length : 0);
+        var free = new DriveInfo(directory.Side).AvailableFreeSpace;
+        return free < needed * Headroom
+            ? $"a second copy needs {ByteSize.Describe((long)(needed * Headroom))}, and {ByteSize.Describe(free)} is free"
+            : null;
+    }
+
+    public static void CopyConfiguration(MemberStorage directory, string target)
+    {
+        foreach (var file in Directory.EnumerateFiles(directory.Data))
+        {
+            var name = Path.GetFileName(file);
+            if (!NotConfiguration.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+                File.Copy(file, Path.Combine(target, name), overwrite: true);
+        }
+    }
+
+    /// <summary>Makes a complete, stopped database a kept copy.</summary>
+    public static UpgradedCopy Add(MemberStorage directory, string data, ControlData control)
+    {
+        var copyId = directory.Mark(data, control.SystemId).CopyId!;
+        Directory.Move(data, PathOf(directory, MemberPrograms.MajorOf(data), copyId));
+        DurableFolder.Sync(directory.Side);
+        return new(control.SystemId, copyId, control.Checkpoint);
+    }
 
     public static void Exchange(MemberStorage directory, string? keptCopyId)
     {
@@ -65,6 +112,9 @@ internal static class KeptCopies
     // Backups record this list, so that the database's name leads to the chain of its present version.
     private static void RecordSuccession(string outgoing, string incoming)
     {
+        if (SystemIdOf(outgoing) == SystemIdOf(incoming))
+            return;
+
         var replaced = ((string[])[outgoing, incoming])
             .SelectMany(path => new MemberDirectory(path).ReadPredecessors())
             .Append(SystemIdOf(outgoing))

@@ -44,6 +44,7 @@ internal sealed class MemberSeeder(MemberSeedOptions options, Action<string> war
                 Target = target,
                 Base = database.Base,
                 ReplaceSource = database.ReplaceSource,
+                IsInPlace = options.IsInPlace,
             }
         );
         var warnings = options.StandbyFrom is null

@@ -20,10 +20,12 @@ internal static class MemberSteps
         {
             await directory.LockAsync(time, cancellationToken);
             KeptCopies.FinishExchange(directory);
-            var upgraded =
-                request.Step is DirectoryStep.Upgrade
-                    ? await new PgUpgrade(request, directory).RunAsync(cancellationToken)
-                    : null;
+            var upgraded = request.Step switch
+            {
+                DirectoryStep.Upgrade => await new PgUpgrade(request, directory).RunAsync(cancellationToken),
+                DirectoryStep.KeepRestore => await new SideRestore(request, directory).KeepAsync(cancellationToken),
+                _ => null,
+            };
             var lineage = await PerformAsync(request, directory, time, cancellationToken);
 
             // The next request names the programs of the other version.
@@ -93,6 +95,12 @@ internal static class MemberSteps
                 break;
             case DirectoryStep.Exchange:
                 KeptCopies.Exchange(directory, request.KeptCopyId);
+                break;
+            case DirectoryStep.StageRestore:
+                new SideRestore(request, directory).Stage();
+                break;
+            case DirectoryStep.DiscardRestore:
+                new SideRestore(request, directory).Discard();
                 break;
             case DirectoryStep.Expire:
                 DivergedWalStore.Expire(directory, request.ExpireBefore!.Value, time);

@@ -1,5 +1,4 @@
 using Holdfast.Contracts.Helpers.Postgres;
-using Holdfast.Linux.Files;
 using Holdfast.Linux.Processes;
 
 namespace Holdfast.Workers.Postgres;
@@ -7,19 +6,7 @@ namespace Holdfast.Workers.Postgres;
 /// <summary>Runs <c>pg_upgrade</c> in copy mode, which leaves the old database usable (ADR 107).</summary>
 internal sealed class PgUpgrade(MemberRequest request, MemberStorage directory)
 {
-    private const double Headroom = 1.1;
     private const int MaxCauseLength = 700;
-
-    private static readonly string[] NotConfiguration =
-    [
-        "PG_VERSION",
-        "postmaster.",
-        "backup_",
-        "tablespace_map",
-        "current_logfiles",
-        "pgsql_tmp",
-        MemberFiles.Marker,
-    ];
 
     private UpgradeTarget Target => request.Target!;
 
@@ -80,11 +67,7 @@ internal sealed class PgUpgrade(MemberRequest request, MemberStorage directory)
 
             // pg_upgrade resets the limits in the control file, from which a member takes those that the role omits.
             await New.RunSqlAsync(NewData, "template1", "", cancellationToken, like: old);
-            var control = await New.ReadControlAsync(NewData, cancellationToken);
-            var copyId = directory.Mark(NewData, control.SystemId).CopyId!;
-            Directory.Move(NewData, KeptCopies.PathOf(directory, Target.Major, copyId));
-            DurableFolder.Sync(directory.Side);
-            return new(control.SystemId, copyId, control.Checkpoint);
+            return KeptCopies.Add(directory, NewData, await New.ReadControlAsync(NewData, cancellationToken));
         }
         finally
         {
@@ -100,27 +83,12 @@ internal sealed class PgUpgrade(MemberRequest request, MemberStorage directory)
         // pg_upgrade puts these paths into shell commands.
         if ((directory.Data + Target.Bin + Old.Bin).AsSpan().ContainsAny("\"$`\\"))
             return "its path or that of the programs contains a quote, '$' or a backslash";
-        if (KeptCopies.WhyImmovable(directory) is { } cause)
-            return cause;
-
-        // A file that the running server removes meanwhile has no length.
-        var needed = new DirectoryInfo(directory.PathOf("base"))
-            .EnumerateFiles("*", SearchOption.AllDirectories)
-            .Sum(file => file.Exists ? file.Length : 0);
-        var free = new DriveInfo(directory.Side).AvailableFreeSpace;
-        return free < needed * Headroom
-            ? $"a second copy needs {ByteSize.Describe((long)(needed * Headroom))}, and {ByteSize.Describe(free)} is free"
-            : null;
+        return KeptCopies.WhyNoSecondCopy(directory);
     }
 
     private async Task RunPgUpgradeAsync(ControlData old, string[] options, CancellationToken cancellationToken)
     {
-        foreach (var file in Directory.EnumerateFiles(directory.Data))
-        {
-            var name = Path.GetFileName(file);
-            if (!NotConfiguration.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
-                File.Copy(file, Path.Combine(NewData, name), overwrite: true);
-        }
+        KeptCopies.CopyConfiguration(directory, NewData);
 
         // Private, and short enough for a socket's path.
         var work = Directory.CreateTempSubdirectory("holdfast-upgrade-").FullName;

@@ -19,6 +19,7 @@ internal static class DatabaseCommands
         MemberCommands.Restart(),
         RotateDatabaseCommand.Create(),
         UpgradeDatabaseCommand.Create(),
+        RewindDatabaseCommand.Create(),
         MemberCommands.Reinit(),
         MemberCommands.Promote(),
         DatabaseBackupCommand.Create(),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Calendars;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Repository;
@@ -43,6 +44,15 @@ internal sealed class TargetOptions
         command.Add(_id);
         return command;
     }
+
+    public Verb AddPointTo(Verb command)
+    {
+        Array.ForEach<Option>([_time, _place, _transaction, _timeline], command.Add);
+        return command;
+    }
+
+    public DatabaseRewindRequest ReadRewind(Invocation run, string? job) =>
+        new(run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_timeline), job);
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
     public Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>

@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Tests.Databases;
 [Tier(Tier.Lab), Area(Area.Postgres)]
 public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDatabaseNodes>
 {
-    private const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";
+    internal const string Vault = "--vault /opt/beats/vault --password-file /opt/beats/key";
     private const string Sealed = "sealed:0123456789abcdef";
     private const string Rows = "SELECT string_agg(id::text, ',' ORDER BY id) FROM orders";
 
@@ -37,7 +37,7 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
 
         var primary = await _database.HealthyAsync();
         foreach (var (time, rows) in points)
-            Assert.Equal(rows, await RestoreAsync(primary, time));
+            Assert.Equal(rows, await RestoreAsync(primary, $"--target-time {time}"));
         await CheckSpoolsAreTrimmedAsync();
         await CheckCloneFromVaultAsync(lab.Cluster.Hosts.First(host => host != primary));
         await CheckNewRoleAsync(points[^2]);
@@ -95,15 +95,15 @@ public sealed class ReplicatedBackupTests(ThreeDatabaseNodes lab) : IClassFixtur
         return primary;
     }
 
-    private static async Task<string> RestoreAsync(LabHost host, string time) =>
+    internal static async Task<string> RestoreAsync(LabHost host, string target, string query = Rows) =>
         (
             await host.ShellAsync(
                 $"""
                 copy={DatabaseCluster.DataRoot}/copy; cd /
-                holdfast database restore orders --target $copy --target-time {time} {Vault} | grep pg_ctl | sh >/dev/null
+                holdfast database restore orders --target $copy {target} {Vault} | grep pg_ctl | sh >/dev/null
                 ask="runuser -u postgres -- psql -XAtq -h $copy -c"
                 until [ "$($ask 'SELECT pg_is_in_recovery()')" = f ]; do test -e $copy/postmaster.pid; sleep 0.1; done
-                $ask "{Rows}"
+                $ask "{query}"
                 ls $copy | grep holdfast_ || true
                 kill -QUIT $(head -1 $copy/postmaster.pid); while [ -e $copy/postmaster.pid ]; do sleep 0.1; done
                 rm -r $copy

@@ -110,6 +110,7 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
             "sync start x",
             "sync unlock x y",
             "resource accept-data x y",
+            "database rewind x --timeline 1",
             "database restart x",
             "database reinit x --node y",
             "database upgrade x --rollback",

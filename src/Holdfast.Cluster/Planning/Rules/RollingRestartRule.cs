@@ -4,12 +4,22 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Planning.Rules;
 
-/// <summary>Restarts the primary of a replicated role for its turn in a rolling restart, or for an upgrade.</summary>
+/// <summary>Restarts the primary of a replicated role for a rolling restart, an upgrade or a rewind.</summary>
 internal static class RollingRestartRule
 {
     public static bool TryApply(PlanDraft draft, RoleState role, Placement placement, NodeName owner) =>
         role is { IsReplicated: true, IsOnline: true }
-        && (TryStopForUpgrade(draft, role, placement, owner) || TryRestart(draft, role, placement, owner));
+        && (TryStopForUpgrade(draft, role, placement, owner) || TryStopForRewind(draft, role, placement, owner) || TryRestart(draft, role, placement, owner));
+
+    private static bool TryStopForRewind(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
+    {
+        if (draft.View.RewindOf(role.Name) is not { Phase: RewindPhase.Switching } rewind || rewind.Epoch != placement.Epoch)
+            return false;
+
+        var because = Because.Of("rewind", $"{role.Name} stops, to continue with its restored copy.");
+        draft.Place(role, placement.Releasing(ChangeKind.Restart, owner), because);
+        return true;
+    }
 
     private static bool TryStopForUpgrade(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
     {

@@ -19,13 +19,15 @@ public sealed record MemberSeedRequest(VaultTarget Vault, MemberSeedOptions Opti
 /// <param name="User">The account that owns the directory and does all work in it.</param>
 /// <param name="StandbyFrom">For a standby, the LSN from which its primary has WAL; null for a first primary.</param>
 /// <param name="Wait">Whether to wait for the WAL job to store WAL up to that position.</param>
+/// <param name="IsInPlace">Whether the backed-up role itself continues with the directory.</param>
 public sealed record MemberSeedOptions(
     DatabaseWanted Database,
     string Directory,
     string User,
     string? Programs,
     string? StandbyFrom = null,
-    bool Wait = false
+    bool Wait = false,
+    bool IsInPlace = false
 );
 
 /// <summary>What a step does to a data directory.</summary>
@@ -52,6 +54,13 @@ public enum DirectoryStep
 
     /// <summary>Sets the copy aside, and puts <see cref="MemberRequest.KeptCopyId"/> in its place, if that is given.</summary>
     Exchange,
+
+    /// <summary>Prepares an empty directory beside the running database, into which the caller restores.</summary>
+    StageRestore,
+
+    /// <summary>Makes that directory a kept copy.</summary>
+    KeepRestore,
+    DiscardRestore,
 }
 
 /// <param name="Bin">The directory of the new version's programs.</param>
@@ -66,6 +75,9 @@ public sealed record MemberRequest
 
     /// <summary>What is appended to the data directory's path to name the directory for diverged WAL.</summary>
     public const string SideSuffix = ".holdfast";
+
+    /// <summary>With <see cref="RestoreId"/>, the name of an unfinished restore in that directory.</summary>
+    public const string RestorePrefix = "unfinished-restore-";
 
     public required DirectoryStep Step { get; init; }
 
@@ -93,6 +105,8 @@ public sealed record MemberRequest
     public UpgradeTarget? Target { get; init; }
 
     public string? KeptCopyId { get; init; }
+
+    public string? RestoreId { get; init; }
 }
 
 /// <param name="Connection">A libpq connection string without a password.</param>
@@ -132,7 +146,7 @@ public sealed record MemberAnswer
     /// <summary>Gets how the directory relates to the source after the step.</summary>
     public Lineage? Lineage { get; init; }
 
-    /// <summary>Gets the copy that an upgrade made.</summary>
+    /// <summary>Gets the copy that an upgrade or a restore made.</summary>
     public UpgradedCopy? Upgraded { get; init; }
 
     /// <summary>Gets the error of <c>holdfast database member</c>. A helper sends its error apart.</summary>

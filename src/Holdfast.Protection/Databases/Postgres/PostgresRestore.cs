@@ -30,7 +30,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         var configuration = await RestoredConfiguration.ReadAsync(request.Vault, plan.Snapshot, _warnings, cancellationToken);
         if (request.ReplaceSource) configuration.CheckReplacement();
         else configuration.IsolateCopy();
-        if (request.ReplaceSource && MemberDirectory.TimelineOf(plan.Snapshot) > 0)
+        if (request.ReplaceSource && !request.IsInPlace && MemberDirectory.TimelineOf(plan.Snapshot) > 0)
             _warnings.Add("The source was a replicated role. The backup lacks that role's parameters, pg-hba and archive settings.");
 
         var major = string.Concat(plan.Snapshot.Facts.Version.TakeWhile(char.IsAsciiDigit));
@@ -49,8 +49,10 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         var wal = new WalStaging(request, plan, Output, layout.Owner);
         var scan = await StageWalAsync(wal, layout, cancellationToken);
         await layout.WriteAsync(Output, cancellationToken);
-        if (request.ReplaceSource) next = await ReserveAsync(chain, plan, next, cancellationToken);
-        else RestoreFiles.Write(CopyMarker.PathIn(Output), plan.Snapshot.Facts.Name, layout.Owner);
+        if (!request.ReplaceSource)
+            RestoreFiles.Write(CopyMarker.PathIn(Output), plan.Snapshot.Facts.Name, layout.Owner);
+        else if (!request.IsInPlace)
+            next = await ReserveAsync(chain, plan, next, cancellationToken);
         wal.SetNextTimeline(next);
 
         var settings = await wal.SettingsAsync(scan, programs, cancellationToken);

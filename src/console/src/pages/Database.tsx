@@ -69,6 +69,7 @@ function Details({ database }: { database: ReplicatedDatabase }) {
               ['Maximum lag', bytes(database.maxLagBytes)],
               ['Write timeout', database.writeTimeout],
               ['Major upgrade', database.upgrade && upgradeOf(database.upgrade)],
+              ['Rewind', database.rewind?.message],
               ['Role', <RoleLink key="role" name={database.name} />],
             ]}
           />

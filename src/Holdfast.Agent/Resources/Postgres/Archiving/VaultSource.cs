@@ -17,15 +17,17 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
 
     /// <summary>Restores the first primary: it is recovered to the target and shut down.</summary>
     /// <param name="restore">The resource's <c>restore</c> map.</param>
+    /// <param name="isInPlace">Whether it is to replace this role's own database.</param>
     /// <exception cref="HoldfastException"><c>resource.restore-failed</c></exception>
     public Task RestoreAsync(
         IReadOnlyDictionary<string, string> restore,
         string directory,
+        bool isInPlace,
         CancellationToken cancellationToken
     ) =>
         RunAsync(
             new(restore[RestoreSource.Vault], restore[RestoreSource.PasswordFile]),
-            new(RestoreSource.DatabaseOf(restore), directory, settings.User, settings.Bin),
+            new(RestoreSource.DatabaseOf(restore), directory, settings.User, settings.Bin, IsInPlace: isInPlace),
             cancellationToken
         );
 

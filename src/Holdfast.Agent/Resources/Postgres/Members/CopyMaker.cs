@@ -26,7 +26,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
             settings.Adopt is { } adopt ? server.AdoptAsync(adopt.ConfigDirectory, cancellationToken)
             : settings.Restore.IsEmpty ? server.InitializeAsync(cancellationToken)
             : server.RestoreAsync(
-                (path, token) => vault.RestoreAsync(settings.Restore, path, token),
+                (path, token) => vault.RestoreAsync(settings.Restore, path, isInPlace: false, token),
                 cancellationToken
             );
     }

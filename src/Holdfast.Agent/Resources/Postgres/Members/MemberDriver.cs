@@ -40,7 +40,8 @@ internal sealed class MemberDriver(
                 new(member, term, services),
                 new(member, term, services),
                 new(member, context.Time),
-                new(member, term, _copies, services)
+                new(member, term, _copies, services),
+                new(context, member, term, services)
             );
             _retry.Reset();
         }
@@ -207,6 +208,9 @@ internal sealed class MemberDriver(
             case MemberAction.Upgrade:
                 await _primary!.Upgrader.RunAsync(view, cancellationToken);
                 return true;
+            case MemberAction.SwitchToRestored:
+                await _primary!.Rewinder.SwitchAsync(view, cancellationToken);
+                return true;
             case MemberAction.Serve:
                 return await ServeAsync(view, term!, cancellationToken);
             case MemberAction.Fence:
@@ -232,12 +236,13 @@ internal sealed class MemberDriver(
 
     private async Task<bool> ServeAsync(MemberView view, PrimaryTerm term, CancellationToken cancellationToken)
     {
-        var (_, _, keeper, passwords, upgrader) = _primary!;
+        var (_, _, keeper, passwords, upgrader, rewinder) = _primary!;
         var isBusy = await keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
         if (term.IsActive)
         {
             await passwords.KeepAsync(cancellationToken);
             await upgrader.ServeAsync(view, cancellationToken);
+            await rewinder.ServeAsync(view, cancellationToken);
         }
 
         await MaintainAsync(view, isSettled: !isBusy, cancellationToken);
@@ -393,6 +398,7 @@ internal sealed class MemberDriver(
         Promoter Promoter,
         PrimaryKeeper Keeper,
         PasswordKeeper Passwords,
-        Upgrader Upgrader
+        Upgrader Upgrader,
+        Rewinder Rewinder
     );
 }

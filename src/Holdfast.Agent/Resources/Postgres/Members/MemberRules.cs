@@ -24,6 +24,9 @@ internal enum MemberAction
     Exchange,
     Upgrade,
 
+    /// <summary>Record the copy that a rewind has restored as the primary.</summary>
+    SwitchToRestored,
+
     /// <summary>Start as the primary, without recovery.</summary>
     Resume,
     Start,
@@ -75,7 +78,7 @@ internal static class MemberRules
 
         if (!facts.IsOwner && (view.InMaintenance || view.IsStopping))
             return new(MemberAction.Wait);
-        if (IsReplaced(view, facts.Directory))
+        if (IsReplaced(view, facts.Directory) || IsRewound(view, facts.Directory))
             return new(MemberAction.Exchange);
         if (facts.Directory.State != DataDirectoryState.Ready)
             return facts.IsOwner ? Create(view, facts.Directory) : Obtain(view, facts.Directory);
@@ -87,6 +90,7 @@ internal static class MemberRules
             return new(
                 !facts.IsOwner ? MemberAction.Wait
                 : isUpgrading ? MemberAction.Upgrade
+                : view.Cluster.RewindOf(view.Role)?.Phase == RewindPhase.Switching ? MemberAction.SwitchToRestored
                 : MemberAction.Resume
             );
         }
@@ -115,6 +119,13 @@ internal static class MemberRules
                 ? directory.Kept.Any(copy => copy.SystemId == record.SystemId)
                 : directory.SystemId == replaced.Record.SystemId
         );
+
+    private static bool IsRewound(MemberView view, DataDirectory directory) =>
+        view.Cluster.RewindOf(view.Role) is { Phase: RewindPhase.Done, Restored.Copy: var restored }
+        && view.Record?.Primary == restored
+        && directory.CopyId != restored.Id
+        && directory.Kept.Any(copy => copy.CopyId == restored.Id)
+        && !PromotionRules.IsStale(view.Cluster, view.Role, view.Record);
 
     private static MemberStep Create(MemberView view, DataDirectory directory)
     {

@@ -137,6 +137,12 @@ public interface IPostgresServer : IAsyncDisposable
         CancellationToken cancellationToken
     );
 
+    /// <summary>Returns when the primary's spool has every commit so far.</summary>
+    Task SpoolWalAsync(CancellationToken cancellationToken);
+
+    /// <summary>Has a directory filled while the server runs, and makes it a kept copy.</summary>
+    Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken);
+
     /// <summary>Stops the server, sets its copy aside and puts a kept one, if any, in its place. Inspect it afterwards.</summary>
     Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken);
 

@@ -9,6 +9,8 @@ namespace Holdfast.Agent.Resources.Postgres.Server;
 public sealed partial class PostgresServer
 {
     private static readonly TimeSpan StopBeforeStep = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SpoolLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan SpoolPoll = TimeSpan.FromMilliseconds(100);
 
     private MemberAnswer? _inspected;
 
@@ -110,6 +112,49 @@ public sealed partial class PostgresServer
     {
         var request = Request(DirectoryStep.Upgrade) with { Target = TargetOf(upgrade, parameters) };
         return (await ChangeAsync(request, cancellationToken), _inspected!.Upgraded!);
+    }
+
+    public async Task SpoolWalAsync(CancellationToken cancellationToken)
+    {
+        // Recovery to a time needs a later commit, which must wait for no standby.
+        const string Commit =
+            "SELECT set_config('synchronous_commit', 'local', true), "
+            + "pg_logical_emit_message(true, 'holdfast', ''::text)::text";
+        const string Waiting = "SELECT name FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
+
+        await using var session = await _sessions.OpenAsync(mayEvict: false, cancellationToken);
+        await QueryAsync(Commit);
+        await QueryAsync("SELECT pg_switch_wal()::text");
+        var (pending, begun) = (await QueryAsync(Waiting), _options.Time.GetTimestamp());
+        while (pending.Intersect(await QueryAsync(Waiting)).Any())
+        {
+            if (_options.Time.GetElapsedTime(begun) > SpoolLimit)
+                throw ResourceFailure.Of("spool-failed", $"PostgreSQL does not archive its WAL: {LastError()}");
+            await Task.Delay(SpoolPoll, _options.Time, cancellationToken);
+        }
+
+        async Task<IEnumerable<string>> QueryAsync(string sql) =>
+            await LocalConnection.ReadAsync(session, sql, [], row => row.GetString(0), cancellationToken);
+    }
+
+    public async Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken)
+    {
+        await RunAsync(DirectoryStep.StageRestore);
+        try
+        {
+            var side = _options.DataDirectory + MemberRequest.SideSuffix;
+            await fill(Path.Combine(side, MemberRequest.RestorePrefix + id), cancellationToken);
+        }
+        catch (HoldfastException)
+        {
+            await RunAsync(DirectoryStep.DiscardRestore);
+            throw;
+        }
+
+        return (await RunAsync(DirectoryStep.KeepRestore)).Upgraded!;
+
+        Task<MemberAnswer> RunAsync(DirectoryStep step) =>
+            _unit.StepAsync(Request(step) with { RestoreId = id }, cancellationToken);
     }
 
     public async Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken)

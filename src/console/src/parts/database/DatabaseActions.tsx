@@ -6,13 +6,14 @@ import { Act } from '../Act';
 import { MoveDialog } from '../MoveDialog';
 import { useCluster } from '../useCluster';
 import { CredentialsDialog } from './CredentialsDialog';
+import { RewindDialog, rewinds } from './RewindDialog';
 import { SettingsDialog, updates } from './SettingsDialog';
 import { UpgradeDialog, upgrades } from './UpgradeDialog';
 
 export function DatabaseActions({ database }: { database: ReplicatedDatabase }) {
   const can = useCan();
   const role = useCluster().data?.roles.find((one) => one.name === database.name);
-  const [dialog, setDialog] = useState<'move' | 'settings' | 'credentials' | 'upgrade' | null>(null);
+  const [dialog, setDialog] = useState<'move' | 'settings' | 'credentials' | 'upgrade' | 'rewind' | null>(null);
   const close = () => setDialog(null);
   return (
     <>
@@ -50,6 +51,11 @@ export function DatabaseActions({ database }: { database: ReplicatedDatabase }) 
           Upgrade…
         </Button>
       )}
+      {database.primary && can(rewinds) && (
+        <Button variant="default" onClick={() => setDialog('rewind')}>
+          Rewind…
+        </Button>
+      )}
       {database.health === 'stopped' && !!database.rollbackVersion && (
         <Act
           needs="POST /replicated-databases/{role}/upgrade/rollback"
@@ -67,6 +73,7 @@ export function DatabaseActions({ database }: { database: ReplicatedDatabase }) 
         </Act>
       )}
       {dialog === 'upgrade' && <UpgradeDialog role={database.name} onClose={close} />}
+      {dialog === 'rewind' && <RewindDialog role={database.name} onClose={close} />}
       {dialog === 'move' && role && <MoveDialog role={role} onClose={close} />}
       {dialog === 'settings' && <SettingsDialog database={database} onClose={close} />}
       {dialog === 'credentials' && <CredentialsDialog role={database.name} onClose={close} />}

@@ -159,6 +159,10 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
         throw new HoldfastException(ErrorKind.Conflict, "database.upgrade-failed", "pg_upgrade failed.");
     }
 
+    public Task SpoolWalAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken) => throw new NotSupportedException();
+
     public Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken) =>
         ReplaceAsync("exchange");
 

@@ -1,0 +1,61 @@
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Operations;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Replication;
+using Holdfast.Contracts.Databases;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Databases;
+
+/// <summary>Hands a rewind to a database's primary.</summary>
+internal sealed class RewindService(ClusterOperations cluster, EventJournal journal, TimeProvider time)
+{
+    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    public string Preview(RoleName name, DatabaseRewindRequest request)
+    {
+        var (view, seen) = cluster.CurrentSituation();
+        var job = RewindRequests.Begin(view, seen, name, request).Job;
+        var target = request switch
+        {
+            { TargetTime: { } at } => $"{at.UtcDateTime:u}",
+            { TargetLsn: { } lsn } => $"LSN {lsn}",
+            { TargetXid: { } xid } => $"transaction {xid}",
+            _ => $"the end of timeline {request.Timeline}",
+        };
+        return $"Database {name} would return to {target} from the vault of job {job}, without any later commit. "
+            + "Its primary would restart and keep the present data directory, and its standbys would be cloned again.";
+    }
+
+    public async Task<DatabaseRewind> BeginAsync(RoleName name, DatabaseRewindRequest request)
+    {
+        // Not cancelled with the request: one that is left unanswered would begin when the primary is upgraded.
+        await cluster.UpdateDatabaseAsync(
+            name,
+            (view, seen) => ReplicationWrites.Rewind(view, name, RewindRequests.Begin(view, seen, name, request)),
+            CancellationToken.None
+        );
+        journal.Add("database.rewind-asked", $"A rewind of database {name} was requested.", name.Value);
+
+        for (var begun = time.GetTimestamp(); IsUnanswered() && time.GetElapsedTime(begun) < AnswerLimit; )
+            await Task.Delay(PollInterval, time);
+        if (IsUnanswered())
+        {
+            await cluster.UpdateDatabaseAsync(
+                name,
+                (view, _) => ReplicationWrites.Rewind(view, name, Withdraw(view.RewindOf(name)!)),
+                CancellationToken.None
+            );
+        }
+
+        return DatabaseRewind.Of(name.Value, cluster.CurrentSituation().View.RewindOf(name)!);
+
+        bool IsUnanswered() => cluster.Situation().View.RewindOf(name)?.Phase == RewindPhase.Requested;
+    }
+
+    private static RewindRecord Withdraw(RewindRecord rewind) =>
+        rewind.Phase == RewindPhase.Requested
+            ? rewind.Failed("Its primary did not answer. If that node runs an older Holdfast, upgrade it.")
+            : rewind;
+}

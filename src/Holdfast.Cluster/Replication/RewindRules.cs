@@ -1,0 +1,47 @@
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+
+namespace Holdfast.Cluster.Replication;
+
+/// <summary>When the rewind of a database is still valid, and the record with which it ends (ADR 146).</summary>
+public static class RewindRules
+{
+    /// <summary>Returns a role's last rewind. Any new claim makes an unfinished one fail, without a write.</summary>
+    public static RewindRecord? RewindOf(this ClusterView view, RoleName role)
+    {
+        var rewind = view.Rewinds.GetValueOrDefault(role).Value;
+        if (rewind?.IsRunning() != true)
+            return rewind;
+
+        var isValid =
+            view.ReplicationOf(role) is { } record
+            && (record.Epoch, record.Timeline) == (rewind.Epoch, rewind.Timeline)
+            && (
+                rewind.Phase == RewindPhase.Switching
+                || (view.IsRunning(role) && view.PlacementOf(role)!.Epoch == rewind.Epoch)
+            );
+        return isValid ? rewind : rewind.Failed("The primary was stopped, restarted or replaced meanwhile.");
+    }
+
+    /// <summary>The record in which the restored copy is the stopped primary, and all others are to be cloned.</summary>
+    public static ReplicationRecord Complete(ClusterView view, RoleName role, CopyState restored, Epoch epoch) =>
+        new()
+        {
+            SystemId = restored.SystemId,
+            Primary = restored.Copy,
+            Epoch = epoch,
+            Timeline = restored.Position.Timeline,
+            FloorLsn = restored.Position.Lsn,
+            CleanStop = new(restored.Position, []),
+            Discarded =
+            [
+                .. from member in view.ReportsOf(role)
+                where member.Node != restored.Copy.Node && member.Report.SystemId == restored.SystemId
+                where member.Report.CopyId is not null
+                select new DataCopy(member.Node, member.Report.CopyId!),
+            ],
+            Unclaimed = view.ReplicationOf(role)!.Unclaimed,
+            NeedsBackup = true,
+        };
+}
