@@ -36,7 +36,7 @@ internal static class RewindRequests
             throw Refuse(
                 "no-wal-job",
                 options is null
-                    ? $"No job{(request.Job is null ? "" : $" named {request.Job}")} backs up the WAL of database {name}."
+                    ? $"No {$"job {request.Job}".TrimEnd()} backs up the WAL of database {name}."
                     : $"Job {job}, which backs up the WAL of database {name}, is paused.",
                 "A rewind needs such a job and a base backup in its vault. See 'holdfast job list'."
             );

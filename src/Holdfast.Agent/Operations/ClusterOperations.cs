@@ -41,7 +41,11 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         feed.Trouble is { } trouble ? throw new StoreUnavailableException($"The cluster store is unreachable: {trouble}") : Situation();
 
     /// <summary>Changes a database's replication record, on condition that the record and the role's placement are as judged.</summary>
-    public Task UpdateReplicationAsync(RoleName role, Func<ClusterView, Observations, ReplicationRecord> change, CancellationToken cancellationToken, Func<ClusterView, RoleSpec>? declare = null) =>
+    public Task UpdateReplicationAsync(
+        RoleName role,
+        Func<ClusterView, Observations, ReplicationRecord> change,
+        CancellationToken cancellationToken,
+        Func<ClusterView, RoleSpec>? declare = null) =>
         UpdateDatabaseAsync(
             role,
             (view, seen) => ReplicationWrites.Replace(view, role, change(view, seen), declare?.Invoke(view)),

@@ -75,7 +75,7 @@ internal static class DataAcceptance
         if (problems is not [var first, ..])
         {
             throw Refuse(
-                $"Resource {role}/{resource} has reported no missing or different data{(node is null ? "" : $" on {node}")}.",
+                $"Resource {role}/{resource} has reported no missing or different data on {node ?? "any node"}.",
                 $"The data is checked when the role starts. See 'holdfast role explain {role}'."
             );
         }

@@ -16,7 +16,9 @@ public sealed record DataRecord
 
     public required DataKind Kind { get; init; }
 
-    /// <summary>Gets the configured device or path. The record does not apply while the resource names another.</summary>
+    /// <summary>
+    /// Gets the configured device or path. The record does not apply while the resource names another.
+    /// </summary>
     public required string Location { get; init; }
 
     /// <summary>Gets the IDs of the data. Without any, the resource had data whose identity is not known.</summary>

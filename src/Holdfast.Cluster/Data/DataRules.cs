@@ -8,7 +8,9 @@ public static class DataRules
 {
     private const int MaxVaultIds = 32;
 
-    /// <summary>A guest needs all of its images. Otherwise one known ID is enough, because vaults come and go.</summary>
+    /// <summary>
+    /// A guest needs all of its images. Otherwise one known ID is enough, because vaults come and go.
+    /// </summary>
     public static bool Matches(this DataRecord record, ImmutableArray<string> found) =>
         record.Ids.IsEmpty ? !found.IsEmpty
         : record.Kind == DataKind.DiskImages ? record.Ids.All(found.Contains)
@@ -32,7 +34,9 @@ public static class DataRules
         return record with { Ids = [.. kept], Mismatches = others };
     }
 
-    /// <summary>Returns the record after an administrator has accepted what was found; null if that is no data.</summary>
+    /// <summary>
+    /// Returns the record after an administrator has accepted what was found; null if that is no data.
+    /// </summary>
     /// <param name="keep">Whether the recorded data stays valid too.</param>
     public static DataRecord? Accept(this DataRecord record, ImmutableArray<string> found, bool keep)
     {

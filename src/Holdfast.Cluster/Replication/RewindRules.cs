@@ -24,7 +24,9 @@ public static class RewindRules
         return isValid ? rewind : rewind.Failed("The primary was stopped, restarted or replaced meanwhile.");
     }
 
-    /// <summary>The record in which the restored copy is the stopped primary, and all others are to be cloned.</summary>
+    /// <summary>
+    /// The record in which the restored copy is the stopped primary, and all others are to be cloned.
+    /// </summary>
     public static ReplicationRecord Complete(ClusterView view, RoleName role, CopyState restored, Epoch epoch) =>
         new()
         {

@@ -33,7 +33,9 @@ public static class ReplicationWrites
         return new([.. conditions], [.. writes]);
     }
 
-    /// <summary>Stores a rewind, on the conditions of <see cref="Replace"/> and that it too is as in the view.</summary>
+    /// <summary>
+    /// Stores a rewind, on the conditions of <see cref="Replace"/> and that it too is as in the view.
+    /// </summary>
     /// <param name="next">A replication record to store with it.</param>
     public static StoreTransaction Rewind(ClusterView view, RoleName role, RewindRecord rewind, ReplicationRecord? next = null)
     {

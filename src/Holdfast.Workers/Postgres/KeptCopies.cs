@@ -61,7 +61,8 @@ internal static class KeptCopies
             .Sum(file => file.Exists ? file.Length : 0);
         var free = new DriveInfo(directory.Side).AvailableFreeSpace;
         return free < needed * Headroom
-            ? $"a second copy needs {ByteSize.Describe((long)(needed * Headroom))}, and {ByteSize.Describe(free)} is free"
+            ? $"a second copy needs {ByteSize.Describe((long)(needed * Headroom))}, "
+                + $"and {ByteSize.Describe(free)} is free"
             : null;
     }
 

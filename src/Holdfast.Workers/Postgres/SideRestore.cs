@@ -24,7 +24,9 @@ internal sealed class SideRestore(MemberRequest request, MemberStorage directory
         Directory.CreateDirectory(Staging, MemberStorage.PrivateDirectory);
     }
 
-    /// <summary>Gives the restored database the present configuration and passwords, and makes it a kept copy.</summary>
+    /// <summary>
+    /// Gives the restored database the present configuration and passwords, and makes it a kept copy.
+    /// </summary>
     public async Task<UpgradedCopy> KeepAsync(CancellationToken cancellationToken)
     {
         var programs = MemberPrograms.Of(Staging, request.Bin);

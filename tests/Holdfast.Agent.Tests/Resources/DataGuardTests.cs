@@ -13,7 +13,7 @@ using Holdfast.Store.Tests.Memory;
 namespace Holdfast.Agent.Tests.Resources;
 
 [Tier(Tier.Quick), Area(Area.Resources)]
-public sealed class DataGuardTests : IAsyncDisposable
+public sealed class DataGuardTests : IAsyncLifetime, IDisposable
 {
     private static readonly RoleName Role = new("files");
 
@@ -30,11 +30,11 @@ public sealed class DataGuardTests : IAsyncDisposable
 
     private ClusterView View => _feed.Current!.View;
 
-    public ValueTask DisposeAsync()
-    {
-        _directory.Dispose();
-        return _store.DisposeAsync();
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _store.DisposeAsync().AsTask();
+
+    public void Dispose() => _directory.Dispose();
 
     [Fact]
     public void Every_resource_type_declares_what_identifies_its_data() =>
@@ -148,7 +148,7 @@ public sealed class DataGuardTests : IAsyncDisposable
         var running = loop(stop.Token);
         try
         {
-            await Wait.UntilAsync(isDone, "the record is stored");
+            await Wait.UntilAsync(isDone, "the record is stored", TimeSpan.FromSeconds(30));
         }
         finally
         {

@@ -21,7 +21,7 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
     private ClusterView View => feed.Current!.View;
 
     /// <summary>Reads a resource's data before it starts, if there is a record to compare it with.</summary>
-    /// <exception cref="HoldfastException">Codes <c>resource.data-missing</c>, <c>resource.data-different</c>.</exception>
+    /// <exception cref="HoldfastException"><c>resource.data-missing</c>, <c>resource.data-different</c>.</exception>
     public async Task VerifyAsync(RoleName role, ResourceSpec resource, CancellationToken cancellationToken)
     {
         if (
@@ -52,7 +52,9 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
             : ResourceFailure.Of("data-different", $"Its data is different. {problem.Message} {problem.Hint}");
     }
 
-    /// <summary>Records the data of an online resource until cancelled. A mismatch is reported, but stops nothing.</summary>
+    /// <summary>
+    /// Records the data of an online resource until cancelled. A mismatch is reported, but stops nothing.
+    /// </summary>
     /// <param name="addEvent">Records an event from its kind and message.</param>
     public async Task WatchAsync(
         RoleName role,
@@ -121,7 +123,9 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
         }
     }
 
-    /// <summary>Removes the records of removed resources, and of roles that an older build deleted, until cancelled.</summary>
+    /// <summary>
+    /// Removes the records of removed resources, and of roles that an older build deleted, until cancelled.
+    /// </summary>
     public async Task RemoveUnusedAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -151,7 +155,9 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
             ? record
             : null;
 
-    /// <summary>Returns whether nothing is left to store. That includes a resource that has been reconfigured.</summary>
+    /// <summary>
+    /// Returns whether nothing is left to store. That includes a resource that has been reconfigured.
+    /// </summary>
     private async Task<bool> TryStoreAsync(
         ClusterView view,
         RoleName role,

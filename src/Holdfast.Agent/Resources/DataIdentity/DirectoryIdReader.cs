@@ -5,7 +5,9 @@ using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Agent.Resources.DataIdentity;
 
-/// <summary>Identifies the directory of a fleet server or vault server. See <see cref="ResourceData.ReadAsync"/>.</summary>
+/// <summary>
+/// Identifies the directory of a fleet server or vault server. See <see cref="ResourceData.ReadAsync"/>.
+/// </summary>
 internal static class DirectoryIdReader
 {
     private const int MaxFileBytes = 4096;

@@ -6,7 +6,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Agent.Resources.DataIdentity;
 
-/// <summary>Tells a used disk image from a new one. Nothing in it can serve as an ID, because the guest owns it all.</summary>
+/// <summary>
+/// Tells a used disk image from a new one. Nothing in it can serve as an ID, because the guest owns it all.
+/// </summary>
 internal static class ImageContent
 {
     private const int BlockBytes = 64 << 10;

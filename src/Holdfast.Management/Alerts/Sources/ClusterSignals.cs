@@ -18,7 +18,9 @@ public static class ClusterSignals
     /// <param name="isBound">Whether a role can be on one node only, as its declaration says: its loss is not lost redundancy.</param>
     public static ImmutableArray<AlertSignal> Of(ClusterStatus cluster, IReadOnlyList<FailureOutlook>? failures, Func<string, bool> isBound) =>
         [.. DataSignals.Of(cluster.Roles), // The first signal about a subject is the one that is shown.
-            .. Nodes(cluster), .. Roles(cluster), .. Store(cluster), .. WriteBackSignals.Of(cluster.Roles), .. VolumeSignals.Of(cluster.ClusterVolumes ?? []), .. failures is null ? [] : Redundancy(cluster, failures, isBound)];
+            .. Nodes(cluster), .. Roles(cluster), .. Store(cluster), .. WriteBackSignals.Of(cluster.Roles),
+            .. VolumeSignals.Of(cluster.ClusterVolumes ?? []),
+            .. failures is null ? [] : Redundancy(cluster, failures, isBound)];
 
     private static IEnumerable<AlertSignal> Nodes(ClusterStatus cluster)
     {

@@ -4,7 +4,9 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
 
-/// <summary>Reports missing or different data, under triggers that older builds and existing rules know. Pure.</summary>
+/// <summary>
+/// Reports missing or different data, under triggers that older builds and existing rules know. Pure.
+/// </summary>
 internal static class DataSignals
 {
     public static IEnumerable<AlertSignal> Of(IEnumerable<RoleSummary> roles) =>
