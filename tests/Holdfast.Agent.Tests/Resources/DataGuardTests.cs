@@ -132,7 +132,10 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         if (byOlderBuild)
         {
             await CommitAsync(new StoreWrite(RegistryKeys.Role(Role), null));
-            await RunUntilAsync(_guard.RemoveUnusedAsync, () => View.Data.IsEmpty);
+            await RunUntilAsync(
+                stop => Task.WhenAll(_feed.RunAsync(stop), _guard.RemoveUnusedAsync(stop)),
+                () => View.Data.IsEmpty
+            );
             return;
         }
 

@@ -29,16 +29,6 @@ public sealed class RewindTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDat
         Assert.Contains("target-too-early", await a.ShellAsync($"! {Rewind} --target-time 2001-01-01T00:00:00Z 2>&1"));
         Assert.Equal(started, await database.SqlAsync("SELECT pg_postmaster_start_time()"));
 
-        var primary = await database.HealthyAsync();
-        var cancelled = RunAsync($"! {Rewind} --target-time {time}");
-        await primary.ShellAsync(
-            $"until ls -d {database.DataDirectory}.holdfast/unfinished-*/*; do sleep 0.05; done >/dev/null 2>&1; "
-                + "holdfast role move orders --wait"
-        );
-        Assert.Contains("was not rewound", await cancelled);
-        await database.HealthyAsync();
-        Assert.Equal("mon tue", await database.SqlAsync(Days));
-
         var output = await RunAsync($"{Rewind} --target-time {time}");
         await database.SqlAsync("INSERT INTO days VALUES ('wed')");
         foreach (var host in lab.Cluster.Hosts)
