@@ -1,4 +1,5 @@
 using System.Reflection;
+using Holdfast.Leash.Archiving;
 using Holdfast.Leash.Native;
 using Holdfast.Leash.Recovery;
 using Holdfast.Leash.Serving;
@@ -13,6 +14,7 @@ internal static class Program
 
         Usage: holdfast-leash [options] [-- AGENT ARGUMENT...]   start and supervise the agent
                holdfast-leash --sweep [options]                  clean up after a previous leash (systemd ExecStopPost)
+               holdfast-leash archive --spool DIR FILE           a faster 'holdfast database archive'
 
           --run DIR            run directory [HOLDFAST_RUN, /run/holdfast]
           --state DIR          state directory [HOLDFAST_STATE, /var/lib/holdfast]
@@ -28,7 +30,8 @@ internal static class Program
         Exit codes: 0 clean exit, 1 could not start or could not stop all resources, 2 invalid usage.
         """;
 
-    public static int Main(string[] arguments) => Execute(arguments, ignoreDeadline: false);
+    public static int Main(string[] arguments) =>
+        arguments is ["archive", .. var rest] ? WalArchiver.Run(rest) : Execute(arguments, ignoreDeadline: false);
 
     /// <param name="ignoreDeadline">The deliberate fault. Only the entry point of the test assembly sets it.</param>
     internal static int Execute(string[] arguments, bool ignoreDeadline)

@@ -1,5 +1,17 @@
 // The comparisons of bench/database/run. Table rows go to standard output, and progress to standard error.
+using System.Globalization;
+using System.Net;
 using Holdfast.Bench.Database;
+using Holdfast.Bench.Vault;
+
+// For backups.sh: puts a proxy before each port, prints their ports, and runs until it is killed.
+if (args is ["delay", var milliseconds, .. var ports])
+{
+    var roundTrip = TimeSpan.FromMilliseconds(int.Parse(milliseconds, CultureInfo.InvariantCulture));
+    var proxies = ports.Select(port => new DelayingProxy(IPEndPoint.Parse($"127.0.0.1:{port}"), roundTrip));
+    Console.WriteLine(string.Join(' ', proxies.Select(proxy => ((IPEndPoint)proxy.Address).Port)));
+    Thread.Sleep(Timeout.Infinite);
+}
 
 if (args is not [var checkout, var count, .. var parts] || !int.TryParse(count, out var runs) || runs < 1)
 {

@@ -88,6 +88,7 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", SetLastError = true)] public static partial int stat(byte* path, Stat* result);
     [LibraryImport("libc", SetLastError = true)] public static partial int syncfs(int fd);
     [LibraryImport("libc", SetLastError = true)] public static partial int fsync(int fd);
+    [LibraryImport("libc", SetLastError = true)] public static partial int link(byte* from, byte* to);
     [LibraryImport("libc", SetLastError = true)] public static partial int flock(int fd, int operation);
     [LibraryImport("libc", SetLastError = true)] public static partial int mount(byte* source, byte* target, byte* type, nuint flags, byte* data);
     [LibraryImport("libc", SetLastError = true)] public static partial int umount2(byte* target, int flags);

@@ -40,7 +40,8 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
     private async Task<DatabaseBackupResult> SaveAsync(IDatabaseEngine engine, DatabaseIdentity identity, DatabaseBackupType type, Action<FileIssue>? onIssue, VaultLock held, CancellationToken cancellationToken)
     {
         await vault.LoadIndexAsync(cancellationToken);
-        var before = (await DatabaseCatalog.ListAsync(vault, cancellationToken)).Where(entry => identity.Owns(entry.Facts)).ToList();
+        var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
+        var before = all.Where(entry => identity.Owns(entry.Facts)).ToList();
         var parent = ParentOf(type, before.Where(entry => entry.IsBase));
         var start = time.GetLocalNow();
         FileIssue? loss = null;
@@ -60,6 +61,7 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
 
         await engine.RequireFitsAsync(vault, before, saved, cancellationToken);
         var facts = new DatabaseFacts { Engine = identity.Engine, Id = identity.Id, Name = identity.Name, Version = identity.Version, Type = parent is null ? DatabaseBackupType.Full : type, Details = saved.Details };
+        facts = await ChainSequence.AssignAsync(vault, facts, all, cancellationToken);
         var snapshot = DatabaseSnapshots.Make(facts, saved.Result, saved.Paths, parent?.Snapshot, start, time.GetLocalNow());
         var recorded = new DatabaseSnapshot(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts);
         return new(recorded, saved.Result.Counts)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
@@ -11,6 +12,8 @@ internal sealed class StoredFiles(
     IBlobSource source, DatabaseRestoreMeter? meter = null, IDeferredFiles? deferred = null)
 {
     private const int FilesAtOnce = 512;
+    private const int BlobsInBatch = 16;
+    private const int BatchesAhead = 3;
 
     /// <summary>The node at a path such as <c>data/PG_VERSION</c>, or null.</summary>
     public async Task<Node?> FindAsync(BlobId root, string path, CancellationToken cancellationToken)
@@ -28,13 +31,41 @@ internal sealed class StoredFiles(
         return node;
     }
 
+    /// <summary>The directory at a path, or null.</summary>
+    public async Task<Tree?> ListAsync(BlobId root, string path, CancellationToken cancellationToken) =>
+        (await FindAsync(root, path, cancellationToken))?.Subtree is { } tree
+            ? await Tree.LoadAsync(source, tree, cancellationToken)
+            : null;
+
     /// <summary>A file's content, for small ones.</summary>
     public async Task<byte[]> ReadAsync(Node file, CancellationToken cancellationToken)
     {
         using var content = new MemoryStream();
-        foreach (var blob in file.Content ?? []) content.Write(await source.LoadAsync(BlobKind.Data, blob, cancellationToken));
-        meter?.Add(content.Length);
+        await CopyAsync(file, content, cancellationToken);
         return content.ToArray();
+    }
+
+    /// <summary>Writes a file's content to a stream. It reads ahead, with one request for adjacent blobs.</summary>
+    public async Task CopyAsync(Node file, Stream target, CancellationToken cancellationToken)
+    {
+        var batches = (file.Content ?? []).Chunk(BlobsInBatch);
+        await foreach (var batch in ReadAhead.SelectAsync(batches, BatchesAhead, LoadAsync, cancellationToken))
+        {
+            foreach (var content in batch)
+            {
+                await target.WriteAsync(content, cancellationToken);
+                meter?.Add(content.Length);
+            }
+        }
+
+        async Task<byte[][]> LoadAsync(BlobId[] ids, CancellationToken token)
+        {
+            ConcurrentDictionary<BlobId, byte[]> loaded = [];
+            await source.LoadBatchAsync([.. ids.Distinct()], (id, content) => loaded[id] = content.ToArray(), token);
+            foreach (var id in ids.Where(id => !loaded.ContainsKey(id)))
+                loaded[id] = await source.LoadAsync(BlobKind.Data, id, token);
+            return Array.ConvertAll(ids, id => loaded[id]);
+        }
     }
 
     /// <summary>Lays down a folder; what it leads into is made if it is not there.</summary>
@@ -49,11 +80,16 @@ internal sealed class StoredFiles(
         await LayOutAsync(tree, folder, "", files, owner, isWanted, cancellationToken);
         if (deferred is not null)
         {
-            foreach (var (node, path) in files) LayDownEmpty(node, path, owner, deferred);
+            foreach (var (node, path) in files)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                LayDownEmpty(node, path, owner, deferred);
+            }
+
             return;
         }
 
-        foreach (var batch in files.Chunk(FilesAtOnce)) await LayDownAsync(batch, owner, cancellationToken);
+        await LayDownAsync([.. files], owner, cancellationToken);
     }
 
     /// <summary>Lays down a file. It must not be there.</summary>
@@ -63,10 +99,14 @@ internal sealed class StoredFiles(
     /// <summary>Writes several files together, with few requests. None of them may exist.</summary>
     public async Task LayDownAsync((Node Node, string Path)[] files, FileOwner owner, CancellationToken token)
     {
-        using var writer = new PackedFileWriter(source, meter);
-        foreach (var (node, path) in files) await writer.AddAsync(node, path, token);
-        await writer.FillAsync(token);
-        foreach (var (_, path) in files) owner.Take(path);
+        foreach (var batch in files.Chunk(FilesAtOnce))
+        {
+            token.ThrowIfCancellationRequested();
+            using var writer = new PackedFileWriter(source, meter);
+            foreach (var (node, path) in batch) await writer.AddAsync(node, path, token);
+            await writer.FillAsync(token);
+            foreach (var (_, path) in batch) owner.Take(path);
+        }
     }
 
     /// <summary>Makes a folder that only its owner enters.</summary>
@@ -98,6 +138,7 @@ internal sealed class StoredFiles(
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (var node in (await Tree.LoadAsync(source, tree, cancellationToken)).Nodes)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var relative = within.Length == 0 ? node.Name : within + "/" + node.Name;
             if (isWanted?.Invoke(relative) == false) continue;
             // A tree from elsewhere may hold any name: one that leads out of the folder, or the same one for a link and for what would be written through it.

@@ -25,8 +25,14 @@ internal sealed class Sealer : IDisposable
     public void Seal(ReadOnlySpan<byte> plain, Span<byte> box)
     {
         if (box.Length != plain.Length + Overhead) throw new ArgumentException($"A box of {plain.Length + Overhead} bytes is needed, not {box.Length}.", nameof(box));
+        RandomNumberGenerator.Fill(box[..NonceBytes]);
+        SealUnderNonce(plain, box);
+    }
+
+    /// <summary>Seals under the nonce at the start of the box, which must never seal any other content.</summary>
+    public void SealUnderNonce(ReadOnlySpan<byte> plain, Span<byte> box)
+    {
         var nonce = box[..NonceBytes];
-        RandomNumberGenerator.Fill(nonce);
         var cipher = box[NonceBytes..^TagBytes];
         _stream.Restart(nonce);
         _stream.Update(plain, cipher);

@@ -7,6 +7,9 @@ namespace Holdfast.Vault.Packs;
 /// <summary>Blobs as packs have them: compressed if that helps, and sealed. Thread safe.</summary>
 internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, bool compressTrees)
 {
+    /// <summary>Gets whether opened content is hashed. Only a reader that has the original may turn it off.</summary>
+    public bool VerifiesIds { get; init; } = true;
+
     /// <summary>Compresses and seals. The box is lent: <see cref="SealedBlob.Return"/>.</summary>
     public SealedBlob Seal(BlobKind kind, ReadOnlySpan<byte> content)
     {
@@ -43,7 +46,7 @@ internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, boo
             if (!zstd.TryDecompress(plain, content)) return "it does not decompress to the length in the index";
         }
 
-        return BlobId.Of(content) == blob.Id ? null : "its checksum does not match its ID";
+        return !VerifiesIds || BlobId.Of(content) == blob.Id ? null : "its checksum does not match its ID";
     }
 
     private const string NotSealed = "ciphertext authentication failed";

@@ -33,6 +33,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         SnapshotCache = options.IndexCache is null ? null : new(this, key, options.IndexCache, options.Time);
         Keys = new(backend, key, keyName, options);
         _key = key;
+        CacheDirectory = options.IndexCache?.CacheDirectory;
         _zstd = new(options.Compression);
         var compresses = config.Version >= 2;
         _blobs = new(key, _zstd, compresses && options.Compression != CompressionMode.Off, compresses);

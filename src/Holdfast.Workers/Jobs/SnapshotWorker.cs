@@ -58,6 +58,10 @@ internal abstract class SnapshotWorker<TOptions>(JobKind<TOptions> kind) : Worke
 
         async Task<WorkerMessage.Result> RunLockedAsync()
         {
+            // A log backup keeps its own summary of the chain. Only a retry looks for an earlier attempt's snapshot.
+            if (settings.Type == "log" && assignment.Claimed is null)
+                return await SaveAsync([]);
+
             var all = await SnapshotFiles.ListAsync(opened.Repository, (_, _) => { }, opened.Working);
 
             // A late log backup is kept, because it may be the only copy of its log.

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Leash.Archiving;
 
 namespace Holdfast.Cli.Databases;
 
@@ -15,8 +15,16 @@ internal static class DatabaseArchiveCommand
             "holdfast database archive --spool /var/lib/postgresql/15/spool pg_wal/000000010000000000000003") { file, spool }
             .Does((run, _) =>
             {
-                new WalSpool(run.Get(spool)).Archive(run.Get(file));
-                return Task.CompletedTask;
+                try
+                {
+                    WalArchiver.Archive(run.Get(file), run.Get(spool));
+                    return Task.CompletedTask;
+                }
+                catch (ArchiveException error)
+                {
+                    var kind = Enum.Parse<ErrorKind>(error.Kind.ToString());
+                    throw new HoldfastException(kind, error.Code, error.Message, error.Hint);
+                }
             });
     }
 }

@@ -2,6 +2,7 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Protection.Tests.Databases;
@@ -45,7 +46,14 @@ public sealed class DatabaseLab : IAsyncLifetime
     internal async Task<DatabaseBackupResult?> LogAsync(string name, PostgresServer? server = null)
     {
         (server ?? Server).Archive();
-        return await new PostgresLogBackup(Vault, TimeProvider.System).RunAsync(name, new WalSpool((server ?? Server).Spool), default);
+        return (await StoreWalAsync(name, server ?? Server)).Stored;
+    }
+
+    internal async Task<WalBackupResult> StoreWalAsync(string name, PostgresServer server, string? superuser = null)
+    {
+        await using var held = await VaultLock.ShareAsync(Vault, TimeProvider.System, default);
+        var backup = new PostgresLogBackup(Vault, held, TimeProvider.System) { Superuser = superuser };
+        return await backup.RunAsync(name, new WalSpool(server.Spool), default);
     }
 
     public async Task<IReadOnlyList<DatabaseSnapshot>> ChainAsync(string name) => DatabaseCatalog.ChainOf(await DatabaseCatalog.ListAsync(Vault, default), name, null);

@@ -41,6 +41,25 @@ public sealed class PostgresBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
+    public async Task A_commit_is_stored_without_archive_timeout_and_an_idle_server_is_left_alone()
+    {
+        await _lab.BackupAsync("orders");
+        await _lab.LogAsync("orders");
+        _lab.Server.Ask("insert into orders (what) values ('open')");
+
+        var refused = await _lab.StoreWalAsync("orders", _lab.Server, superuser: "unknown");
+        await _lab.StoreWalAsync("orders", _lab.Server);
+        _lab.Server.Ask("checkpoint");
+        var idle = await _lab.StoreWalAsync("orders", _lab.Server);
+
+        Assert.Contains("may not be stored yet", refused.Warning, StringComparison.Ordinal);
+        Assert.True(idle is { Stored: null, Warning: null });
+        var restored = _lab.StartOn(await _lab.RestoreAsync("orders", RecoveryTarget.Latest));
+        Assert.Equal("open", restored.Ask("select what from orders"));
+    }
+
+    [Fact]
     public async Task A_point_in_time_between_two_inserts_has_the_first_and_not_the_second()
     {
         await _lab.BackupAsync("orders");

@@ -1,4 +1,3 @@
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.MariaDb;
@@ -65,13 +64,8 @@ public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
         var said = process.StandardError.ReadToEndAsync(cancellationToken);
         try
         {
-            foreach (var blob in stream.Content ?? [])
-            {
-                var content = await request.Source.LoadAsync(BlobKind.Data, blob, cancellationToken);
-                await process.StandardInput.BaseStream.WriteAsync(content, cancellationToken);
-                request.Meter?.Add(content.Length);
-            }
-
+            var files = new StoredFiles(request.Source, request.Meter);
+            await files.CopyAsync(stream, process.StandardInput.BaseStream, cancellationToken);
             process.StandardInput.Close();
         }
         catch (IOException)

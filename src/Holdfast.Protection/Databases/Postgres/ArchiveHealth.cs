@@ -61,9 +61,9 @@ public static class ArchiveHealth
             var arrived = chain
                 .Where(entry => !entry.IsBase)
                 .Any(entry =>
-                    PostgresLog
-                        .SegmentsOf(entry)
-                        .Any(segment => segment == last || entry.Snapshot.Time > backup.Snapshot.Time)
+                    WalRange
+                        .In(entry)
+                        .Exists(range => range.Contains(last) || entry.Snapshot.Time > backup.Snapshot.Time)
                 );
             if (!arrived)
                 return $"no WAL has reached the spool since base backup {backup.Snapshot.ShortId}";
@@ -85,6 +85,6 @@ public static class ArchiveHealth
     }
 
     // The server runs where the last base backup found it, or where a later restore put its replacement.
-    private static string? DataFolderOf(List<DatabaseSnapshot> chain) =>
+    internal static string? DataFolderOf(List<DatabaseSnapshot> chain) =>
         chain.Select(entry => entry.Facts.Detail(DataFolderFact)).LastOrDefault(path => path is not null);
 }

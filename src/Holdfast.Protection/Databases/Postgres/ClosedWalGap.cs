@@ -18,27 +18,15 @@ public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
         ];
 
     // A damaged record cannot be restored, so it counts as missing. It must not fail a listing or a new backup.
-    private static bool HasPosition(DatabaseSnapshot entry)
-    {
-        try
-        {
-            _ = PostgresLog.SegmentsOf(entry);
-            return true;
-        }
-        catch (HoldfastException)
-        {
-            return false;
-        }
-    }
+    private static bool HasPosition(DatabaseSnapshot entry) => WalRange.TryIn(entry) is not null;
 
     private static IEnumerable<ClosedWalGap> FindInChain(List<DatabaseSnapshot> chain)
     {
-        var archived = chain.Where(entry => !entry.IsBase).SelectMany(PostgresLog.SegmentsOf).ToList();
+        var archived = WalRange.Join(WalRange.ArchivedIn(chain));
         if (archived.Count == 0)
             yield break;
 
-        var timelines = archived.ToLookup(segment => segment.Number, segment => segment.Timeline);
-        var (oldest, newest) = (archived.Min(segment => segment.Number), archived.Max(segment => segment.Number));
+        var (oldest, newest) = (archived.Min(range => range.First), archived.Max(range => range.Last));
         var bases = chain.FindAll(entry => entry.IsBase);
         var beforeFirstWal = chain.TakeWhile(entry => entry.IsBase).ToList();
         foreach (var (earlier, later) in bases.Zip(bases.Skip(1)))
@@ -50,13 +38,9 @@ public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
             if (earlier.Facts.Detail(ArchiveHealth.SpoolFact) is null && beforeFirstWal.Contains(later))
                 first = Math.Max(first, oldest);
             var end = Math.Min(to.Start.SegmentNumber(from.SegmentBytes), newest);
-            for (var number = first; number < end; number++)
-            {
-                if (timelines[number].Any(timeline => timeline >= from.Timeline && timeline <= to.Timeline))
-                    continue;
-                yield return new(later, Describe(earlier, later, new(number * (ulong)from.SegmentBytes)));
-                break;
-            }
+            var between = archived.Where(range => range.Timeline >= from.Timeline && range.Timeline <= to.Timeline);
+            if (WalRange.Missing(between, first, end) is [var gap, ..])
+                yield return new(later, Describe(earlier, later, new(gap.First * (ulong)from.SegmentBytes)));
         }
     }
 

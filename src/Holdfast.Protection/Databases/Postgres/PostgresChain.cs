@@ -1,5 +1,3 @@
-using Holdfast.Vault.Repository;
-
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Everything that a vault has of one database, taken apart: what a plan is made from.</summary>
@@ -22,8 +20,4 @@ public sealed record PostgresChain
 
     /// <summary>Gets the timelines that two servers wrote. Only the later server's files are listed above.</summary>
     public IReadOnlyList<TimelineReuse> Reused { get; init; } = [];
-
-    /// <summary>Reads it: the snapshots' facts, and the trees of those that hold log. What is damaged hinders only those restores that need it.</summary>
-    public static Task<PostgresChain> ReadAsync(VaultRepository vault, IReadOnlyList<DatabaseSnapshot> chain, CancellationToken cancellationToken) =>
-        new PostgresChainReader(vault).ReadAsync(chain, cancellationToken);
 }

@@ -1,102 +1,128 @@
-using System.Text;
-using Holdfast.Protection.Databases.Postgres.Replicated;
+using System.Collections.Concurrent;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
-/// <summary>Builds a <see cref="PostgresChain"/> from a database's snapshots, oldest first.</summary>
-internal sealed class PostgresChainReader(IBlobSource vault)
+/// <summary>Plans a restore from the snapshots' facts, and reads only the trees on which the plan depends.</summary>
+/// <param name="entries">The snapshots of one database, oldest first.</param>
+internal sealed class PostgresChainReader(IBlobSource vault, IReadOnlyList<DatabaseSnapshot> entries)
 {
-    private readonly StoredFiles _files = new(vault);
-    private readonly List<(DatabaseSnapshot Snapshot, PostgresBase Base)> _bases = [];
-    private readonly Dictionary<WalSegment, StoredLogFile?> _segments = [];
-    private readonly Dictionary<uint, (TimelineHistory History, StoredLogFile File)> _histories = [];
-    private readonly List<TimelineReuse> _reused = [];
-    private string _previous = "";
+    private const int TreesAtOnce = 16;
 
-    public async Task<PostgresChain> ReadAsync(
-        IReadOnlyList<DatabaseSnapshot> chain,
+    private readonly StoredFiles _files = new(vault);
+    private readonly ConcurrentDictionary<string, Tree?> _trees = [];
+    private readonly List<(DatabaseSnapshot Entry, WalRange Range)> _ranges =
+    [
+        .. entries.SelectMany(entry => WalRange.TryIn(entry) ?? [], (entry, range) => (entry, range)),
+    ];
+
+    /// <inheritdoc cref="PostgresRestorePlanner.Plan"/>
+    public static Task<(PostgresChain Chain, PostgresRestorePlan Plan)> PlanAsync(
+        DatabaseRestoreRequest request,
+        CancellationToken cancellationToken
+    ) =>
+        new PostgresChainReader(request.Vault, request.Chain).PlanAsync(
+            request.Target,
+            request.Base,
+            cancellationToken
+        );
+
+    /// <inheritdoc cref="PostgresRestorePlanner.Plan"/>
+    public async Task<(PostgresChain Chain, PostgresRestorePlan Plan)> PlanAsync(
+        RecoveryTarget target,
+        string? baseId,
         CancellationToken cancellationToken
     )
     {
-        foreach (var entry in chain)
+        await ReadAsync(DecidingTheTimeline().Concat(PossiblyConflicting()), cancellationToken);
+        while (true)
         {
+            var chain = await new PostgresChainBuilder(_files, _trees).BuildAsync(entries, cancellationToken);
+            PostgresRestorePlan plan;
             try
             {
-                await AddAsync(entry, cancellationToken);
+                plan = PostgresRestorePlanner.Plan(chain, target, baseId);
             }
-            catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
+            catch (HoldfastException) when (entries.Any(IsUnread))
             {
-                foreach (var segment in PostgresLog.SegmentsOf(entry))
-                    _segments.TryAdd(segment, null);
+                // Facts give only a snapshot's last time, and a refusal must not rest on an estimate.
+                await ReadAsync(entries, cancellationToken);
+                continue;
             }
 
-            if (entry.IsBase)
-                _bases.Add((entry, PostgresBase.Of(entry)));
-            _previous = entry.Snapshot.ShortId;
+            if (!await ReadAsync(HoldingWalOf(plan), cancellationToken))
+                return (chain, plan);
         }
-
-        return new()
-        {
-            Bases = _bases,
-            Segments = _segments,
-            Histories = _histories,
-            Reused = _reused,
-            MemberTimelines = [.. chain.Select(MemberDirectory.TimelineOf).Where(timeline => timeline > 0).Distinct()],
-            Reservations = [.. chain.Select(TimelineReservation.Of).OfType<TimelineReservation>()],
-        };
     }
 
-    private async Task AddAsync(DatabaseSnapshot entry, CancellationToken cancellationToken)
+    private bool IsUnread(DatabaseSnapshot entry) => !_trees.ContainsKey(entry.Snapshot.Id);
+
+    /// <summary>The snapshots with history files, and the ends of the timelines if there are several.</summary>
+    private IEnumerable<DatabaseSnapshot> DecidingTheTimeline()
     {
-        var folder = await _files.FindAsync(
-            entry.Snapshot.Tree,
-            entry.IsBase ? "data/pg_wal" : "wal",
-            cancellationToken
+        var timelines = _ranges.ToLookup(each => each.Range.Timeline);
+        var bases = _ranges.Where(each => each.Entry.IsBase && each.Range.Timeline > 1);
+        return bases
+            .DistinctBy(each => each.Range.Timeline)
+            .Concat(bases.Where(each => IsUnchecked(each.Entry)))
+            .Concat(timelines.Count > 1 ? timelines.Select(ranges => ranges.MaxBy(each => each.Range.Last)) : [])
+            .Select(each => each.Entry)
+            .Concat(entries.Where(entry => HasHistory(entry) || WalRange.TryIn(entry) is null));
+
+        static bool HasHistory(DatabaseSnapshot entry) =>
+            entry.Facts.AllDetails("file").Any(file => WalFiles.HistoryOf(file) is not null);
+    }
+
+    /// <summary>The snapshots that have a segment in common, which two servers may have written.</summary>
+    private IEnumerable<DatabaseSnapshot> PossiblyConflicting()
+    {
+        (DatabaseSnapshot Entry, WalRange Range)? furthest = null;
+        var candidates = _ranges.Where(each => !each.Entry.IsBase || IsUnchecked(each.Entry));
+        foreach (var next in candidates.OrderBy(each => each.Range.Timeline).ThenBy(each => each.Range.First))
+        {
+            if (furthest is var (entry, range) && range.Overlaps(next.Range))
+            {
+                yield return entry;
+                yield return next.Entry;
+                if (range.Last >= next.Range.Last)
+                    continue;
+            }
+
+            furthest = next;
+        }
+    }
+
+    // Every base backup repeats archived WAL. A release that numbers its snapshots has already compared the two.
+    private static bool IsUnchecked(DatabaseSnapshot backup) => ChainSequence.Of(backup) == 0;
+
+    private IEnumerable<DatabaseSnapshot> HoldingWalOf(PostgresRestorePlan plan)
+    {
+        var first = plan.Base.Start.SegmentNumber(plan.Base.SegmentBytes);
+        var end = first + (ulong)plan.Log.Count(file => WalFiles.HistoryOf(file.Node.Name) is null);
+        return _ranges.Where(each => each.Range.First < end && each.Range.Last >= first).Select(each => each.Entry);
+    }
+
+    /// <returns>Whether any of them was still unread.</returns>
+    private async Task<bool> ReadAsync(IEnumerable<DatabaseSnapshot> wanted, CancellationToken cancellationToken)
+    {
+        var unread = wanted.Where(IsUnread).DistinctBy(entry => entry.Snapshot.Id).ToList();
+        await Parallel.ForEachAsync(
+            unread,
+            new ParallelOptions { MaxDegreeOfParallelism = TreesAtOnce, CancellationToken = cancellationToken },
+            async (entry, token) =>
+            {
+                try
+                {
+                    _trees[entry.Snapshot.Id] = await WalFiles.ListAsync(_files, entry, token);
+                }
+                catch (HoldfastException damaged) when (VaultErrors.IsLoss(damaged))
+                {
+                    _trees[entry.Snapshot.Id] = null; // A gap, which blocks only the restores that need it.
+                }
+            }
         );
-        if (folder?.Subtree is not { } tree || !PostgresLog.TrySegmentBytes(entry.Facts, out var segmentBytes))
-            throw DatabaseErrors.Damaged(entry, "its WAL is missing");
-
-        // By name, a timeline's history comes before its segments.
-        foreach (var node in (await Tree.LoadAsync(vault, tree, cancellationToken)).Nodes)
-        {
-            var file = new StoredLogFile(node, entry.Snapshot.ShortId);
-            if (WalSegment.TryParse(node.Name, segmentBytes) is { } segment)
-            {
-                if (await IsNewAsync(_segments.GetValueOrDefault(segment), node, segment))
-                    _segments[segment] = file;
-            }
-            else if (
-                WalFiles.HistoryOf(node.Name) is { } timeline
-                && await IsNewAsync(_histories.GetValueOrDefault(timeline).File, node, new(timeline, 0))
-            )
-            {
-                var text = Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken));
-                _histories[timeline] = (TimelineHistory.Parse(timeline, text), file);
-            }
-        }
-
-        async Task<bool> IsNewAsync(StoredLogFile? known, Node node, WalSegment from)
-        {
-            if (known is null)
-                return true;
-            if (await WalConflicts.AreSameAsync(_files, known.Node, node, cancellationToken))
-                return false;
-            DropEarlierServer(from, entry);
-            return true;
-        }
-    }
-
-    /// <summary>WAL of two servers must never be mixed, so the later one takes the timeline from here on.</summary>
-    private void DropEarlierServer(WalSegment from, DatabaseSnapshot entry)
-    {
-        foreach (var segment in _segments.Keys.Where(IsReplaced).ToList())
-            _segments.Remove(segment);
-        _bases.RemoveAll(each => each.Base.OwnSegments.Any(IsReplaced));
-        _reused.Add(new(from.Timeline, entry.Snapshot.Time, _previous));
-
-        bool IsReplaced(WalSegment segment) => segment.Timeline == from.Timeline && segment.Number >= from.Number;
+        return unread.Count > 0;
     }
 }

@@ -51,13 +51,13 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
     /// <inheritdoc/>
     public async Task RequireFitsAsync(IBlobSource vault, IReadOnlyList<DatabaseSnapshot> chain, SavedDatabase saved, CancellationToken cancellationToken)
     {
-        var wal = await new StoredFiles(vault).FindAsync(saved.Result.Tree, "data/pg_wal", cancellationToken);
-        await WalConflicts.RequireNoneAsync(vault, chain, wal!.Subtree!.Value, cancellationToken);
+        var wal = await new StoredFiles(vault).ListAsync(saved.Result.Tree, "data/pg_wal", cancellationToken);
+        await WalConflicts.RequireNoneAsync(vault, chain, wal!, cancellationToken);
     }
 
     private string DataFolder => Options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data directory of '{Options.Name}' is not set.", "Set it with --data.");
 
-    private async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
+    internal async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
     {
         var programs = PostgresPrograms.Find(PostgresPrograms.MajorOf(DataFolder), Options.Programs);
         return await PsqlSession.OpenAsync(Options.Name, programs, FileOwner.Of(DataFolder), PostgresAddress.OfRunning(Options.Name, DataFolder), Options.Role, "postgres", cancellationToken);

@@ -11,11 +11,11 @@ public sealed class PostgresInstantRestore
     private readonly PostgresChain _chain;
     private readonly PostgresRestorePlan _plan;
 
-    private PostgresInstantRestore(PostgresOptions options, DatabaseRestoreRequest request, PostgresChain chain)
-    {
-        (_options, _request, _chain) = (options, request, chain);
-        _plan = PostgresRestorePlanner.Plan(chain, request.Target, request.Base);
-    }
+    private PostgresInstantRestore(
+        PostgresOptions options,
+        DatabaseRestoreRequest request,
+        (PostgresChain, PostgresRestorePlan) planned
+    ) => (_options, _request, (_chain, _plan)) = (options, request, planned);
 
     /// <summary>Gets the base backup, followed by the snapshots with the WAL that recovery needs.</summary>
     public IReadOnlyList<Snapshot> Snapshots
@@ -32,7 +32,7 @@ public sealed class PostgresInstantRestore
         PostgresOptions options,
         DatabaseRestoreRequest request,
         CancellationToken cancellationToken
-    ) => new(options, request, await PostgresChain.ReadAsync(request.Vault, request.Chain, cancellationToken));
+    ) => new(options, request, await PostgresChainReader.PlanAsync(request, cancellationToken));
 
     /// <summary>Writes the configuration and the WAL, and defers the files of the base backup.</summary>
     /// <param name="files">Where to write.</param>

@@ -1,109 +1,164 @@
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases.Postgres.Replicated;
-using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
-/// <summary>Stores what is in a spool, and removes from it what was read back from the vault and found the same.</summary>
-/// <remarks>It needs no server: each segment says which database it belongs to, so the last log of a dead one can be saved too.</remarks>
-/// <param name="vault">The vault.</param>
-/// <param name="time">The clock.</param>
-/// <param name="recorder">What writes the snapshot.</param>
-public sealed class PostgresLogBackup(VaultRepository vault, TimeProvider time, SnapshotRecorder? recorder = null)
+/// <summary>Stores a spool's files, and removes those that were read back from the vault.</summary>
+/// <remarks>It needs no server: each segment names its database, so a dead server's WAL can be saved too.</remarks>
+/// <param name="held">A shared lock on the vault.</param>
+public sealed class PostgresLogBackup(
+    VaultRepository vault,
+    VaultLock held,
+    TimeProvider time,
+    SnapshotRecorder? recorder = null
+)
 {
-    private const int VerifiedAtOnce = 4;
+    /// <summary>Gets the superuser that switches segments; null for that of the last base backup.</summary>
+    public string? Superuser { get; init; }
 
-    /// <summary>Stores it.</summary>
-    /// <returns>What was stored; null when the spool was empty.</returns>
-    /// <exception cref="HoldfastException"><c>database.log-foreign</c>, <c>database.log-damaged</c>, <c>database.log-differs</c>, <c>database.log-unverified</c>, <c>lock.*</c>, or what the vault says. The spool keeps everything then.</exception>
-    public async Task<DatabaseBackupResult?> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken)
+    /// <inheritdoc cref="PostgresOptions.Programs"/>
+    public string? Programs { get; init; }
+
+    /// <exception cref="HoldfastException">
+    /// <c>database.log-*</c>, <c>lock.*</c> or an error of the vault; the spool then keeps everything. If nothing is
+    /// new, also <c>database.archive-failing</c> and <c>database.wal-missing</c>.
+    /// </exception>
+    public Task<WalBackupResult> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken) =>
+        MemberDirectory.OfSpool(spool) is { } member
+            ? RunAsync(name, member, cancellationToken)
+            : held.WhileHeldAsync(token => SaveAsync(name, spool, token), cancellationToken);
+
+    /// <inheritdoc cref="MemberWalBackup.RunAsync"/>
+    public Task<WalBackupResult> RunAsync(string name, MemberDirectory member, CancellationToken cancellationToken) =>
+        held.WhileHeldAsync(
+            token => new MemberWalBackup(vault, this, time).RunAsync(name, member, token),
+            cancellationToken
+        );
+
+    internal async Task<LogChain> OpenChainAsync(string name, string writer, CancellationToken cancellationToken)
     {
-        if (MemberDirectory.OfSpool(spool) is { } member) return (await new MemberWalBackup(vault, time, recorder).RunAsync(name, member, cancellationToken)).Stored;
-        if (spool.List().Count == 0) return null;
-        await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
-        return await held.WhileHeldAsync(going => SaveAsync(name, spool, held, going), cancellationToken);
+        var chain = new LogChain(vault, PostgresEngine.EngineName, name, WalRuns.Summarize, time);
+        await chain.OpenAsync(writer, cancellationToken);
+        return chain;
     }
 
-    private async Task<DatabaseBackupResult> SaveAsync(string name, WalSpool spool, VaultLock held, CancellationToken cancellationToken)
+    /// <summary>Ends the open segment in a data directory, if that database has a base backup.</summary>
+    /// <inheritdoc cref="WalSwitch.RunAsync"/>
+    internal async Task<string?> SwitchAsync(LogChain chain, string? data, CancellationToken cancellationToken)
     {
-        var earlier = await ListAsync(name, cancellationToken);
-        var names = spool.List();
-        var stored = await StoreAsync(name, new(spool, [.. names.Select(spool.PathOf)]), earlier, held, cancellationToken);
-        spool.Remove(names);
-        return stored with { Gap = WalGaps.FindInVault([.. earlier.Where(entry => entry.Facts.Id == stored.Saved.Facts.Id), stored.Saved]) };
-    }
-
-    /// <summary>The snapshots of a name, oldest first. It also loads the index.</summary>
-    internal async Task<List<DatabaseSnapshot>> ListAsync(string name, CancellationToken cancellationToken)
-    {
-        var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
-        await vault.LoadIndexAsync(cancellationToken);
-        return [.. all.Where(entry => entry.Facts.Name == name && entry.Facts.Engine == PostgresEngine.EngineName)];
+        if (
+            data is null
+            || ControlHeader.TryRead(data) is not { } control
+            || chain.Entries.FindLast(entry => entry.IsBase && entry.Facts.Id == control.SystemId) is not { } backup
+        )
+            return null;
+        PostgresOptions server = new()
+        {
+            Name = chain.Name,
+            DataFolder = data,
+            Role = Superuser ?? backup.Facts.Detail("role") ?? "postgres",
+            Programs = Programs,
+            Time = time,
+        };
+        return await WalSwitch.RunAsync(server, cancellationToken);
     }
 
     /// <summary>Checks and stores the files, reads them back, and writes the snapshot.</summary>
-    internal async Task<DatabaseBackupResult> StoreAsync(string name, WalBatch batch, List<DatabaseSnapshot> earlier, VaultLock held, CancellationToken cancellationToken)
+    internal async Task<DatabaseBackupResult> StoreAsync(LogChain chain, WalBatch batch, CancellationToken token)
     {
-        var spool = batch.Spool;
-        var contents = SpoolContents.Read(spool, batch.Paths, earlier);
-        var start = time.GetLocalNow();
-        var result = await new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time).RunAsync(
-            new BackupRequest { Sources = [.. batch.Paths.Select(path => new BackupSource("/" + Path.GetFileName(path)) { ReadFrom = path })], Zone = TimeZoneInfo.Utc }, cancellationToken);
-        if (!result.IsComplete) throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"Some files in the spool '{spool.Folder}' cannot be read.", "Nothing was removed. Check the file permissions and retry.");
-        await WalConflicts.RequireNoneAsync(vault, earlier.Where(entry => entry.Facts.Id == contents.SystemId), result.Tree, cancellationToken);
-        await VerifyAsync(spool, batch.Paths, result.Tree, cancellationToken);
+        var contents = await chain.CheckAsync(() => SpoolContents.Read(batch.Spool, batch.Paths, chain.Entries), token);
+        // A name that the chain has needs a comparison, and a new timeline means that another server was at work.
+        var names = new SortedSet<string>(batch.Paths.Select(path => Path.GetFileName(path)), StringComparer.Ordinal);
+        if (
+            names.Any(name => WalFiles.HistoryOf(name) is not null)
+            || Own().Exists(entry => WalConflicts.NamesIn(entry, names).Any())
+        )
+            await chain.ListAsync(token);
 
-        result = result with { Tree = await WrapAsync(result.Tree, batch.WrittenAt, cancellationToken) };
+        var start = time.GetLocalNow();
+        await chain.BeginAppendAsync(token);
+        var result = await SaveFilesAsync(batch, Own(), token);
         var facts = new DatabaseFacts
         {
-            Engine = PostgresEngine.EngineName, Id = contents.SystemId, Name = name, Type = DatabaseBackupType.Log,
-            Version = earlier.LastOrDefault()?.Facts.Version ?? "", Details = [.. contents.Log.Format(), .. batch.Details],
+            Engine = PostgresEngine.EngineName,
+            Id = contents.SystemId,
+            Name = chain.Name,
+            Type = DatabaseBackupType.Log,
+            Version = chain.Entries.LastOrDefault()?.Facts.Version ?? "",
+            Details = [.. contents.Log.Format(), .. batch.Details],
         };
-        var snapshot = await (recorder ?? new()).WriteAsync(vault, held, DatabaseSnapshots.Make(facts, result, ["/wal"], null, start, time.GetLocalNow()), cancellationToken);
-        var saved = new DatabaseSnapshot(snapshot, facts);
-        return new(saved, result.Counts) { ClosedGaps = ClosedWalGap.FindAll([.. earlier.Where(entry => entry.Facts.Id == facts.Id), saved]) };
+        var saved = await chain.AppendAsync(
+            facts,
+            numbered => DatabaseSnapshots.Make(numbered, result, ["/wal"], null, start, time.GetLocalNow()),
+            recorder ?? new(),
+            held,
+            token
+        );
+        return new(saved, result.Counts) { ClosedGaps = ClosedWalGap.FindAll(Own()) };
+
+        List<DatabaseSnapshot> Own() => chain.Entries.FindAll(entry => entry.Facts.Id == contents.SystemId);
     }
 
-    /// <summary>Reads everything back from the vault: the spool has the only copy, and PostgreSQL will not give another.</summary>
-    private async Task VerifyAsync(WalSpool spool, IReadOnlyList<string> paths, BlobId tree, CancellationToken cancellationToken)
+    private async Task<WalBackupResult> SaveAsync(string name, WalSpool spool, CancellationToken token)
     {
-        var stored = await Tree.LoadAsync(vault, tree, cancellationToken);
-        await Parallel.ForEachAsync(paths, new ParallelOptions { MaxDegreeOfParallelism = VerifiedAtOnce, CancellationToken = cancellationToken }, async (path, token) =>
+        var chain = await OpenChainAsync(name, spool.Folder, token);
+        var warning = await SwitchAsync(chain, ArchiveHealth.DataFolderOf(chain.Entries), token);
+        var names = spool.List();
+        if (names.Count == 0)
         {
-            var name = Path.GetFileName(path);
-            if (stored.Find(name) is not { Content: { } content } || !await IsSameAsync(path, content, token))
-            {
-                throw new HoldfastException(ErrorKind.Conflict, "database.log-unverified", $"WAL file '{name}' was read back from the vault and differs from the file in '{spool.Folder}'.", "Nothing was removed. Run: holdfast vault check");
-            }
-        });
-    }
-
-    private async Task<bool> IsSameAsync(string path, IReadOnlyList<BlobId> content, CancellationToken cancellationToken)
-    {
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 0, useAsync: false);
-        byte[] buffer = [];
-        foreach (var blob in content)
-        {
-            var stored = await vault.LoadAsync(BlobKind.Data, blob, cancellationToken);
-            if (buffer.Length < stored.Length) buffer = new byte[stored.Length];
-            if (file.ReadAtLeast(buffer.AsSpan(0, stored.Length), stored.Length, throwOnEndOfStream: false) != stored.Length || !buffer.AsSpan(0, stored.Length).SequenceEqual(stored)) return false;
+            var gaps = await chain.CheckAsync(CheckIdle, token);
+            await chain.EndIdleAsync(token);
+            return new(null, gaps, warning);
         }
 
-        return file.Position == file.Length;
+        var stored = await StoreAsync(chain, new(spool, [.. names.Select(spool.PathOf)]), token);
+        spool.Remove(names);
+        if (FindGap() is not null)
+            await chain.ListAsync(token);
+        return new(stored with { Gap = FindGap() }, stored.ClosedGaps, warning);
+
+        string? FindGap() =>
+            WalGaps.FindInVault(chain.Entries.FindAll(entry => entry.Facts.Id == stored.Saved.Facts.Id));
+
+        // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
+        IReadOnlyList<ClosedWalGap> CheckIdle()
+        {
+            ArchiveHealth.RequireWorking(name, spool, chain.Entries, time.GetUtcNow());
+            return ClosedWalGap.FindAll(chain.Entries.Where(entry => entry.Facts.Id == chain.Entries[^1].Facts.Id));
+        }
     }
 
-    private async Task<BlobId> WrapAsync(BlobId files, IReadOnlyDictionary<string, DateTimeOffset> writtenAt, CancellationToken cancellationToken)
+    private async Task<BackupResult> SaveFilesAsync(
+        WalBatch batch,
+        List<DatabaseSnapshot> earlier,
+        CancellationToken cancellationToken
+    )
     {
-        var nodes = (await Tree.LoadAsync(vault, files, cancellationToken)).Nodes;
-        var dated = await new Tree([.. nodes.Select(node => writtenAt.TryGetValue(node.Name, out var at) ? node with { ModifiedAt = TimeOf(at) } : node)]).SaveAsync(vault, cancellationToken);
-        var root = await new Tree([TreeEditor.Folder(nodes[0], "wal", dated.Id, time.GetUtcNow())]).SaveAsync(vault, cancellationToken);
-        await vault.FlushAsync(cancellationToken);
-        return root.Id;
+        var writer = new LogFileWriter(vault, time);
+        var (result, files) = await writer.SaveContentAsync(batch.Paths, cancellationToken);
+        if (!result.IsComplete)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.incomplete",
+                $"Some files in the spool '{batch.Spool.Folder}' cannot be read.",
+                "Nothing was removed. Check the file permissions and retry."
+            );
+        }
 
-        static NodeTime TimeOf(DateTimeOffset at) => NodeTime.In(TimeZoneInfo.Utc, at.ToUnixTimeSeconds(), (int)(at.UtcTicks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick));
+        var root = await writer.SaveTreesAsync("wal", new([.. files.Nodes.Select(WithWriteTime)]), cancellationToken);
+        await vault.FlushAsync(cancellationToken);
+        var stored = (await new StoredFiles(vault).ListAsync(root, "wal", cancellationToken))!;
+        await WalConflicts.RequireNoneAsync(vault, earlier, stored, cancellationToken);
+        await writer.VerifyAsync(stored, batch.Paths, cancellationToken);
+        return result with { Tree = root };
+
+        Node WithWriteTime(Node node) =>
+            batch.WrittenAt.TryGetValue(node.Name, out var at)
+                ? node with { ModifiedAt = StoredLogFile.TimeOf(at) }
+                : node;
     }
 }

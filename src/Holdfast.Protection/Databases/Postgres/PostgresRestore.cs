@@ -16,8 +16,8 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     public async Task<RestoredDatabase> RunAsync(CancellationToken cancellationToken)
     {
         RestoreFiles.RequireEmpty(_folder);
-        var chain = await PostgresChain.ReadAsync(request.Vault, request.Chain, cancellationToken);
-        return await RunAsync(chain, PostgresRestorePlanner.Plan(chain, request.Target, request.Base), cancellationToken);
+        var (chain, plan) = await PostgresChainReader.PlanAsync(request, cancellationToken);
+        return await RunAsync(chain, plan, cancellationToken);
     }
 
     public async Task<RestoredDatabase> RunAsync(PostgresChain chain, PostgresRestorePlan plan, CancellationToken cancellationToken)

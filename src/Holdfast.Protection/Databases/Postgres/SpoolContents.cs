@@ -48,7 +48,7 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
         return new(id, new() { SegmentBytes = segmentBytes, Segments = segments, Others = others, Until = until });
     }
 
-    private static WalHeader? ReadHeader(string path)
+    public static WalHeader? ReadHeader(string path)
     {
         Span<byte> page = stackalloc byte[WalHeader.Length];
         using var file = File.OpenHandle(path);

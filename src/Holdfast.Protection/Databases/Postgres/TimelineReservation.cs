@@ -39,9 +39,9 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
         1
         + chain
             .SelectMany(entry =>
-                PostgresLog
-                    .SegmentsOf(entry)
-                    .Select(segment => segment.Timeline)
+                WalRange
+                    .In(entry)
+                    .Select(range => range.Timeline)
                     .Concat(entry.Facts.AllDetails("file").Select(name => WalFiles.HistoryOf(name) ?? 1))
                     .Append(Of(entry)?.Timeline ?? 1)
             )
@@ -69,10 +69,10 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
             .Select(timeline => KeyValuePair.Create(KnownFact, timeline.MaxBy(segment => segment.Number).Name(bytes)))
             .ToList();
 
-        var current = await ListAsync();
+        var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
         while (true)
         {
-            var timeline = Math.Max(least, NextTimeline(current));
+            var timeline = Math.Max(least, NextTimeline(Current()));
             var facts = source with
             {
                 Type = DatabaseBackupType.Log,
@@ -84,16 +84,16 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
                     .. known,
                 ],
             };
+            facts = await ChainSequence.AssignAsync(vault, facts, all, cancellationToken);
             var snapshot = DatabaseSnapshots.Make(facts, new(root.Id, new(), true), ["/wal"], null, now, now);
             await new SnapshotRecorder().WriteAsync(vault, held, snapshot, cancellationToken);
 
             // Of two restores that race for a number, at least one sees the other's record and moves on.
-            current = await ListAsync();
-            if (current.Count(entry => Of(entry)?.Timeline == timeline) <= 1)
+            all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
+            if (Current().Count(entry => Of(entry)?.Timeline == timeline) <= 1)
                 return timeline;
         }
 
-        async Task<IReadOnlyList<DatabaseSnapshot>> ListAsync() =>
-            DatabaseCatalog.ChainOf(await DatabaseCatalog.ListAsync(vault, cancellationToken), source.Name, source.Id);
+        IReadOnlyList<DatabaseSnapshot> Current() => DatabaseCatalog.ChainOf(all, source.Name, source.Id);
     }
 }

@@ -11,23 +11,25 @@ internal static class WalConflicts
     public static async Task RequireNoneAsync(
         IBlobSource vault,
         IEnumerable<DatabaseSnapshot> chain,
-        BlobId incoming,
+        Tree incoming,
         CancellationToken cancellationToken
     )
     {
         var files = new StoredFiles(vault);
-        var unmatched = (await Tree.LoadAsync(vault, incoming, cancellationToken))
+        var unmatched = incoming
             .Nodes.Where(node => WalSegment.IsName(node.Name) || WalFiles.HistoryOf(node.Name) is not null)
             .ToDictionary(node => node.Name);
+        var names = new SortedSet<string>(unmatched.Keys, StringComparer.Ordinal);
         Dictionary<string, DatabaseSnapshot> different = [];
         foreach (var entry in chain.Reverse())
         {
             try
             {
-                foreach (var name in NamesIn(entry).Where(unmatched.ContainsKey))
+                Tree? tree = null;
+                foreach (var name in NamesIn(entry, names).Where(unmatched.ContainsKey))
                 {
-                    var path = (entry.IsBase ? "data/pg_wal/" : "wal/") + name;
-                    if (await files.FindAsync(entry.Snapshot.Tree, path, cancellationToken) is not { } stored)
+                    tree ??= await WalFiles.ListAsync(files, entry, cancellationToken);
+                    if (tree.Find(name) is not { } stored)
                         continue;
                     if (await AreSameAsync(files, stored, unmatched[name], cancellationToken))
                         unmatched.Remove(name);
@@ -76,15 +78,16 @@ internal static class WalConflicts
             TimelineHistory.Parse(timeline, ByteText.Decode(text)).Switches;
     }
 
-    private static IEnumerable<string> NamesIn(DatabaseSnapshot entry) =>
-        PostgresLog.TrySegmentBytes(entry.Facts, out var bytes)
-            ? PostgresLog
-                .SegmentsOf(entry)
-                .Select(segment => segment.Name(bytes))
-                .Concat(
-                    entry.IsBase
-                        ? [WalFiles.HistoryName(PostgresBase.Of(entry).Timeline)]
-                        : entry.Facts.AllDetails("file")
-                )
-            : [];
+    /// <summary>Those of the names that a snapshot has according to its facts.</summary>
+    public static IEnumerable<string> NamesIn(DatabaseSnapshot entry, SortedSet<string> names)
+    {
+        if (WalRange.TryIn(entry) is not { } ranges || !PostgresLog.TrySegmentBytes(entry.Facts, out var bytes))
+            return [];
+        var others = entry.IsBase ? [WalFiles.HistoryName(ranges[0].Timeline)] : entry.Facts.AllDetails("file");
+        return ranges
+            .Select(range => range.Format(bytes).Split('-'))
+            .SelectMany(ends => names.GetViewBetween(ends[0], ends[1]))
+            .Where(WalSegment.IsName)
+            .Concat(others.Where(names.Contains));
+    }
 }

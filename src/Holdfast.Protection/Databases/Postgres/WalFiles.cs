@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
@@ -14,6 +15,11 @@ public static partial class WalFiles
 
     /// <summary>The file of a timeline's history.</summary>
     public static string HistoryName(uint timeline) => string.Create(CultureInfo.InvariantCulture, $"{timeline:X8}.history");
+
+    /// <summary>Reads the directory in which a snapshot has its WAL.</summary>
+    internal static async Task<Tree> ListAsync(StoredFiles files, DatabaseSnapshot entry, CancellationToken token) =>
+        await files.ListAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", token)
+        ?? throw DatabaseErrors.Damaged(entry, "its WAL is missing");
 
     [GeneratedRegex(@"^(?:[0-9A-F]{24}(?:\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history)$", RegexOptions.CultureInvariant)]
     private static partial Regex Archived();

@@ -28,16 +28,15 @@ public static class WalGaps
 
         // Only the segments before the current timeline's first one may come from other timelines.
         var timeline = stored[^1].Timeline;
-        var current = stored.Where(segment => segment.Timeline == timeline).Select(segment => segment.Number).ToList();
-        var (first, last) = (timeline == backup.Timeline ? 0 : current.Min(), current.Max());
-        HashSet<ulong> present = [.. current, .. stored.Select(segment => segment.Number).Where(each => each < first)];
-        for (var number = backup.Stop.LastSegmentNumber(backup.SegmentBytes) + 1; number < last; number++)
-        {
-            if (!present.Contains(number))
-                return Describe(newest, number);
-        }
-
-        return null;
+        var current = stored.FindAll(range => range.Timeline == timeline);
+        var first = timeline == backup.Timeline ? 0 : current.Min(range => range.First);
+        var earlier = stored
+            .Where(range => range.First < first)
+            .Select(range => range with { Last = Math.Min(range.Last, first - 1) });
+        var from = backup.Stop.LastSegmentNumber(backup.SegmentBytes) + 1;
+        return WalRange.Missing(current.Concat(earlier), from, current.Max(range => range.Last)) is [var gap, ..]
+            ? Describe(newest, gap.First)
+            : null;
     }
 
     /// <summary>
@@ -60,18 +59,13 @@ public static class WalGaps
 
         // In this order: the archiver writes to the spool before it removes the .ready file.
         var isOnItsWay = ArchiveHealth.WaitingIn(dataFolder).Any() || spool.List().Count > 0;
-        return isOnItsWay || SegmentsSince(backup, chain).Exists(segment => segment.Number == open - 1)
+        return isOnItsWay || WalRange.Missing(SegmentsSince(backup, chain), open - 1, open) is []
             ? null
             : Describe(newest, open - 1);
     }
 
-    private static List<WalSegment> SegmentsSince(PostgresBase backup, IEnumerable<DatabaseSnapshot> chain) =>
-        [
-            .. chain
-                .Where(entry => !entry.IsBase)
-                .SelectMany(PostgresLog.SegmentsOf)
-                .Where(segment => segment.Timeline >= backup.Timeline),
-        ];
+    private static List<WalRange> SegmentsSince(PostgresBase backup, IEnumerable<DatabaseSnapshot> chain) =>
+        WalRange.ArchivedIn(chain).FindAll(range => range.Timeline >= backup.Timeline);
 
     internal static string Describe(DatabaseSnapshot backup, ulong segment) =>
         $"The WAL of '{backup.Facts.Name}' has a gap after base backup {backup.Snapshot.ShortId}: "

@@ -1,3 +1,5 @@
+using Holdfast.Vault.Trees;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Puts the WAL for a recovery into the restored data directory and builds the settings that read it.</summary>
@@ -10,8 +12,9 @@ internal sealed class WalStaging(
 {
     // Relative to the data directory. With an absolute path, moving the directory would look like the end of the WAL.
     public const string Staged = DataFolderFilter.OwnFolder + "/wal";
-    private const string ScannedList = "scanned";
-    private const int FilesAtOnce = 16;
+    public const string ScannedList = "scanned";
+    private const int FilesAtOnce = 8;
+    private const int BatchesAhead = 2;
 
     /// <summary>Scans all WAL of the plan and writes it, except segments that the server fetches on demand.</summary>
     public async Task<WalScan> WriteAsync(CancellationToken cancellationToken)
@@ -20,17 +23,18 @@ internal sealed class WalStaging(
         var files = new StoredFiles(request.Source, request.Meter);
         var scan = new WalScan(plan.Base, plan.Target);
         var reader = new WalRecordReader(scan.Add);
-        foreach (var batch in plan.Log.Select(file => file.Node).Chunk(FilesAtOnce))
+        var buffer = GC.AllocateUninitializedArray<byte>((int)plan.Base.SegmentBytes);
+        // With --on-demand, the target may have room for only a few segments.
+        var batches = plan.Log.Select(file => file.Node).Chunk(request.FetchCommand is null ? FilesAtOnce : 1);
+        await foreach (var batch in ReadAhead.SelectAsync(batches, BatchesAhead, StageAsync, cancellationToken))
         {
-            var staged = batch.Where(node => request.FetchCommand is null || !WalSegment.IsName(node.Name)).ToList();
-            await files.LayDownAsync([.. staged.Select(node => (node, PathOf(node.Name)))], owner, cancellationToken);
-            foreach (var node in batch)
+            foreach (var name in batch.Select(node => node.Name).Where(WalSegment.IsName))
             {
-                reader.Read(
-                    staged.Contains(node)
-                        ? await File.ReadAllBytesAsync(PathOf(node.Name), cancellationToken)
-                        : await files.ReadAsync(node, cancellationToken)
-                );
+                cancellationToken.ThrowIfCancellationRequested();
+                using var segment = File.OpenRead(PathOf(name));
+                reader.Read(buffer.AsSpan(0, segment.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false)));
+                if (request.FetchCommand is not null)
+                    File.Delete(PathOf(name));
             }
         }
 
@@ -41,6 +45,12 @@ internal sealed class WalStaging(
                 owner
             );
         return scan;
+
+        async Task<Node[]> StageAsync(Node[] batch, CancellationToken token)
+        {
+            await files.LayDownAsync([.. batch.Select(node => (node, PathOf(node.Name)))], owner, token);
+            return batch;
+        }
     }
 
     /// <summary>PostgreSQL takes the first number above the recovered timeline that has no history file.</summary>

@@ -55,39 +55,28 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         WorkerTalk talk
     )
     {
-        var (name, begun) = (job.Name, time.GetTimestamp());
-        if (job is { Role: not null, Settings.Type: "log" })
-            return await SaveMemberLogAsync(job, assignment, opened, snapshots, talk);
-        var result =
-            job.Settings.Type == "log"
-                ? await SaveLogAsync(job, assignment, opened, talk)
-                : await SaveBaseAsync(job, assignment, TypeOf(job, assignment.Due, snapshots, talk), opened, talk);
-        if (result is null)
+        var begun = time.GetTimestamp();
+        if (job.Settings.Type != "log")
         {
-            // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
-            ArchiveHealth.RequireWorking(
-                name,
-                new WalSpool(job.Directory),
-                DatabaseCatalog.Of(snapshots),
-                time.GetUtcNow()
-            );
+            var type = TypeOf(job, assignment.Due, snapshots, talk);
+            return ResultOf(job.Name, await SaveBaseAsync(job, assignment, type, opened, talk), begun, talk);
         }
 
-        var ended = ResultOf(name, result, begun, talk);
-        return job.Settings.Type == "log" ? WithClosedGaps(ended, name, result, snapshots) : ended;
+        var saved = await SaveLogAsync(job, assignment, opened, talk);
+        var ended = ResultOf(job.Name, saved.Stored, begun, talk);
+        if (saved.Warning is { } warning)
+        {
+            talk.Log("warning: " + warning);
+            if (ended.Completed)
+                ended = ended with { Reason = $"{ended.Reason}. {warning.TrimEnd('.')}" };
+        }
+
+        return WithWalFigures(ended, saved, talk);
     }
 
     /// <summary>Every WAL run reports them, also one that stored nothing, so that their alert stays open.</summary>
-    private static WorkerMessage.Result WithClosedGaps(
-        WorkerMessage.Result ended,
-        string name,
-        DatabaseBackupResult? stored,
-        IReadOnlyList<Snapshot> snapshots
-    )
+    private static WorkerMessage.Result WithClosedGaps(WorkerMessage.Result ended, IReadOnlyList<ClosedWalGap> gaps)
     {
-        var named = DatabaseCatalog.Of(snapshots).Where(entry => entry.Facts.Name == name).ToList();
-        var gaps = stored?.ClosedGaps
-            ?? ClosedWalGap.FindAll(named.Where(entry => entry.Facts.Id == named[^1].Facts.Id));
         if (gaps.Count == 0 || !ended.Completed)
             return ended;
 
@@ -100,32 +89,14 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
-    private async Task<WorkerMessage.Result> SaveMemberLogAsync(
-        DatabaseJob job,
-        WorkerAssignment assignment,
-        WorkerVault opened,
-        IReadOnlyList<Snapshot> snapshots,
-        WorkerTalk talk
-    )
+    private static WorkerMessage.Result WithWalFigures(WorkerMessage.Result ended, WalBackupResult saved, WorkerTalk talk)
     {
-        var begun = time.GetTimestamp();
-        var recorder = assignment.RecorderTo(
-            talk,
-            job.Settings.Tags,
-            HeldVolumes.OfDatabase(assignment.Attached, job.Directory)
-        );
-        var saved = await new MemberWalBackup(opened.Repository, time, recorder).RunAsync(
-            job.Name,
-            new(job.Directory),
-            opened.Working
-        );
-        var ended = ResultOf(job.Name, saved.Stored, begun, talk);
-        var result = WithClosedGaps(ended, job.Name, saved.Stored, snapshots);
-        if (saved.LastSegment is not { } last)
+        var result = WithClosedGaps(ended, saved.ClosedGaps);
+        if (saved.Reached is not var (system, last))
             return result;
 
         var figures = (result.Figures ?? ImmutableSortedDictionary<string, long>.Empty)
-            .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(saved.SystemId, CultureInfo.InvariantCulture))
+            .Add(DatabaseJob.SystemFigure, (long)ulong.Parse(system, CultureInfo.InvariantCulture))
             .Add(DatabaseJob.TimelineFigure, Convert.ToInt64(last[..8], 16))
             .Add(DatabaseJob.SegmentFigure, PositionOf(last));
         if (saved.EarlierGap is not { } gap)
@@ -186,20 +157,26 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         );
     }
 
-    private Task<DatabaseBackupResult?> SaveLogAsync(
+    private Task<WalBackupResult> SaveLogAsync(
         DatabaseJob job,
         WorkerAssignment assignment,
         WorkerVault opened,
         WorkerTalk talk
     )
     {
-        var folder = job.Directory;
-        new WalSpool(folder).RequireExists();
-        return new PostgresLogBackup(
-            opened.Repository,
-            time,
-            assignment.RecorderTo(talk, job.Settings.Tags, HeldVolumes.OfDatabase(assignment.Attached, folder))
-        ).RunAsync(job.Name, new WalSpool(folder), opened.Working);
+        var volumes = HeldVolumes.OfDatabase(assignment.Attached, job.Directory);
+        var recorder = assignment.RecorderTo(talk, job.Settings.Tags, volumes);
+        var backup = new PostgresLogBackup(opened.Repository, opened.Lock, time, recorder)
+        {
+            Superuser = job.Superuser,
+            Programs = job.Programs,
+        };
+        if (job.Role is not null)
+            return backup.RunAsync(job.Name, new MemberDirectory(job.Directory), opened.Working);
+
+        var spool = new WalSpool(job.Directory);
+        spool.RequireExists();
+        return backup.RunAsync(job.Name, spool, opened.Working);
     }
 
     private async Task<DatabaseBackupResult?> SaveBaseAsync(

@@ -24,8 +24,7 @@ public sealed class MemberSeed(PostgresOptions options, DatabaseRestoreRequest r
             );
         }
 
-        var chain = await PostgresChain.ReadAsync(request.Vault, request.Chain, cancellationToken);
-        var plan = PostgresRestorePlanner.Plan(chain, request.Target, request.Base);
+        var (_, plan) = await PostgresChainReader.PlanAsync(request, cancellationToken);
         return plan.Snapshot.Snapshot.Paths.Any(path => path.StartsWith("/tablespace-", StringComparison.Ordinal))
             ? throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -89,12 +88,8 @@ public sealed class MemberSeed(PostgresOptions options, DatabaseRestoreRequest r
         await layout.PlanAsync(cancellationToken);
         await layout.WriteAsync(_folder, cancellationToken);
         var files = new StoredFiles(request.Source, request.Meter);
-        foreach (var node in plan.Log.Select(file => file.Node))
-        {
-            var path = Path.Combine(_folder, "pg_wal", node.Name);
-            if (!File.Exists(path))
-                await files.LayDownAsync(node, path, layout.Owner, cancellationToken);
-        }
+        var wal = plan.Log.Select(file => (file.Node, Path: Path.Combine(_folder, "pg_wal", file.Node.Name)));
+        await files.LayDownAsync([.. wal.Where(file => !File.Exists(file.Path))], layout.Owner, cancellationToken);
 
         if (plan.Snapshot.Facts.Detail(CopyMarker.Fact) is { } source)
         {

@@ -1,33 +1,19 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Protection.Backups;
-using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Protection.Databases.Postgres.Replicated;
 
-/// <summary>The result of a member's WAL backup.</summary>
-/// <param name="Stored">What was stored; null if the vault already had everything.</param>
-/// <param name="SystemId">The database's system identifier.</param>
-/// <param name="LastSegment">The name of the last segment that the newest base backup can reach, or null.</param>
-/// <param name="EarlierGap">The names of the first and last segment that are missing before that base backup.</param>
-public sealed record MemberWalResult(
-    DatabaseBackupResult? Stored,
-    string SystemId,
-    string? LastSegment,
-    (string First, string Last)? EarlierGap
-);
-
 /// <summary>
 /// Stores the WAL of a member's history that the vault lacks. It removes nothing: other vaults may need the same files.
 /// </summary>
-public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, SnapshotRecorder? recorder = null)
+internal sealed class MemberWalBackup(VaultRepository vault, PostgresLogBackup log, TimeProvider time)
 {
     /// <exception cref="HoldfastException">
     /// As <see cref="PostgresLogBackup"/>, <c>database.is-copy</c> and <c>database.timeline-superseded</c>. If nothing
     /// is new, also <c>database.archive-failing</c> and <c>database.wal-missing</c>.
     /// </exception>
-    public async Task<MemberWalResult> RunAsync(
+    public async Task<WalBackupResult> RunAsync(
         string name,
         MemberDirectory member,
         CancellationToken cancellationToken
@@ -42,34 +28,53 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
             );
         if (CopyMarker.SourceOf(member.Path) == name)
             throw CopyMarker.Refusal(member.Path);
-        await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
-        return await held.WhileHeldAsync(going => SaveAsync(name, member, control, held, going), cancellationToken);
-    }
-
-    private async Task<MemberWalResult> SaveAsync(
-        string name,
-        MemberDirectory member,
-        ControlHeader control,
-        VaultLock held,
-        CancellationToken cancellationToken
-    )
-    {
-        var log = new PostgresLogBackup(vault, time, recorder);
-        var earlier = await log.ListAsync(name, cancellationToken);
-        var chain = earlier.FindAll(entry => entry.Facts.Id == control.SystemId);
-        var wal = Read(member, control);
-        await RequireSameHistoryAsync(name, wal.History, chain, cancellationToken);
-        var plan = MemberWalPlan.Of(wal, chain);
-        var last = plan.Gap is null ? plan.Last?.Name(wal.SegmentBytes) : null;
-        (string, string)? earlierGap = plan.EarlierGap is var (from, to)
-            ? (from.Name(wal.SegmentBytes), to.Name(wal.SegmentBytes))
-            : null;
-        if (plan.Segments.Count == 0)
+        // A summary is saved only for a history that was compared with the vault's.
+        var history = member.ReadHistory();
+        var writer = $"{member.Path} {control.SystemId} {history.Timeline} {string.Join(' ', history.Switches)}";
+        var chain = await log.OpenChainAsync(name, writer, cancellationToken);
+        var warning = await log.SwitchAsync(chain, member.Path, cancellationToken);
+        var wal = Read(member, control, history);
+        var plan = MemberWalPlan.Of(wal, Own());
+        if (!chain.IsListed && plan.Gap is not null)
         {
-            ArchiveHealth.RequireNoneOverdue(member.Path, time.GetUtcNow());
-            return plan.Gap is { } gap ? throw WalGaps.Error(gap) : new(null, control.SystemId, last, earlierGap);
+            await chain.ListAsync(cancellationToken);
+            plan = MemberWalPlan.Of(wal, Own());
         }
 
+        if (chain.IsListed)
+            await RequireSameHistoryAsync(chain, history, Own(), cancellationToken);
+
+        DatabaseBackupResult? stored = null;
+        if (plan.Segments.Count > 0)
+        {
+            var batch = BatchOf(member, wal, plan, Own());
+            stored = await log.StoreAsync(chain, batch, cancellationToken) with { Gap = plan.Gap };
+        }
+        else
+        {
+            ArchiveHealth.RequireNoneOverdue(member.Path, time.GetUtcNow());
+            if (plan.Gap is { } gap)
+                throw WalGaps.Error(gap);
+            await chain.EndIdleAsync(cancellationToken);
+        }
+
+        var bytes = wal.SegmentBytes;
+        return new(stored, ClosedWalGap.FindAll(Own()), warning)
+        {
+            Reached = plan is { Gap: null, Last: { } last } ? (control.SystemId, last.Name(bytes)) : null,
+            EarlierGap = plan.EarlierGap is var (from, to) ? (from.Name(bytes), to.Name(bytes)) : null,
+        };
+
+        List<DatabaseSnapshot> Own() => chain.Entries.FindAll(entry => entry.Facts.Id == control.SystemId);
+    }
+
+    private static WalBatch BatchOf(
+        MemberDirectory member,
+        MemberWal wal,
+        MemberWalPlan plan,
+        List<DatabaseSnapshot> chain
+    )
+    {
         // A history without a segment of its timeline would become the newest timeline and could not be recovered.
         var timeline = plan.Segments[^1].Timeline;
         var known = chain.SelectMany(entry => entry.Facts.AllDetails("file"));
@@ -81,7 +86,7 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
             .. from segment in plan.Segments
             select (wal.Spooled.Contains(segment) ? member.Spool : member.Wal).PathOf(segment.Name(wal.SegmentBytes)),
         ];
-        var batch = new WalBatch(member.Spool, paths)
+        return new(member.Spool, paths)
         {
             WrittenAt = WriteTimes(paths, wal),
             Details =
@@ -90,12 +95,10 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
                 new(MemberRetention.BaseFact, plan.Base?.Facts.Detail("start") ?? ""),
             ],
         };
-        var stored = await log.StoreAsync(name, batch, earlier, held, cancellationToken);
-        return new(stored with { Gap = plan.Gap }, control.SystemId, last, earlierGap);
     }
 
     // In this order: the archiver writes to the spool before it removes the .ready file.
-    private static MemberWal Read(MemberDirectory member, ControlHeader control)
+    private static MemberWal Read(MemberDirectory member, ControlHeader control, TimelineHistory history)
     {
         var isWaiting = ArchiveHealth.WaitingIn(member.Path).Any();
         var (spooled, live) = (member.Spool.List(), member.Wal.List());
@@ -104,7 +107,7 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
             .Last(file => file.Exists)
             .Length;
         var finished = isWaiting ? 0 : Math.Max(control.Checkpoint.SegmentNumber(bytes), 1) - 1;
-        return new(member.ReadHistory(), bytes, Segments(spooled), Segments(live), finished);
+        return new(history, bytes, Segments(spooled), Segments(live), finished);
 
         HashSet<WalSegment> Segments(IEnumerable<string> names) =>
             [.. names.Select(name => WalSegment.TryParse(name, bytes)).OfType<WalSegment>()];
@@ -134,23 +137,24 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
 
     /// <summary>Stored segments are skipped by name, so the timelines must be the ones that the vault knows.</summary>
     private async Task RequireSameHistoryAsync(
-        string name,
+        LogChain chain,
         TimelineHistory history,
-        List<DatabaseSnapshot> chain,
+        List<DatabaseSnapshot> entries,
         CancellationToken cancellationToken
     )
     {
-        var newest = chain.Select(MemberDirectory.TimelineOf).DefaultIfEmpty().Max();
+        var newest = entries.Select(MemberDirectory.TimelineOf).DefaultIfEmpty().Max();
         if (newest > history.Timeline)
             throw Superseded($"is on timeline {history.Timeline}, but the backups have reached timeline {newest}");
 
         var files = new StoredFiles(vault);
-        foreach (var entry in chain)
+        foreach (var entry in entries)
         {
             var timeline = MemberDirectory.TimelineOf(entry);
             var file = WalFiles.HistoryName(timeline);
             if (timeline != history.Timeline || !entry.Facts.AllDetails("file").Contains(file))
                 continue;
+            await chain.LoadAsync(cancellationToken);
             if (
                 await files.FindAsync(entry.Snapshot.Tree, "wal/" + file, cancellationToken) is { } node
                 && Encoding.UTF8.GetString(await files.ReadAsync(node, cancellationToken)) is var text
@@ -163,7 +167,7 @@ public sealed class MemberWalBackup(VaultRepository vault, TimeProvider time, Sn
             new(
                 ErrorKind.Conflict,
                 "database.timeline-superseded",
-                $"This server of '{name}' {cause}.",
+                $"This server of '{chain.Name}' {cause}.",
                 "Nothing was stored. Back up the current primary, or back up this server under a new name."
             );
     }

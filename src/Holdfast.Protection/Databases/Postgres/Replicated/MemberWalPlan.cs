@@ -31,7 +31,7 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
     {
         var (history, bytes) = (member.History, member.SegmentBytes);
         // Not a base backup's own segments: retention may remove that base and keep an older one.
-        var stored = chain.Where(entry => !entry.IsBase).SelectMany(PostgresLog.SegmentsOf).Where(IsOnPath).ToHashSet();
+        var stored = WalRange.Join(WalRange.ArchivedIn(chain).SelectMany(PartOnPath));
         var bases = chain
             .Where(entry => entry.IsBase)
             .Select(entry => (Entry: entry, Base: PostgresBase.Of(entry)))
@@ -41,19 +41,23 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
             .ToList();
 
         var spooled = member.Spooled.Where(IsOnPath).ToList();
-        var end = spooled.Concat(stored).Select(segment => segment.Number).Append(member.Finished).Max();
+        var end = spooled.Select(WalRange.Of).Concat(stored).Select(range => range.Last).Append(member.Finished).Max();
         // PostgreSQL archives a segment that it did not stream, such as one copied by a rewind, only at a checkpoint.
         var unspooled = member.Live.Where(segment =>
             IsOnPath(segment) && bases.Count > 0 && segment.Number >= bases[0].Next && segment.Number <= end
         );
-        var segments = spooled.Union(unspooled).Except(stored).OrderBy(segment => segment.Number).ToList();
-        stored.UnionWith(segments);
-        return new(segments, stored.Count == 0 ? null : stored.MaxBy(segment => segment.Number), FindGap())
+        var segments = spooled
+            .Union(unspooled)
+            .Where(segment => !stored.Exists(range => range.Contains(segment)))
+            .OrderBy(segment => segment.Number)
+            .ToList();
+        stored.AddRange(segments.Select(WalRange.Of));
+        return new(segments, stored.Count == 0 ? null : SegmentAt(stored.Max(range => range.Last)), FindGap())
         {
             Base = bases.LastOrDefault().Entry,
             EarlierGap =
-                bases.Count > 0 && Missing(bases[0].Next, bases[^1].Next - 1).ToList() is [var first, ..] earlier
-                    ? (first, earlier[^1])
+                bases.Count > 0 && Missing(bases[0].Next, bases[^1].Next - 1) is [var first, ..] earlier
+                    ? (SegmentAt(first.First), SegmentAt(earlier[^1].Last))
                     : null,
         };
 
@@ -73,16 +77,25 @@ internal sealed record MemberWalPlan(IReadOnlyList<WalSegment> Segments, WalSegm
             }
 
             return Missing(bases[^1].Next, end)
-                .Select(segment => WalGaps.Describe(bases[^1].Entry, segment.Number))
+                .Select(gap => WalGaps.Describe(bases[^1].Entry, gap.First))
                 .FirstOrDefault();
         }
 
-        IEnumerable<WalSegment> Missing(ulong from, ulong to)
+        WalSegment SegmentAt(ulong number) => new(TimelineOf(number), number);
+
+        List<(ulong First, ulong Last)> Missing(ulong from, ulong to) =>
+            WalRange.Missing(stored, from, Math.Min(to, end) + 1);
+
+        IEnumerable<WalRange> PartOnPath(WalRange range)
         {
-            for (var number = from; number <= Math.Min(to, end); number++)
+            var begin = 0UL;
+            foreach (var (timeline, until) in history.Switches.Append((history.Timeline, new(ulong.MaxValue))))
             {
-                if (new WalSegment(TimelineOf(number), number) is var segment && !stored.Contains(segment))
-                    yield return segment;
+                var next = until.SegmentNumber(bytes);
+                var (from, to) = (Math.Max(range.First, begin), Math.Min(range.Last + 1, next));
+                if (timeline == range.Timeline && from < to)
+                    yield return new(timeline, from, to - 1);
+                begin = next;
             }
         }
     }

@@ -1,0 +1,62 @@
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>Chooses the WAL snapshots that are merged, and describes the result. Pure.</summary>
+internal static class WalMergePlanner
+{
+    private const string RunTag = "hf:run=";
+
+    // Fixed periods, so that a vault and its copy merge alike. A month has 240.
+    private static readonly TimeSpan Period = TimeSpan.FromHours(3);
+
+    // A run's next attempt may still look for its snapshot.
+    private static readonly TimeSpan MinimumAge = TimeSpan.FromHours(1);
+
+    /// <param name="snapshots">All snapshots with their pins, oldest first.</param>
+    public static List<List<DatabaseSnapshot>> Plan(IEnumerable<Snapshot> snapshots, DateTimeOffset now) =>
+        [
+            .. DatabaseCatalog
+                .Of(snapshots)
+                .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
+                .Where(entry => now - entry.Snapshot.Time >= MinimumAge)
+                .GroupBy(entry => entry.Facts.Name)
+                .SelectMany(entries => WalRuns.Split(entries, GroupOf))
+                .Where(run => run.Count > 1),
+        ];
+
+    /// <summary>The merged snapshot. It has the time of its last part, when all of its WAL had arrived.</summary>
+    public static Snapshot Describe(List<DatabaseSnapshot> parts, BlobId root, Tree files)
+    {
+        var snapshot = WalRuns.Combine(parts).Snapshot;
+        var summaries = parts.Select(part => part.Snapshot.Summary).OfType<SnapshotSummary>().ToList();
+        var summary = new SnapshotSummary
+        {
+            BackupStart = snapshot.Began,
+            BackupEnd = snapshot.Summary?.BackupEnd ?? snapshot.Time,
+            FilesNew = files.Nodes.Count,
+            DataBlobs = summaries.Sum(part => part.DataBlobs),
+            DataAdded = summaries.Sum(part => part.DataAdded),
+            DataAddedPacked = summaries.Sum(part => part.DataAddedPacked),
+            TotalFilesProcessed = files.Nodes.Count,
+            TotalBytesProcessed = files.Nodes.Sum(node => (long)node.Size),
+        };
+        var facts = snapshot.Facts with { DeltaBytes = summary.DataAdded, UsedBytes = summary.TotalBytesProcessed };
+        return snapshot with { Id = "", Original = null, Tree = root, Summary = summary, Facts = facts };
+    }
+
+    /// <summary>Everything by which a filter or a keep rule could tell two parts apart.</summary>
+    private static string GroupOf(DatabaseSnapshot entry)
+    {
+        var snapshot = entry.Snapshot;
+        var hasUnknownFacts = snapshot.Facts.Unknown.Count != entry.Facts.Format().Count;
+        if (snapshot.IsHeld() || snapshot.Pin is not null || snapshot.HasTag(ReservedTags.Repaired) || hasUnknownFacts)
+            return snapshot.Id;
+        var tags = snapshot.Tags.Where(tag => !tag.StartsWith(RunTag, StringComparison.Ordinal));
+        var facts = snapshot.Facts with { DeltaBytes = null, UsedBytes = null, Unknown = [] };
+        return $"{snapshot.Time.UtcTicks / Period.Ticks} {snapshot.Hostname}\n"
+            + string.Join('\n', tags.Concat(facts.Format()));
+    }
+}

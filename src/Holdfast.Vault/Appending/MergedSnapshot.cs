@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Vault.Appending;
+
+/// <summary>A snapshot in the vault that has all files of some others.</summary>
+public sealed record MergedSnapshot(Snapshot Whole, IReadOnlyList<Snapshot> Parts)
+{
+    /// <summary>Removes the parts that are not pinned, if their merged snapshot still exists.</summary>
+    /// <remarks>It takes the exclusive lock, because a listing in progress could miss both.</remarks>
+    /// <returns>How many were removed.</returns>
+    public static async Task<int> RemovePartsAsync(
+        VaultRepository vault,
+        IReadOnlyList<MergedSnapshot> merged,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        var removals = merged.SelectMany(one => one.Parts, (one, part) => (one.Whole, Part: part));
+        var removed = 0;
+        await using var temp = await VaultLock.ExcludeAsync(vault, time, cancellationToken);
+        await TurnAsync(temp, cancellationToken);
+        return removed;
+
+        async Task TurnAsync(VaultLock held, CancellationToken token)
+        {
+            var pinned = (await SnapshotPins.ListAsync(vault, token)).SelectMany(pin => pin.Snapshots).ToHashSet();
+            ConcurrentDictionary<VaultFile, Task<long?>> lengths = [];
+            await Parallel.ForEachAsync(removals, token, RemoveAsync);
+
+            async ValueTask RemoveAsync((Snapshot Whole, Snapshot Part) removal, CancellationToken stop)
+            {
+                var whole = new VaultFile(VaultFileKind.Snapshot, removal.Whole.Id);
+                var length = await lengths.GetOrAdd(whole, file => vault.Backend.LengthAsync(file, token));
+                if (length is null || pinned.Contains(removal.Part.LastingId))
+                    return;
+                await SnapshotFiles.RemoveAsync(vault, removal.Part, stop);
+                Interlocked.Increment(ref removed);
+            }
+        }
+    }
+}
