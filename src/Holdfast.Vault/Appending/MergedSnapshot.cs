@@ -21,15 +21,17 @@ public sealed record MergedSnapshot(Snapshot Whole, IReadOnlyList<Snapshot> Part
     {
         var removals = merged.SelectMany(one => one.Parts, (one, part) => (one.Whole, Part: part));
         var removed = 0;
-        await using var temp = await VaultLock.ExcludeAsync(vault, time, cancellationToken);
-        await TurnAsync(temp, cancellationToken);
+        Queue<(Snapshot Whole, Snapshot Part)[]> batches = new(removals.Chunk(vault.Locking.ChangesAtOnce));
+        var turns = new ExclusiveTurns(vault, time);
+        while (batches.Count > 0)
+            await turns.RunAsync(LockRules.BriefPatience, TurnAsync, cancellationToken);
         return removed;
 
         async Task TurnAsync(VaultLock held, CancellationToken token)
         {
             var pinned = (await SnapshotPins.ListAsync(vault, token)).SelectMany(pin => pin.Snapshots).ToHashSet();
             ConcurrentDictionary<VaultFile, Task<long?>> lengths = [];
-            await Parallel.ForEachAsync(removals, token, RemoveAsync);
+            await turns.DrainAsync(batches, held, RemoveAsync, token);
 
             async ValueTask RemoveAsync((Snapshot Whole, Snapshot Part) removal, CancellationToken stop)
             {

@@ -1,3 +1,4 @@
+using Holdfast.Vault.Appending;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.IndexCaching;
 using Holdfast.Vault.Indexes;
@@ -55,6 +56,13 @@ public sealed partial class VaultRepository
 
         async ValueTask ReadAsync(string name, CancellationToken token)
         {
+            // A reader saves a request for each WAL backup since the last prune.
+            if (unreadable is not null && files[name] == AppendMarkers.FileBytes)
+            {
+                Index.Add(name, new IndexContents());
+                return;
+            }
+
             var file = new VaultFile(VaultFileKind.Index, name);
             try
             {

@@ -1,15 +1,21 @@
+using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Workers.Vaults;
 
 /// <summary>The prune of commands and jobs.</summary>
-internal sealed class VaultPrune(VaultRepository vault, Action<string> warn, TimeProvider time)
+internal sealed class VaultPrune(VaultRepository vault, Action<string> report, Action<string> warn, TimeProvider time)
 {
-    /// <summary>Prunes the vault. The caller holds no lock.</summary>
-    public Task<PruneStatistics> RunAsync(
+    /// <summary>Merges older WAL snapshots, and prunes the vault. The caller holds no lock.</summary>
+    public async Task<PruneStatistics> RunAsync(
         PruneOptions options,
         IProgress<PruneProgress> progress,
         CancellationToken token
-    ) => new Pruner(vault, time, progress) { Warn = warn }.PruneAsync(options, token);
+    )
+    {
+        if (await new WalMerge(vault, warn, time).RunAsync(token) is > 0 and var parts)
+            report($"Replaced {Plural.Of(parts, "WAL snapshot")} with merged snapshots that have the same WAL.");
+        return await new Pruner(vault, time, progress) { Warn = warn }.PruneAsync(options, token);
+    }
 }

@@ -38,7 +38,7 @@ internal static class PruneCommand
         Invocation run, OpenedVault vault, PruneOptions options, Snapshot[] gone, bool dryRun, CancellationToken token)
     {
         PruneStatistics done = null!;
-        var prune = new VaultPrune(vault.Repository, run.Report.Warn, run.Surroundings.Time);
+        var prune = new VaultPrune(vault.Repository, run.Report.Info, run.Report.Warn, run.Surroundings.Time);
         await ProgressView.RunAsync(run.Report, "Pruning", async say => done = dryRun
             ? await new Pruner(vault.Repository, run.Surroundings.Time).PreviewAsync(options, gone, token)
             : await prune.RunAsync(options, new StageProgress(say), token));

@@ -19,10 +19,11 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
     /// <returns>How many snapshots were removed.</returns>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
+        vault.Locking.RequireEnabled();
         try
         {
             var merged = await WriteAsync(cancellationToken);
-            return merged.Count == 0 ? 0 : await MergedSnapshot.RemovePartsAsync(vault, merged, time, cancellationToken);
+            return await MergedSnapshot.RemovePartsAsync(vault, merged, time, cancellationToken);
         }
         catch (HoldfastException error) when (error.Code == "vault.full")
         {

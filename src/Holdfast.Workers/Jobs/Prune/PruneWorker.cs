@@ -50,7 +50,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             .Add("purged", plan.Purge.Count);
         if (assignment.PrunedBy is { } later)
             return Result($"{summary}; job {later} prunes the vault", figures.Add("bytesFreed", 0));
-        var done = await new VaultPrune(opened.Repository, Warn, time).RunAsync(OptionsOf(job), new Stages(talk), stop);
+        var prune = new VaultPrune(opened.Repository, talk.Log, Warn, time);
+        var done = await prune.RunAsync(OptionsOf(job), new Stages(talk), stop);
         return Result($"{summary}, {SizeText.Format(done.Freed)} freed", figures.AddRange(FiguresOf(done)));
 
         void Warn(string warning) => talk.Log($"warning: {warning}");
