@@ -83,7 +83,9 @@ internal sealed class WalLab : IAsyncDisposable
     {
         Calls.Clear();
         Clock.Now += TimeSpan.FromSeconds(20);
-        await using var vault = Vault.Reopen(new() { IndexCache = new(PathOf(node)) });
+        using var password = new VaultPassword("secret");
+        var options = new VaultOptions { IndexCache = new(PathOf(node)) };
+        await using var vault = await VaultRepository.OpenAsync(Vault.Backend, password, options, default);
         await using var held = await VaultLock.ShareAsync(vault, Clock, default);
         return await new PostgresLogBackup(vault, held, Clock).RunAsync("orders", Spool, default);
     }
