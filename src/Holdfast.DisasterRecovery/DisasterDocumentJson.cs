@@ -16,6 +16,7 @@ namespace Holdfast.DisasterRecovery;
 [JsonSerializable(typeof(ManifestSecrets))]
 [JsonSerializable(typeof(ManifestSaved))]
 [JsonSerializable(typeof(Runbook))]
+[JsonSerializable(typeof(Rebuilds.RebuildOrder))]
 internal sealed partial class DisasterDocumentJson : JsonSerializerContext;
 
 internal static class VersionedJson

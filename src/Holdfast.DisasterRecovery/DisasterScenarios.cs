@@ -10,6 +10,7 @@ internal static class DisasterScenarios
         new SelectingScenario(new Volumes.VolumeScenario()),
         new SelectingScenario(new Storage.StorageScenario()),
         new SelectingScenario(new Sites.SiteScenario()),
+        new SelectingScenario(new Rebuilds.ClusterScenario()),
         new SelectingScenario(new Storage.FailbackScenario()),
     ];
 

@@ -2,6 +2,7 @@ using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Rebuilds;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery;
@@ -50,6 +51,13 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
             "## Shared volumes",
             "",
             .. Table(["Volume", "Device", "Size", "Content", "WWID", "Possible owners"], layout.Volumes.Select(RowOf)),
+            "",
+            "## Backups in the vault",
+            "",
+            .. Table(["Item", "Newest snapshot", "To restore it by itself"], VaultItem.In(eligible).Select(RowOf)),
+            "",
+            $"Any copies of fleet machines are separate vaults at `{vault.Location.TrimEnd('/')}/fleet/NAME`,",
+            "with the same password.",
             .. scenarios.SelectMany(scenario =>
                 (IEnumerable<string>)
                     ["", $"## {scenario.Info.Situation}", "", .. scenario.RunbookSection(manifest, eligible, vault)]
@@ -57,6 +65,13 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
         ];
         return new(layout.Name, manifest.Created, string.Join('\n', lines));
     }
+
+    private static string[] RowOf(VaultItem item) =>
+        [
+            ControlCharacters.EscapeLine(item.Name),
+            Phrases.Instant(item.Snapshots[0].Time),
+            $"`{ControlCharacters.EscapeLine(item.Command)}`",
+        ];
 
     private static string[] RowOf(LayoutNode node) =>
         [node.Name, Phrases.Word(node.Kind), node.Voter ? "yes" : "no", node.Address, $"{node.ApiPort}"];

@@ -10,7 +10,13 @@ namespace Holdfast.Agent.Backups;
 /// <summary>Backs up and restores the cluster's configuration.</summary>
 internal sealed class BackupFeature(NodeContext node, OperationsFeature operations) : IAgentFeature
 {
-    private readonly ClusterBackups _backups = new(node.Local, operations.Cluster, node.Journal, node.Time);
+    private readonly ClusterBackups _backups = new(
+        node.Local,
+        operations.Cluster,
+        operations.Declaring,
+        node.Journal,
+        node.Time
+    );
 
     public void AddLoops(NodeLoops loops)
     {

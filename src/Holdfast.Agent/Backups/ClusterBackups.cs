@@ -8,6 +8,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -17,7 +18,8 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Backups;
 
 /// <summary>Backs up and restores the cluster's configuration.</summary>
-internal sealed class ClusterBackups(LocalNode local, ClusterOperations operations, EventJournal journal, TimeProvider time)
+internal sealed class ClusterBackups(
+    LocalNode local, ClusterOperations operations, Declaring declaring, EventJournal journal, TimeProvider time)
 {
     /// <summary>Takes a backup now; the file's bytes.</summary>
     public async Task<byte[]> TakeAsync(CancellationToken cancellationToken) =>
@@ -38,18 +40,28 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         if (backup.Cluster.Format > settings.Format)
             throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"The backup uses record format {backup.Cluster.Format}, but the cluster uses format {settings.Format}. Nothing was changed.", "Upgrade all nodes, run 'holdfast cluster upgrade --finish', then restore again.");
         var another = backup.Cluster.Id != settings.Id;
-        if (another) RequireEmpty(backup, present);
+        var guards = new RestoreGuards(backup.ToView(), present, another);
+        backup = backup with { Records = guards.StopRoles(backup.Records) };
+        if (another) RestoreTarget.RequireEmpty(backup, present);
         var wanted = another || !backup.IsSealedLike(present) ? Resealed(backup, request, present) : backup.Records;
         if (present.Records.TryGetValue(UnsavedSheets.Key, out var vaults)) UnsavedSheets.RequireKept(vaults.Value, wanted.GetValueOrDefault(UnsavedSheets.Key));
         var steps = RestorePlan.Steps(wanted, present, another);
         var response = new RestoreResponse(backup.Cluster.Name, backup.TakenAt, backup.TakenBy, another, [.. steps.Select(step => new RestoreChange(step.Key, step.Action.ToString().ToLowerInvariant()))]);
+        response = response with
+        {
+            StoppedRoles = [.. guards.StoppedRoles.Select(role => role.Name.Value)],
+            PausedJobs = [.. guards.PausedJobs.Select(job => job.Name.Value)],
+            Problems = another && request.DryRun ? await CheckNodesAsync(backup, cancellationToken) : null,
+        };
         if (request.DryRun) return response;
 
         if (another && !steps.IsEmpty) await OutgrowAsync(settings, settingsRecord.Revision, backup.Cluster, cancellationToken);
+        var guarded = guards.AddTo(steps, time.GetUtcNow()).ToList();
         var written = 0;
-        foreach (var transaction in RestorePlan.Transactions(steps, present))
+        foreach (var transaction in RestorePlan.Transactions(guarded, present))
         {
-            if (await local.RetryingRegistry.Store.CommitAsync(transaction, cancellationToken) is not CommitOutcome.Committed) throw Interrupted(written, steps.Length);
+            var outcome = await local.RetryingRegistry.Store.CommitAsync(transaction, cancellationToken);
+            if (outcome is not CommitOutcome.Committed) throw Interrupted(written, guarded.Count);
             written += transaction.Writes.Length;
         }
 
@@ -66,12 +78,17 @@ internal sealed class ClusterBackups(LocalNode local, ClusterOperations operatio
         await operations.UpdateRoleAsync(ManagementRole.Name, role => role with { Resources = [.. role.Resources.Select(resource => resource.Type == ManagementType.TypeName ? resource with { RestartRequests = resource.RestartRequests + 1 } : resource)] }, cancellationToken);
     }
 
-    private static void RequireEmpty(ClusterBackup backup, StoreView present)
+    private async Task<List<RestoreProblem>> CheckNodesAsync(ClusterBackup backup, CancellationToken cancellationToken)
     {
-        // The management service is there from the start, and the backup's own roles are from a restore that was interrupted.
-        if (present.Records.Values.Where(record => record.Key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal) && record.Key != RegistryKeys.Role(ManagementRole.Name)
-            && !(backup.Records.TryGetValue(record.Key, out var same) && same.Span.SequenceEqual(record.Value.Span))).ToList() is { Count: > 0 } roles)
-            throw new HoldfastException(ErrorKind.Conflict, "restore.not-empty", $"The backup is from another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already has {Plural.Of(roles.Count, "role")}.", "Restore it into a newly created cluster.");
+        var roles = backup.ToView().Roles.Values.Select(role => role.Value).Where(role => !role.IsJobOnly());
+        var problems = await declaring.CheckOnNodesAsync(operations.Situation().View, [.. roles], cancellationToken);
+        return
+        [
+            .. from problem in problems
+            let path = problem.Path.Split('.', 5)
+            where path is ["roles", _, "resources", _, _]
+            select new RestoreProblem(path[1], path[3], path[4], problem.Message),
+        ];
     }
 
     /// <summary>The records of a backup with its secrets sealed with the present key, since they are sealed with another; or with those that are here, which then stay.</summary>

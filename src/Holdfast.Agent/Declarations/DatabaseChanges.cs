@@ -67,6 +67,15 @@ internal static class DatabaseChanges
             );
         }
 
+        if (RestoreSource.ReplacesSource(old.Restore) && next.Restore.IsEmpty && view.ReplicationOf(after.Name) is null)
+        {
+            yield return new(
+                $"{root}.resources.{next.Replication.Resource}.{PostgresKeys.Restore}",
+                "cannot be removed before the database is restored, because an empty one would take its place. "
+                    + "Keep the key, or delete the role."
+            );
+        }
+
         if (old is { Adopt: not null, PgHba: [] } && next is { Adopt: null, PgHba: [PostgresSettings.DefaultPgHba] })
         {
             yield return new(

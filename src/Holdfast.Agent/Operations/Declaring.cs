@@ -77,7 +77,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (changed.SelectMany(role => SecretChecks.Validate(role.After, view)).ToList() is { Count: > 0 } unusable) throw DeclarationErrors.Of(unusable);
         List<(RoleSpec, long)> writes = [.. changed.Select(role => (role.After, role.Revision))];
         await operations.DeclareAsync(writes, cancellationToken, changedCalendars, dryRun: true); // Refuses what exceeds one transaction, before any node is asked.
-        if (changed.Count > 0) await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
+        var lacking = await CheckOnNodesAsync(view, [.. changed.Select(role => role.After)], cancellationToken);
+        if (lacking.Count > 0) throw DeclarationErrors.Of(lacking);
         var notes = await new PostgresVersions(self, nodes, view).RequireSameAsync(changed.Select(role => (role.Before, role.After)), cancellationToken);
         foreach (var role in changed.Where(role => role is { Before: null, After.Replication: not null }).Select(role => role.After))
         {
@@ -158,14 +159,17 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         return problems;
     }
 
-    private async Task CheckOnNodesAsync(ClusterView view, ImmutableArray<RoleSpec> roles, CancellationToken cancellationToken)
+    /// <summary>Returns what the nodes that may run the roles find wrong with them.</summary>
+    public async Task<List<SpecProblem>> CheckOnNodesAsync(
+        ClusterView view, ImmutableArray<RoleSpec> roles, CancellationToken cancellationToken)
     {
+        if (roles.IsEmpty) return [];
         var yaml = DeclarationWriter.Write(roles); // As stored, not as typed: a node of an older build would skip what it cannot parse.
         var asked = view.Nodes.Values.Select(node => node.Value)
             .Where(node => node.Intent != NodeIntent.Evicted && roles.Any(role => MayRun(role, node.Name, view)))
             .Select(async node => (node.Name, Problems: node.Name == self ? await CheckHereAsync(roles, view, cancellationToken) : nodes is null ? null : await nodes.CheckAsync(node, yaml, cancellationToken)));
-        var problems = NodeFindings.Merge((await Task.WhenAll(asked)).Where(answer => answer.Problems is not null).Select(answer => (answer.Name, answer.Problems!))).ToList();
-        if (problems.Count > 0) throw DeclarationErrors.Of(problems);
+        var answers = (await Task.WhenAll(asked)).Where(answer => answer.Problems is not null);
+        return NodeFindings.Merge(answers.Select(answer => (answer.Name, answer.Problems!))).ToList();
     }
 
     // Every member mounts a shared volume.

@@ -226,7 +226,18 @@ public sealed record RestoreRequest(byte[] Backup, bool DryRun, byte[]? ClusterK
 /// <param name="TakenBy">The node that took it.</param>
 /// <param name="Another">Whether it is of another cluster than this one.</param>
 /// <param name="Changes">The records that change; empty when all is as in the backup.</param>
-public sealed record RestoreResponse(string Cluster, DateTimeOffset TakenAt, string TakenBy, bool Another, IReadOnlyList<RestoreChange> Changes);
+public sealed record RestoreResponse(
+    string Cluster, DateTimeOffset TakenAt, string TakenBy, bool Another, IReadOnlyList<RestoreChange> Changes)
+{
+    /// <summary>Gets the roles that are restored as stopped, because this cluster may not have their data.</summary>
+    public IReadOnlyList<string>? StoppedRoles { get; init; }
+
+    /// <summary>Gets the jobs and syncs that are restored as paused.</summary>
+    public IReadOnlyList<string>? PausedJobs { get; init; }
+
+    /// <summary>Gets what the nodes lack for the roles. Only a dry run into a different cluster checks that.</summary>
+    public IReadOnlyList<RestoreProblem>? Problems { get; init; }
+}
 
 /// <summary>One record of a restore.</summary>
 /// <param name="Key">The record, such as <c>roles/orders</c>.</param>

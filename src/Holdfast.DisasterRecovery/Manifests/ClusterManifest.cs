@@ -1,9 +1,7 @@
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery.Keys;
-using Holdfast.Store;
 using Holdfast.Store.Backup;
-using Holdfast.Store.Registry;
 
 namespace Holdfast.DisasterRecovery.Manifests;
 
@@ -23,18 +21,7 @@ internal sealed record ClusterManifest(
     public int Version { get; init; } = CurrentVersion;
 
     /// <summary>The roles, nodes and settings as they were. It has no leases, placements or statuses.</summary>
-    public ClusterView ReadConfiguration() =>
-        ViewBuilder.After(
-            ClusterView.Empty,
-            new StoreChange(
-                1,
-                [
-                    .. BackupFile
-                        .Read(Configuration)
-                        .Records.Select(record => new StoreChange.Item(record.Key, record.Value)),
-                ]
-            )
-        );
+    public ClusterView ReadConfiguration() => BackupFile.Read(Configuration).ToView();
 
     public override ClusterManifest Open(RecoveryKeyRing keys) => this;
 }

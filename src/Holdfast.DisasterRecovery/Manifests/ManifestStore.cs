@@ -51,9 +51,30 @@ internal static class ManifestStore
         using var content = new MemoryStream();
         foreach (var blob in (await Tree.LoadAsync(vault, treeId, cancellationToken)).Find(FileName)?.Content ?? [])
             content.Write(await vault.LoadAsync(BlobKind.Data, blob, cancellationToken));
+        return Parse(content.ToArray(), $"snapshot {snapshot.ShortId}");
+    }
+
+    /// <summary>Whether a file is a manifest. A configuration backup is not one JSON document.</summary>
+    public static bool IsManifest(byte[] file)
+    {
         try
         {
-            var (json, types) = (content.ToArray(), DisasterDocumentJson.Default);
+            using var document = JsonDocument.Parse(file);
+            return document.RootElement is { ValueKind: JsonValueKind.Object } root
+                && root.TryGetProperty("layout", out _);
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    /// <exception cref="HoldfastException">Code <c>manifest.unreadable</c>.</exception>
+    public static StoredManifest Parse(byte[] json, string source)
+    {
+        try
+        {
+            var types = DisasterDocumentJson.Default;
             StoredManifest manifest =
                 VersionedJson.VersionOf(json) <= ClusterManifest.CurrentVersion
                     ? JsonSerializer.Deserialize(json, types.ClusterManifest)!
@@ -71,7 +92,7 @@ internal static class ManifestStore
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "manifest.unreadable",
-                $"The cluster manifest in snapshot {snapshot.ShortId} cannot be read. {error.Message}",
+                $"The cluster manifest in {source} cannot be read. {error.Message}",
                 "Use the Holdfast version that wrote it, or forget that snapshot to use the previous one.",
                 error
             );

@@ -21,6 +21,9 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
     /// <summary>Gets the disk that the volume had at the time of the manifest, even if it now declares another.</summary>
     public DiskFacts? Former { get; init; }
 
+    /// <summary>Gets the device that a rebuild replaces, whose snapshots are expected.</summary>
+    public string? LostDevice { get; init; }
+
     /// <summary>Gets the declared device, if a node found it.</summary>
     public DiskFacts? Declared { get; init; }
 

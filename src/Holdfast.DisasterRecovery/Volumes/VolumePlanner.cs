@@ -257,7 +257,7 @@ internal static class VolumePlanner
             yield return $"Snapshot {snapshot.ShortId} does not record that it was made of {facts.Volume.Id}. Check that it is the right one.";
         foreach (var (volume, device) in snapshot.Facts.Devices)
         {
-            if (volume == facts.Volume.Id && device != facts.Volume.Device)
+            if (volume == facts.Volume.Id && device != facts.Volume.Device && device != facts.LostDevice)
                 yield return $"Snapshot {snapshot.ShortId} was made of device {device}, but {volume} is now {facts.Volume.Device}. Check that it holds the same data.";
         }
 

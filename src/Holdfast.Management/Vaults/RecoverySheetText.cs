@@ -31,6 +31,20 @@ internal static class RecoverySheetText
 
             For databases, see 'holdfast database list' and 'holdfast database restore --help'.
 
+            To rebuild a lost cluster, the vault needs its manifest, from a policy with a cluster item.
+            If the cluster has a recovery key, you need that too. Keep the former hosts powered off.
+
+            1. Install Holdfast, etcd and your services' packages on one or more new hosts. Attach a blank
+               disk for each lost one, and make the location reachable from every host.
+            2. On the first host: holdfast cluster create NAME --address ADDRESS
+            3. For each other host, get a token on the first: holdfast cluster token
+               Then, on that host: holdfast node join --token TOKEN --address ADDRESS
+            4. On the first host, run the unset and export lines under "With Holdfast".
+            5. List the former nodes, disks and backups: holdfast recover runbook
+            6. Review the plan, and restore: holdfast recover cluster
+               The plan names the options that it needs, such as --devices or --recovery-key-file.
+            7. Check the data, then resume pruning: holdfast recover cluster --complete
+
             """;
     }
 

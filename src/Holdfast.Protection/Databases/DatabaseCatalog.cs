@@ -7,7 +7,7 @@ namespace Holdfast.Protection.Databases;
 public static class DatabaseCatalog
 {
     /// <summary>The fact of a base backup that names a database which a major upgrade or its rollback replaced.</summary>
-    internal const string ReplacesFact = "replaces";
+    public const string ReplacesFact = "replaces";
 
     /// <summary>All of them but the trash, the oldest first. Snapshots that cannot be read are left out: a check names them.</summary>
     public static async Task<IReadOnlyList<DatabaseSnapshot>> ListAsync(VaultRepository vault, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Settings;
 using Holdfast.Store.Registry;
 
@@ -23,6 +24,10 @@ public sealed record ClusterBackup(
     /// <summary>Whether its secrets are sealed with the key that a store's secrets are sealed with: of the same cluster, and not rotated since.</summary>
     public bool IsSealedLike(StoreView present) =>
         KeyHash(Records.GetValueOrDefault(RegistryKeys.ClusterKey)).AsSpan().SequenceEqual(KeyHash(present.Records.TryGetValue(RegistryKeys.ClusterKey, out var now) ? now.Value : default));
+
+    /// <summary>The roles, nodes and settings as they were. It has no leases, placements or statuses.</summary>
+    public ClusterView ToView() => ViewBuilder.After(
+        ClusterView.Empty, new StoreChange(1, [.. Records.Select(one => new StoreChange.Item(one.Key, one.Value))]));
 
     /// <summary>Takes a backup of what was read from a store's root: one cut.</summary>
     /// <exception cref="HoldfastException">Code <c>backup.no-cluster</c>: the store holds no cluster.</exception>

@@ -1,9 +1,12 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DisasterRecovery;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Manifests;
 
 namespace Holdfast.Cli.Clusters;
 
@@ -14,19 +17,27 @@ internal static class RestoreCommand
 
     public static Verb Create()
     {
-        var file = new Argument<string>("FILE") { Description = "A file written by 'holdfast cluster backup' or by a node's daily backup." };
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "A configuration backup or a manifest.json. Omit it to use the newest manifest in --vault.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var vault = new RecoverOptions();
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would change." };
         var key = Arguments.Text("--cluster-key", "The trust/cluster.key file of the original cluster, when restoring into a different one.", "FILE");
         var without = new Option<bool>("--without-secrets") { Description = "Do not restore secrets." };
         var yes = Confirmation.Option();
-        return new Verb("restore", "Restore the cluster configuration from a backup, into the same cluster or a newly created one.",
+        var verb = new Verb("restore",
+            "Restore the configuration from a backup or a manifest, into the same cluster or a newly created one.",
             "holdfast cluster restore office.backup --dry-run", "holdfast cluster restore office.backup --yes", "holdfast cluster restore office.backup --cluster-key old/cluster.key --yes")
         {
             file, dryRun, key, without, yes,
-        }.Destructive().Does(async (run, cancellationToken) =>
+        };
+        return vault.AddTo(verb).Destructive().Does(async (run, cancellationToken) =>
         {
             if (run.Get(key) is not null && run.Get(without)) throw new UsageException("key-and-without", "--cluster-key and --without-secrets cannot be used together.", "Give one of them.");
-            var request = new RestoreRequest(Read(run.Get(file)), DryRun: true, KeyOf(run.Get(key)), run.Get(without));
+            var (backup, ownKey) = await ReadSourceAsync(run, run.Get(file), vault, cancellationToken);
+            var request = new RestoreRequest(backup, DryRun: true, KeyOf(run.Get(key)) ?? ownKey, run.Get(without));
             if (!run.Get(dryRun))
             {
                 var planned = await run.Agent.CallAsync(ClusterApi.Restore, request, cancellationToken);
@@ -38,11 +49,42 @@ internal static class RestoreCommand
         });
     }
 
+    private static async Task<(byte[] Backup, byte[]? ClusterKey)> ReadSourceAsync(
+        Invocation run, string? file, RecoverOptions vault, CancellationToken cancellationToken)
+    {
+        // A vault from the environment is not enough: a forgotten FILE must not restore something else.
+        if (vault.IsVaultTyped(run) == file is not null)
+        {
+            var code = file is null ? "option-missing" : "option-conflict";
+            throw new UsageException(code, "The restore needs either FILE or --vault.", "Give one of them.");
+        }
+
+        ClusterManifest manifest = null!;
+        if (file is null) await vault.UseAsync(run, OpenNewestAsync, cancellationToken);
+        else if (Read(file) is var content && !ManifestStore.IsManifest(content)) return (content, null);
+        else manifest = ManifestStore.Parse(content, file).Open(vault.Keys(run));
+        return (manifest.Configuration, manifest.Keys.ClusterKey);
+
+        async Task OpenNewestAsync(DisasterRecoveryContext context)
+        {
+            manifest = (await context.RequireManifestAsync(cancellationToken)).Open(context.RecoveryKeys);
+            foreach (var warning in context.Manifests.Warnings) context.Warn(warning);
+        }
+    }
+
     private static void Draw(RestoreResponse restored, bool dryRun, Report report)
     {
         foreach (var change in restored.Changes) report.Line($"  {change.Action,-6} {change.Key}");
         var of = $"the backup of {Phrases.Instant(restored.TakenAt)}, taken by {restored.TakenBy}";
         report.Line(restored.Changes.Count == 0 ? $"The configuration already matches {of}." : dryRun ? $"{Count(restored.Changes.Count)} would change to match {of}." : $"{Count(restored.Changes.Count)} changed; the configuration now matches {of}.");
+        foreach (var problem in restored.Problems ?? [])
+            report.Warn($"{problem.Role}/{problem.Resource}: {problem.Key} {problem.Message}");
+        if (restored.StoppedRoles is [_, ..] roles)
+            report.Warn($"No data is restored, so these roles are restored as stopped: {string.Join(", ", roles)}. "
+                + "Start those whose data has survived, or restore it with 'holdfast recover cluster'.");
+        if (restored.PausedJobs is [_, ..] jobs)
+            report.Warn($"These jobs and syncs are restored as paused: {string.Join(", ", jobs)}. "
+                + "When the data is back, run 'holdfast recover cluster --complete' or 'holdfast job resume'.");
         if (restored.Another && !dryRun) report.Line("Nodes are not restored: join each with 'holdfast node join'.");
     }
 

@@ -45,6 +45,10 @@ internal sealed class RecoverOptions(bool takesKey = true)
     public string? KeyFile(Invocation run) =>
         takesKey ? run.Get(_keyFile) ?? run.Variable(RecoveryKeyOption.Variable) : null;
 
+    public RecoveryKeyRing Keys(Invocation run) => KeyFile(run) is { } file ? RecoveryKeyRing.Read(file) : new();
+
+    public bool IsVaultTyped(Invocation run) => _access.Selector.IsTyped(run);
+
     public void DefaultToVaultOf(DisasterRecoveryJournal journal) =>
         _access.Fallback = new(journal.VaultName ?? journal.Vault, "the recovery's journal");
 
@@ -56,7 +60,7 @@ internal sealed class RecoverOptions(bool takesKey = true)
         Appliance? drill = null
     )
     {
-        var keys = KeyFile(run) is { } file ? RecoveryKeyRing.Read(file) : new();
+        var keys = Keys(run);
         var selected = await _access.SelectAsync(run, cancellationToken);
         await using var vault = await _access.OpenAsync(run, cancellationToken);
         using var context = new DisasterRecoveryContext

@@ -23,6 +23,11 @@ public sealed class DemoScenarioTests
     [ClusterFact]
     [Slow]
     [Area(Area.Disaster)]
+    public Task A_destroyed_cluster_is_rebuilt_on_other_hosts_from_its_vault() => AssertLosesNothingAsync("rebuild");
+
+    [ClusterFact]
+    [Slow]
+    [Area(Area.Disaster)]
     public Task Every_successful_backup_of_a_database_and_a_guest_recovers_despite_a_move_and_a_power_cut() =>
         AssertLosesNothingAsync("restore-points");
 

@@ -65,6 +65,8 @@ public static partial class RestoreSource
             : throw ResourceFailure.Of("restore-failed", $"restore: {key} is out of range.");
     }
 
+    internal static bool ReplacesSource(IReadOnlyDictionary<string, string> map) => IsOn(map, ReplaceSource);
+
     private static bool IsOn(IReadOnlyDictionary<string, string> map, string key) =>
         Booleans.Parse(map.GetValueOrDefault(key)) == true;
 

@@ -1,0 +1,50 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Store;
+using Holdfast.Store.Backup;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Backups;
+
+/// <summary>Decides whether a cluster may receive the backup of a different cluster. Pure.</summary>
+internal static class RestoreTarget
+{
+    /// <exception cref="HoldfastException">Code <c>restore.not-empty</c>.</exception>
+    public static void RequireEmpty(ClusterBackup backup, StoreView present)
+    {
+        var view = ViewBuilder.After(
+            ClusterView.Empty,
+            new StoreChange(1, [.. present.Records.Select(one => new StoreChange.Item(one.Key, one.Value.Value))])
+        );
+        var wanted = backup.ToView();
+        var isRepeated = view.Settings?.Predecessors?.Any(former => former.Id == backup.Cluster.Id) == true;
+        List<string> obstacles =
+        [
+            .. view
+                .Roles.Values.Select(role => role.Value)
+                .Where(role => !MayExist(role))
+                .Select(role => role.Name.Value),
+            .. view.Unreadable.Keys.Where(key => key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal)),
+        ];
+        if (obstacles.Count == 0)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "restore.not-empty",
+            $"The backup is from another cluster, {backup.Cluster.Name} ({backup.Cluster.Id}), and this one already "
+                + $"has {Plural.Of(obstacles.Count, "role")}: {string.Join(", ", obstacles)}.",
+            isRepeated ? "To restore it again, stop these roles first." : "Restore it into a newly created cluster."
+        );
+
+        // An interrupted restore leaves the backup's own roles, and the console runs a rebuild as a job.
+        bool MayExist(RoleSpec role) =>
+            role.Name == ManagementRole.Name
+            || role == wanted.Roles.GetValueOrDefault(role.Name).Value
+            || (role.IsJobOnly() && role.Resources[0].Text("run") == RecoverJob.Kind.Name)
+            || (isRepeated && (role.IsJobOnly() || role.Desired == DesiredState.Offline));
+    }
+}

@@ -1,0 +1,121 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Vaults;
+using Holdfast.Store.Backup;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Adapts a manifest's configuration backup to the new hosts. Pure.</summary>
+internal sealed class ConfigurationMapper(RebuildMapping mapping)
+{
+    private const string Policies = RegistryKeys.Management + "policies";
+    private const string Vaults = RegistryKeys.Management + StoredVaults.Document;
+    private const string Users = RegistryKeys.Management + "people";
+
+    /// <summary>The vaults that were registered in a cluster.</summary>
+    public static IEnumerable<JobVault> RegisteredVaults(ClusterBackup backup) =>
+        VaultsIn(VaultDocument(backup))
+            .Select(vault => new JobVault((string)vault["location"]!, (string)vault["passwordFile"]!));
+
+    /// <param name="localVaults">The new cluster's vault registrations, which are kept; null for none.</param>
+    public ClusterBackup Map(ClusterBackup backup, JsonElement? localVaults)
+    {
+        var records = backup.Records.ToBuilder();
+        var roles = backup.ToView().Roles.Values.Select(role => role.Value).ToList();
+        records.RemoveRange(roles.Select(role => RegistryKeys.Role(role.Name)));
+        foreach (var role in Kept(roles).Select(new RoleMapper(mapping).Map))
+        {
+            records[RegistryKeys.Role(role.Name)] = RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);
+
+            // A database whose identity is recorded refuses a restore. Its restore map names that identity instead.
+            if (mapping.Databases.ContainsKey(role.Name.Value))
+                records.RemoveRange([
+                    RegistryKeys.Replication(role.Name),
+                    DataWrites.Forget(role.Name, role.Replication!.Resource).Key,
+                ]);
+        }
+
+        if (mapping.IsRehearsal)
+            records.RemoveRange(
+                backup.Records.Keys.Where(key =>
+                    key.StartsWith(RegistryKeys.Management, StringComparison.Ordinal) && key != Users
+                )
+            );
+        if (records.TryGetValue(Policies, out var stored))
+        {
+            var policies = JsonSerializer.Deserialize(stored.Span, PolicyJson.Default.PoliciesRecord)!.Policies;
+            records[Policies] = JsonSerializer.SerializeToUtf8Bytes(
+                new PoliciesRecord([.. policies.Select(Map)]),
+                PolicyJson.Default.PoliciesRecord
+            );
+        }
+
+        records[Vaults] = MergeVaults(mapping.IsRehearsal ? new JsonObject() : VaultDocument(backup), localVaults);
+        return backup with { Records = records.ToImmutable() };
+    }
+
+    private static JsonNode VaultDocument(ClusterBackup backup) =>
+        backup.Records.TryGetValue(Vaults, out var stored) ? JsonNode.Parse(stored.Span)! : new JsonObject();
+
+    private static List<JsonNode> VaultsIn(JsonNode? document) =>
+        [.. (document?["vaults"]?.AsArray() ?? []).Select(vault => vault!.DeepClone())];
+
+    private static string? PolicyItemOf(RoleSpec role) => role.IsJobOnly() ? role.Resources[0].Text("thing") : null;
+
+    private IEnumerable<RoleSpec> Kept(List<RoleSpec> roles) =>
+        from role in roles
+        where !role.Deleting && role.Name != ManagementRole.Name
+        where !(role.IsJobOnly() && mapping.IsRehearsal) && !IsOfReplacedNode(PolicyItemOf(role))
+        select role;
+
+    // An item on a node has the key KIND:NAME@NODE. The policy creates new jobs for the node's replacement.
+    private bool IsOfReplacedNode(string? item) =>
+        item?.Split('@') is [_, .., var node]
+        && !node.Contains('/', StringComparison.Ordinal)
+        && mapping.Nodes.GetValueOrDefault(node) != node;
+
+    private Policy Map(Policy policy) =>
+        policy with
+        {
+            Things = [.. policy.Things.Select(Map)],
+            Schedule = policy.Schedule with
+            {
+                Preferred = [.. mapping.MapNodes(policy.Schedule.Preferred)],
+                Required = [.. mapping.MapOwners(policy.Schedule.Required)],
+            },
+        };
+
+    private PolicyThing Map(PolicyThing item) =>
+        item with
+        {
+            Name = item.Kind is ThingKind.Node or ThingKind.Machine
+                ? mapping.Nodes.GetValueOrDefault(item.Name, item.Name)
+                : item.Name,
+            Node = item.Node is null ? null : mapping.Nodes.GetValueOrDefault(item.Node, item.Node),
+        };
+
+    // The document's type belongs to the management service, so its other fields pass through unread.
+    private byte[] MergeVaults(JsonNode document, JsonElement? localVaults)
+    {
+        var former = VaultsIn(document);
+        foreach (var vault in former)
+        {
+            if ((string?)vault["node"] is { } node)
+                vault["node"] = mapping.Nodes.GetValueOrDefault(node);
+            if (mapping.IsFormerVault((string?)vault["location"]))
+                (vault["location"], vault["passwordFile"]) = (mapping.Vault.Location, mapping.Vault.PasswordFile);
+        }
+
+        var local = VaultsIn(localVaults is { } json ? JsonObject.Create(json) : null);
+        document["vaults"] = new JsonArray([.. local.UnionBy(former, vault => (string?)vault["name"])]);
+        return Encoding.UTF8.GetBytes(document.ToJsonString());
+    }
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases.Postgres.Replicated;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Selects the backups of replicated databases, and checks that their WAL has no gap.</summary>
+internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSelector selector, RebuildMapping mapping)
+{
+    /// <summary>Selects the newest base backup of the recorded database, or of its major upgrade. Pure.</summary>
+    /// <param name="names">The names under which it may be in the vault.</param>
+    /// <param name="id">Its system identifier; null if the manifest is older than its first start.</param>
+    public static SelectedSnapshot SelectBase(
+        SnapshotSelector selector,
+        IEnumerable<DatabaseSnapshot> all,
+        IReadOnlyList<string> names,
+        string? id
+    )
+    {
+        var bases = all.Where(one => one.IsBase && names.Contains(one.Facts.Name))
+            .ToLookup(one =>
+                id is null || one.Facts.Id == id || one.Facts.AllDetails(DatabaseCatalog.ReplacesFact).Contains(id)
+            );
+        var selected = selector.Select(bases[true].Select(one => one.Snapshot), $"database {names[0]}");
+        var others =
+            from other in bases[false]
+            where selector.Accepts(other.Snapshot) && !(other.Snapshot.Time < selected.Snapshot?.Time)
+            select $"Backups named {other.Facts.Name} with the identifier {other.Facts.Id} are skipped, "
+                + $"because the manifest records {id}.";
+        return selected with { Warnings = [.. selected.Warnings, .. others.Distinct()] };
+    }
+
+    public async Task<DatabaseSource> FindAsync(
+        string role,
+        IReadOnlyList<string> names,
+        string? id,
+        CancellationToken cancellationToken
+    )
+    {
+        var all = DatabaseCatalog.Of(await context.SnapshotsAsync(cancellationToken));
+        var selected = SelectBase(selector, all, names, id);
+        var skip = $"To continue without it, add --skip {role}.";
+        if (selected.Snapshot is not { } snapshot)
+            return new(null, $"The vault has no usable base backup of database {role}. {skip}")
+            {
+                Warnings = selected.Warnings,
+            };
+        try
+        {
+            var facts = DatabaseFacts.Of(snapshot)!;
+            var chain = DatabaseCatalog
+                .ChainOf(all, facts.Name, facts.Id)
+                .Where(one => !one.IsBase || selector.Accepts(one.Snapshot))
+                .ToList();
+            var source = Describe(role, await PlanAsync(chain, cancellationToken));
+            return source with { Warnings = [.. selected.Warnings, .. source.Warnings] };
+        }
+        catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
+        {
+            return new(null, $"Database {role} cannot be restored. {error.Message} Try another --as-of. {skip}");
+        }
+    }
+
+    private async Task<PostgresRestorePlan> PlanAsync(List<DatabaseSnapshot> chain, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await PlanToAsync(
+                selector.AsOf is { } time ? new RecoveryTarget.Moment(time) : RecoveryTarget.Latest
+            );
+        }
+        catch (HoldfastException error) when (error.Code == "database.target-too-late")
+        {
+            return await PlanToAsync(RecoveryTarget.Latest); // All of its WAL is older than --as-of.
+        }
+
+        Task<PostgresRestorePlan> PlanToAsync(RecoveryTarget target) =>
+            new MemberSeed(
+                new() { Name = chain[0].Facts.Name },
+                new()
+                {
+                    Vault = context.Vault,
+                    Chain = chain,
+                    Folder = "/",
+                    Target = target,
+                }
+            ).PlanAsync(cancellationToken);
+    }
+
+    private DatabaseSource Describe(string role, PostgresRestorePlan plan)
+    {
+        var (snapshot, facts) = (plan.Snapshot.Snapshot, plan.Snapshot.Facts);
+        Dictionary<string, string> restore = new()
+        {
+            [RestoreSource.Vault] = mapping.Vault.Location,
+            [RestoreSource.PasswordFile] = mapping.Vault.PasswordFile,
+            [RestoreSource.Database] = facts.Name,
+            [RestoreSource.Id] = facts.Id,
+            [RestoreSource.Base] = snapshot.Id,
+            [RestoreSource.ReplaceSource] = mapping.IsRehearsal ? "off" : "on",
+        };
+        var end = plan.Log.Select(file => file.WrittenAt).Append(plan.Base.StopTime).Max();
+        if (plan.Target is RecoveryTarget.Moment moment)
+        {
+            end = moment.Time;
+            restore[RestoreSource.TargetTime] = end.ToString("O", CultureInfo.InvariantCulture);
+        }
+
+        return new(restore)
+        {
+            Snapshots =
+            [
+                new(
+                    snapshot.LastingId,
+                    role,
+                    "database",
+                    snapshot.Hostname,
+                    snapshot.Time,
+                    snapshot.Facts.UsedBytes ?? 0
+                ),
+            ],
+            Warnings = [$"Database {role} replays its WAL until {Phrases.Instant(end)}. Later commits are lost."],
+        };
+    }
+}

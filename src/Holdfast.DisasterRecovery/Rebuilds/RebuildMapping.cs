@@ -1,0 +1,33 @@
+using Holdfast.Contracts.Jobs;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>How the rebuilt cluster's configuration differs from the manifest's. Journals store it.</summary>
+/// <param name="Members">The members of the new cluster, sorted by name.</param>
+/// <param name="Nodes">The replacement of each former node that has one.</param>
+/// <param name="Devices">The new devices, by <c>ROLE/RESOURCE</c>.</param>
+/// <param name="Addresses">The replacements of IP addresses.</param>
+/// <param name="FormerVault">The location at which the former cluster had the vault.</param>
+/// <param name="Vault">How the new nodes open it.</param>
+/// <param name="Databases">The <c>restore</c> map of each replicated role that is restored.</param>
+internal sealed record RebuildMapping(
+    IReadOnlyList<string> Members,
+    IReadOnlyDictionary<string, string> Nodes,
+    IReadOnlyDictionary<string, string> Devices,
+    IReadOnlyDictionary<string, string> Addresses,
+    string FormerVault,
+    JobVault Vault,
+    IReadOnlyDictionary<string, Dictionary<string, string>> Databases,
+    bool IsRehearsal
+)
+{
+    /// <summary>Maps node names, and drops those without a replacement.</summary>
+    public List<string> MapNodes(IEnumerable<string> names) =>
+        [.. names.Select(name => Nodes.GetValueOrDefault(name)).OfType<string>()];
+
+    /// <summary>Maps a list that restricts placement. It never becomes empty, which would allow every node.</summary>
+    public List<string> MapOwners(IReadOnlyCollection<string> names) =>
+        MapNodes(names) is var mapped && mapped.Count == 0 && names.Count > 0 ? [Members[0]] : mapped;
+
+    public bool IsFormerVault(string? location) => location?.TrimEnd('/') == FormerVault.TrimEnd('/');
+}

@@ -1,0 +1,122 @@
+using System.Net;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.DisasterRecovery;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Parses the options of <c>recover cluster</c>, and validates them against the manifest. Pure.</summary>
+internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options, ClusterLayout former)
+{
+    public static IReadOnlyList<ScenarioOption> Definitions { get; } =
+    [
+        new(
+            "nodes",
+            "Nodes",
+            "The replacement of each former node. By default, equal names match, and the others pair up by name order.",
+            "OLD=NEW,…"
+        ),
+        new(
+            "devices",
+            "Devices",
+            "The new device of each disk. The default is the declared device.",
+            "ROLE/RESOURCE=PATH,…"
+        ),
+        new("addresses", "Addresses", "IP addresses to replace in the roles, if the network differs.", "OLD=NEW,…"),
+        new(
+            "replaces-vault",
+            "Replaces vault",
+            "The former location of this vault, if it has moved or is a copy. Backups then continue in this vault.",
+            "LOCATION"
+        ),
+        new("skip", "Skip roles", "Roles whose data is not restored. They stay stopped.", "ROLE,…"),
+        new("overwrite", "Overwrite other data", "Erase disks that are not blank.", null),
+        SafetyCopyStep.SkipOption,
+        new(
+            "rehearse",
+            "Rehearse",
+            "Restore the data on spare hosts, without applications, floating addresses, jobs or alerts.",
+            null
+        ),
+    ];
+
+    public bool IsRehearsal => options.ContainsKey("rehearse");
+
+    public bool Overwrite => options.ContainsKey("overwrite");
+
+    public bool NoSafetyCopy => options.ContainsKey(SafetyCopyStep.SkipOption.Name);
+
+    public string? ReplacedVault(IEnumerable<string> locations) =>
+        options.TryGetValue("replaces-vault", out var location) ? Require("replaces-vault", location, locations) : null;
+
+    public HashSet<string> Skipped(IEnumerable<string> roles) =>
+        [.. Items("skip").Select(name => Require("skip", name, roles))];
+
+    public Dictionary<string, string> Nodes(IReadOnlyList<string> members)
+    {
+        var lost = former
+            .Nodes.Where(node => node.Kind == NodeKind.Member)
+            .Select(node => node.Name)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        var map = Pairs("nodes", name => Require("nodes", name, lost), name => Require("nodes", name, members));
+        foreach (var same in lost.Except(map.Keys).Intersect(members.Except(map.Values)).ToList())
+            map[same] = same;
+        foreach (var (old, next) in lost.Except(map.Keys).Zip(members.Except(map.Values)).ToList())
+            map[old] = next;
+
+        // A client is not replaced by a member. It can join again under its name.
+        foreach (var client in former.Nodes.Where(node => node.Kind == NodeKind.Client))
+            map[client.Name] = client.Name;
+        return map;
+    }
+
+    public Dictionary<string, string> Devices() =>
+        Pairs(
+            "devices",
+            name => Require("devices", name, former.Volumes.Select(volume => volume.Id)),
+            path =>
+                path.StartsWith('/')
+                    ? path
+                    : throw ScenarioErrors.InvalidOption("devices", $"'{path}' is not an absolute path.")
+        );
+
+    public Dictionary<string, string> Addresses() => Pairs("addresses", RequireAddress, RequireAddress);
+
+    private static string RequireAddress(string text) =>
+        IPAddress.TryParse(text, out var address)
+        && (text.Contains(':', StringComparison.Ordinal) || address.ToString() == text)
+            ? text
+            : throw ScenarioErrors.InvalidOption(
+                "addresses",
+                $"'{text}' is not an IP address without a prefix length."
+            );
+
+    private static string Require(string option, string name, IEnumerable<string> known) =>
+        known.Contains(name)
+            ? name
+            : throw ScenarioErrors.InvalidOption(
+                option,
+                $"'{name}' is unknown. Choices: {string.Join(", ", known.DefaultIfEmpty("none"))}."
+            );
+
+    private string[] Items(string option) =>
+        options.GetValueOrDefault(option)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+
+    private Dictionary<string, string> Pairs(
+        string option,
+        Func<string, string> checkKey,
+        Func<string, string> checkValue
+    )
+    {
+        Dictionary<string, string> pairs = [];
+        foreach (var item in Items(option))
+        {
+            if (item.Split('=', 2) is not [var key, var value])
+                throw ScenarioErrors.InvalidOption(option, $"'{item}' must have the form OLD=NEW.");
+            if (pairs.ContainsValue(value) || !pairs.TryAdd(checkKey(key), checkValue(value)))
+                throw ScenarioErrors.InvalidOption(option, $"'{item}' repeats a name from an earlier pair.");
+        }
+
+        return pairs;
+    }
+}

@@ -1,0 +1,208 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Volumes;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Plans the rebuild of a lost cluster on new hosts. Pure.</summary>
+internal static class RebuildPlanner
+{
+    private const double StartSeconds = 30;
+    private const double DatabaseBytesPerSecond = 50e6;
+
+    public static RecoveryPlan Plan(RebuildFacts facts)
+    {
+        var (manifest, rules) = (facts.Manifest, new StartRules(facts));
+        var volumes = facts.Disks.Select(role => PlanDisks(role, facts.Mapping.IsRehearsal)).ToList();
+        var databases = facts.Databases.SelectMany(database => database.Snapshots).ToList();
+        var started = rules.Started.ToLookup(
+            role => (role.Replication is not null || role.Volume is not null) && role.Affinity.IsEmpty,
+            role => role.Name.Value
+        );
+        var order = new RebuildOrder(
+            facts.ClusterId,
+            manifest.LastingId,
+            facts.Mapping,
+            [.. volumes.Select(volume => volume with { Warnings = [] })],
+            [.. started[true]],
+            [.. started[false]],
+            [.. rules.Backups.Select(job => job.Name.Value)],
+            [.. Remaining(facts, rules)]
+        );
+        List<RecoverySnapshot> snapshots =
+        [
+            new(
+                manifest.LastingId,
+                "configuration",
+                "manifest",
+                manifest.Hostname,
+                manifest.Time,
+                manifest.Facts.UsedBytes ?? 0
+            ),
+            .. volumes.SelectMany(volume => volume.Snapshots),
+            .. databases,
+        ];
+        return new()
+        {
+            Scenario = ClusterScenario.Name,
+            Title = facts.Mapping.IsRehearsal ? "Rehearse the rebuild" : "Rebuild the configuration and data",
+            Cluster = facts.Former.Name,
+            ClusterId = facts.Former.Id,
+            Snapshots = snapshots,
+            Overwrites =
+            [
+                "The new cluster's users, API tokens, grants and settings, with those in the manifest.",
+                .. volumes.SelectMany(volume => volume.Overwrites),
+            ],
+            Blockers = [.. facts.Blockers, .. volumes.SelectMany(volume => volume.Blockers), .. Blockers(facts, rules)],
+            Warnings =
+            [
+                .. MappingWarnings(facts),
+                .. facts.Roles.SelectMany(role => RoleWarnings(facts, role)),
+                .. volumes.SelectMany(volume => volume.Warnings).Distinct(),
+                .. facts.Databases.SelectMany(database => database.Warnings),
+                .. NotRestored(facts, snapshots),
+                .. order.Remaining,
+            ],
+            EstimatedSeconds = Math.Ceiling(
+                StartSeconds
+                    + volumes.Sum(volume => volume.EstimatedSeconds)
+                    + databases.Sum(one => one.Bytes) / DatabaseBytesPerSecond
+            ),
+            Parameters = order.ToParameters(),
+        };
+    }
+
+    private static RecoveryPlan PlanDisks(RoleFacts role, bool isRehearsal)
+    {
+        var (plan, name) = (RolePlanner.Plan(role), role.First.Volume.Role);
+        List<string> blockers = [.. role.Disks.Select(disk => DiskBlocker(disk, isRehearsal)).OfType<string>()];
+        if (blockers.Count == 0 && plan.Blockers.Count > 0)
+            blockers.Add(
+                $"Role {name} needs another device, or --skip {name} and then 'holdfast recover volume {name}': "
+                    + string.Join(' ', plan.Blockers)
+            );
+
+        // A blank disk has nothing to lose, so the warnings about safety copies do not apply.
+        return role.Disks.All(disk => disk.Targets.All(target => target.Disk.IsBlank))
+            ? plan with
+            {
+                Blockers = blockers,
+                Warnings = [.. role.Disks.SelectMany(disk => VolumePlanner.Plan(disk).Warnings)],
+            }
+            : plan with
+            {
+                Blockers = blockers,
+            };
+    }
+
+    private static string? DiskBlocker(VolumeFacts disk, bool isRehearsal)
+    {
+        var (id, role) = (disk.Volume.Id, disk.Volume.Role);
+        if (disk.Snapshot is null)
+            return $"The vault has no usable snapshot of {id}. To continue without it, add --skip {role}.";
+        if (disk.Targets.Count == 0)
+            return $"No node has the device {disk.Options.Device ?? disk.Volume.Device} for {id}, whose disk had "
+                + $"{SizeText.Format(disk.Recorded?.Bytes)}. Name a new one with --devices {id}=PATH.";
+
+        // Unlike in 'recover volume', the volume's own file system is protected too: it may have survived.
+        if (disk.Targets.Select(target => target.Disk).FirstOrDefault(one => !one.IsBlank) is not { } used)
+            return null;
+        var holds = $"{used.Path} for {id} is not blank: it holds {TargetDiskCheck.Describe(used)}.";
+        return isRehearsal ? $"{holds} A rehearsal writes only to blank disks."
+            : disk.Options.Overwrite ? null
+            : $"{holds} If that is the role's surviving data, add --skip {role}. To erase it, add --overwrite.";
+    }
+
+    private static IEnumerable<string> Blockers(RebuildFacts facts, StartRules rules)
+    {
+        foreach (var blocker in facts.Databases.Select(database => database.Blocker).OfType<string>())
+            yield return blocker;
+        foreach (var role in facts.Roles.Where(role => facts.Mapping.Databases.ContainsKey(role.Name.Value)))
+        {
+            foreach (
+                var problem in rules.ProblemsOf(role).Where(one => one.Resource == role.Replication!.Resource.Value)
+            )
+                yield return $"Database {role.Name} cannot be restored {problem.Message}";
+        }
+
+        var shared =
+            from disk in facts.Disks.SelectMany(role => role.Disks)
+            from target in disk.Targets
+            group disk.Volume.Id by (target.Node, Path: target.Disk.StablePath ?? target.Disk.Path) into same
+            where same.Count() > 1
+            select $"{string.Join(" and ", same)} have the same device, {same.Key.Path}. Correct --devices.";
+        foreach (var blocker in shared.Distinct())
+            yield return blocker;
+    }
+
+    private static IEnumerable<string> MappingWarnings(RebuildFacts facts)
+    {
+        var mapping = facts.Mapping;
+        var nodes = facts
+            .Former.Nodes.Where(node => node.Kind == NodeKind.Member)
+            .Select(node => $"{node.Name} by {mapping.Nodes.GetValueOrDefault(node.Name, "no node")}");
+        yield return $"Nodes are replaced: {string.Join(", ", nodes)}. To change that, add --nodes OLD=NEW.";
+        if (mapping.IsRehearsal)
+            yield break;
+        yield return "The former hosts must stay off. Their node settings, fence devices, console certificate and "
+            + "management role are not restored.";
+        var dropped = facts
+            .Configuration.Roles.Values.Select(role => role.Value)
+            .Where(role => role.IsJobOnly() && !role.Deleting)
+            .Select(role => role.Name)
+            .Except(facts.Roles.Select(role => role.Name))
+            .ToList();
+        if (dropped.Count > 0)
+            yield return $"The jobs of replaced nodes are not restored: {string.Join(", ", dropped)}. "
+                + "Their snapshots stay, and their policies create jobs for the new nodes.";
+        foreach (
+            var other in facts
+                .Former.Vaults.Select(vault => vault.Location)
+                .Distinct()
+                .Where(location => !mapping.IsFormerVault(location))
+        )
+            yield return $"Jobs use the vault {other}, which this plan does not read. "
+                + $"If this vault takes its place, add --replaces-vault {PlanText.Quote(other)}.";
+        if (!SealedPassword.IsReference(mapping.Vault.PasswordFile) && mapping.Vault.PasswordFile.Length > 0)
+            yield return $"This vault's jobs will read {mapping.Vault.PasswordFile}. Keep that file on every node.";
+    }
+
+    private static IEnumerable<string> RoleWarnings(RebuildFacts facts, RoleSpec role)
+    {
+        var former = facts.Configuration.Roles[role.Name].Value;
+        if (role.Replication is not null && role.PossibleOwners.Length < former.PossibleOwners.Length)
+            yield return $"Database {role.Name} gets {role.PossibleOwners.Length} of {former.PossibleOwners.Length} "
+                + "members, without never-promote, never-synchronous, apply-delay and synchronous-standbys."
+                + (role.PossibleOwners.Length == 1 ? " It commits without a standby (on-standby-loss: continue)." : "");
+        if (former.Replication?.Adopt is not null && role.Replication?.Adopt is null)
+            yield return $"Database {role.Name} was adopted. Check its parameters and pg-hba afterwards, because "
+                + "configuration files outside its data directory may be missing.";
+        if (!facts.Mapping.IsRehearsal && role.Resources.Any(resource => resource.Type == "fleet-server"))
+            yield return $"The fleet server in role {role.Name} applies its retention as soon as it runs. Backups "
+                + "newer than its disk's snapshot are only in their off-site copies.";
+    }
+
+    private static IEnumerable<string> NotRestored(RebuildFacts facts, List<RecoverySnapshot> restored)
+    {
+        var used = restored.Select(snapshot => snapshot.Id).ToHashSet();
+        return from item in VaultItem.In(facts.Snapshots)
+            where !item.Snapshots.Any(snapshot => used.Contains(snapshot.LastingId))
+            select $"Not restored: {item.Name}. See '{item.Command}'.";
+    }
+
+    private static IEnumerable<string> Remaining(RebuildFacts facts, StartRules rules)
+    {
+        foreach (var (role, reason) in rules.Stopped)
+            yield return $"Role {role} stays stopped, because {reason}."
+                + (facts.Mapping.Databases.ContainsKey(role.Value) ? " Its database is restored when it starts." : "");
+        yield return facts.Mapping.IsRehearsal
+            ? "A rehearsal leaves production's data and secrets on these hosts. Erase them afterwards."
+            : "Pruning, syncs and the remaining jobs stay paused. When all data is back and checked, run "
+                + "'holdfast recover cluster --complete'.";
+    }
+}

@@ -1,0 +1,132 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Storage;
+using Holdfast.DisasterRecovery.Volumes;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>The steps of a rebuild. They only steer: each role's owner restores its data.</summary>
+internal sealed class RebuildSteps(RebuildOrder order)
+{
+    public IEnumerable<ScenarioStep> All()
+    {
+        yield return new(
+            "configuration",
+            "Restore the configuration, with all roles stopped and all jobs paused",
+            RestoreAsync
+        );
+        yield return new("vault", "Check that every node can read the vault", CheckVaultAsync);
+        foreach (var step in order.Volumes.SelectMany(StepsOf))
+            yield return step;
+        if (order.StartFirst.Count > 0)
+            yield return new(
+                "start-data",
+                $"Restore the databases, and start {string.Join(", ", order.StartFirst)}",
+                (context, stop) => StartAsync(context, order.StartFirst, stop)
+            );
+        if (order.StartNext.Count > 0)
+            yield return new("start-roles", $"Start {string.Join(", ", order.StartNext)}", (context, stop) =>
+                StartAsync(context, order.StartNext, stop)
+            );
+        if (order.Backups.Count > 0)
+            yield return new("backups", $"Resume the backup jobs {string.Join(", ", order.Backups)}", ResumeAsync);
+        yield return new("report", "Report what is left to do", ReportAsync);
+    }
+
+    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        List<string> state = [];
+        foreach (var volume in order.Volumes)
+            state.Add(await new VolumeSteps(volume).CancelAsync(context, cancellationToken));
+        state.Add(
+            "Any restored configuration stays, and so do stopped roles and paused jobs. To rebuild again, stop all "
+                + "restored roles, and name those whose data is back in --skip."
+        );
+        return string.Join(' ', state);
+    }
+
+    private static IEnumerable<ScenarioStep> StepsOf(RecoveryPlan volume)
+    {
+        var role = volume.Parameters[VolumePlanner.RoleKey];
+
+        // Reading a snapshot beforehand protects what is on the disk. Without --overwrite, the disk is blank.
+        return from step in new VolumeSteps(volume).All
+            where step.Id != SnapshotReadStep.Id || VolumePlanner.OrderOf(volume).Overwrite
+            select step with
+            {
+                Id = $"{role}/{step.Id}",
+                Description = step.Id switch
+                {
+                    "stop" => $"Hold role {role} so that it cannot start",
+                    "start" => $"Release role {role}",
+                    _ => step.Description,
+                },
+            };
+    }
+
+    private async Task<Snapshot> FindManifestAsync(
+        DisasterRecoveryContext context,
+        CancellationToken cancellationToken
+    ) =>
+        (await context.SnapshotsAsync(cancellationToken)).FirstOrDefault(one => one.LastingId == order.Manifest)
+        ?? throw new HoldfastException(
+            ErrorKind.NotFound,
+            "snapshot.not-found",
+            $"The planned manifest {order.Manifest[..8]} is no longer in the vault."
+        );
+
+    private async Task RestoreAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        var snapshot = await FindManifestAsync(context, cancellationToken);
+        var manifest = (await ManifestStore.ReadAsync(context.Vault, snapshot, cancellationToken)).Open(
+            context.RecoveryKeys
+        );
+        var cluster = await context.ConnectAsync(order.ClusterId, cancellationToken);
+        await RebuildRestore.RunAsync(cluster, manifest, order.Mapping, dryRun: false, cancellationToken);
+    }
+
+    private async Task CheckVaultAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        var snapshot = await FindManifestAsync(context, cancellationToken);
+        var cluster = await context.ConnectAsync(order.ClusterId, cancellationToken);
+        if (
+            await NodeVaultCheck.FindProblemAsync(cluster, order.Mapping, snapshot.Id, cancellationToken) is { } problem
+        )
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.blocked",
+                problem,
+                "Make the vault reachable on that node. If its password has changed since the manifest, cancel, run "
+                    + "'holdfast vault set NAME vaultPassword=-', and start again with --vault NAME."
+            );
+    }
+
+    private async Task StartAsync(
+        DisasterRecoveryContext context,
+        IReadOnlyList<string> names,
+        CancellationToken cancellationToken
+    )
+    {
+        var roles = await ClusterRoles.ConnectAsync(context, order.ClusterId, cancellationToken);
+        await roles.StartAsync(names, cancellationToken);
+        foreach (var database in names.Where(order.Mapping.Databases.ContainsKey))
+            await new RoleWatch(context, roles.Api).UntilAsync(database, AcceptsWrites, cancellationToken);
+
+        // A synchronous primary is online before its first standby is cloned, but admits no clients until then.
+        static bool AcceptsWrites(RoleSummary role) =>
+            role.Desired == DesiredState.Offline || RoleWatch.RequireNotFailed(role).Health is "healthy" or "degraded";
+    }
+
+    private Task ResumeAsync(DisasterRecoveryContext context, CancellationToken cancellationToken) =>
+        RebuildCompletion.ResumeAsync(context, order.ClusterId, order.Backups, cancellationToken);
+
+    private Task ReportAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        foreach (var sentence in order.Remaining)
+            context.Warn(sentence);
+        return Task.CompletedTask;
+    }
+}

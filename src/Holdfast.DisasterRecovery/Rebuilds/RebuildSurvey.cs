@@ -1,0 +1,154 @@
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Client;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Volumes;
+using Holdfast.Store.Backup;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Gathers the facts for a rebuild from the vault and the new cluster. It changes nothing.</summary>
+/// <param name="local">The new cluster.</param>
+internal sealed class RebuildSurvey(
+    DisasterRecoveryContext context,
+    IClusterClient cluster,
+    ClusterLayout local,
+    CancellationToken cancellationToken
+)
+{
+    private readonly List<string> _blockers = [];
+    private readonly List<string> _members =
+    [
+        .. local
+            .Nodes.Where(node => node.Kind == NodeKind.Member)
+            .Select(node => node.Name)
+            .Order(StringComparer.Ordinal),
+    ];
+
+    public async Task<RebuildFacts> GatherAsync(IReadOnlyDictionary<string, string> given)
+    {
+        var (snapshot, stored) = await context.RequireManifestAsOfAsync(cancellationToken);
+        if (stored.Layout.Id == local.Id)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.blocked",
+                $"The manifest is of this cluster, {local.Name}, and a rebuild needs a new one. Nothing was changed.",
+                "Use 'holdfast cluster restore' for the configuration, or 'holdfast recover volume' for a disk."
+            );
+        var manifest = stored.Open(context.RecoveryKeys);
+        var (former, backup) = (manifest.Layout, BackupFile.Read(manifest.Configuration));
+        var (view, options, selector) = (
+            backup.ToView(),
+            new RebuildOptions(given, former),
+            context.SelectorFor(former)
+        );
+        var skipped = options.Skipped(
+            view.Roles.Values.Where(role => !role.Value.IsJobOnly()).Select(role => role.Value.Name.Value)
+        );
+        var mapping = await MapAsync(options, former, backup, snapshot);
+        await CheckClusterAsync();
+
+        Dictionary<string, DatabaseSource> databases = [];
+        foreach (var role in view.Roles.Values.Select(role => role.Value))
+        {
+            if (role is { Replication: not null, Deleting: false, Name.Value: var name } && !skipped.Contains(name))
+                databases[name] = await new DatabaseSurvey(context, selector, mapping).FindAsync(
+                    name,
+                    BackupNamesOf(view, name),
+                    view.ExpectedDatabase(role.Name)?.Ids.FirstOrDefault(),
+                    cancellationToken
+                );
+        }
+
+        mapping = mapping with
+        {
+            Databases = databases
+                .Where(one => one.Value.Restore is not null)
+                .ToDictionary(one => one.Key, one => one.Value.Restore!),
+        };
+        var preview = await RebuildRestore.RunAsync(cluster, manifest, mapping, dryRun: true, cancellationToken);
+        List<RoleSpec> roles =
+        [
+            .. new ConfigurationMapper(mapping).Map(backup, null).ToView().Roles.Values.Select(role => role.Value),
+        ];
+        List<RoleFacts> disks = [];
+        var survey = new DiskSurvey(context, cluster, local, mapping, options);
+        foreach (var role in roles.Where(role => !skipped.Contains(role.Name.Value)))
+        {
+            if (former.Volumes.Where(volume => volume.Role == role.Name.Value).ToList() is { Count: > 0 } volumes)
+                disks.Add(await survey.GatherAsync(role, volumes, selector, cancellationToken));
+        }
+
+        return new(snapshot, former, view, mapping, roles, local.Id)
+        {
+            Skipped = skipped,
+            Disks = disks,
+            Databases = [.. databases.Values],
+            Problems = preview.Problems ?? [],
+            Blockers = _blockers,
+            Snapshots = [.. (await context.SnapshotsAsync(cancellationToken)).Where(selector.Accepts)],
+        };
+    }
+
+    private static List<string> BackupNamesOf(ClusterView view, string role) =>
+        [
+            role,
+            .. from job in view.Roles.Values.SelectMany(one => one.Value.Resources)
+            where job.Type == JobRoles.ResourceType && job.Text(DatabaseJob.RoleKey) == role
+            select job.Text("database") ?? role,
+        ];
+
+    private async Task CheckClusterAsync()
+    {
+        var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
+        if (status.Stopped || status.Maintenance is not null)
+            _blockers.Add("The cluster is stopped or in maintenance. Start it, or end the maintenance.");
+        foreach (var node in status.Nodes.Where(node => _members.Contains(node.Name) && node.State != "up"))
+            _blockers.Add($"Node {node.Name} is {node.State}. Start it or evict it.");
+    }
+
+    private async Task<RebuildMapping> MapAsync(
+        RebuildOptions options,
+        ClusterLayout former,
+        ClusterBackup backup,
+        Snapshot manifest
+    )
+    {
+        List<JobVault> known =
+        [
+            .. ConfigurationMapper.RegisteredVaults(backup),
+            .. former.Vaults.Select(vault => new JobVault(vault.Location, vault.PasswordFile)),
+        ];
+        var mapping = new RebuildMapping(
+            _members,
+            options.Nodes(_members),
+            options.Devices(),
+            options.Addresses(),
+            options.ReplacedVault(known.Select(vault => vault.Location).Distinct()) ?? context.VaultLocation,
+            new(context.VaultLocation, context.PasswordFile ?? ""),
+            new Dictionary<string, Dictionary<string, string>>(),
+            options.IsRehearsal
+        );
+
+        // The manifest brings the vault's sealed password and login. A temporary file must not replace them.
+        var restored = known.Find(vault =>
+            vault.Location.TrimEnd('/') == context.VaultLocation.TrimEnd('/')
+            && SealedPassword.IsReference(vault.PasswordFile)
+        );
+        if (restored is not null && !SealedPassword.IsReference(context.PasswordFile))
+            return mapping with { Vault = restored };
+        var problem = context.PasswordFile is null
+            ? "The nodes do not have the vault's password."
+            : await NodeVaultCheck.FindProblemAsync(cluster, mapping, manifest.Id, cancellationToken);
+        if (problem is not null)
+            _blockers.Add($"{problem} {NodeVaultCheck.Hint}");
+        return mapping;
+    }
+}
