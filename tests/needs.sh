@@ -55,7 +55,7 @@ needs_of() {
 fetch_for() {
   local selection
   for selection; do
-    case $selection in postgres | postgres-operations) need_new_postgres ;; fleet) need_fleet_clients ;; esac
+    case $selection in postgres | postgres-operations) need_new_postgres ;; fleet | upgrade) need_fleet_clients ;; esac
     case $selection in instant | images) need_helper_kernel ;; esac
     case $selection in
       resources | backup | sync-shares | instant | images | volume* | disaster-*) need_kernel; need_guest_agent ;;

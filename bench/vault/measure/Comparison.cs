@@ -10,14 +10,13 @@ internal sealed partial class Comparison(string root, string folder, string rest
     private readonly Dictionary<(string Step, string Tool), List<double>> _megabytes = [];
     private readonly List<string> _steps = [];
 
-    /// <summary>Runs the parts named: <c>local</c>, <c>rest</c>, <c>distant</c>, <c>files</c>, <c>tree</c>, <c>image</c>, <c>growth</c>, <c>index</c>, <c>sparse</c>.</summary>
+    /// <summary>Runs the named parts, except <c>aged</c>.</summary>
     public void Run(IReadOnlyCollection<string> parts)
     {
         if (parts.Any(part => part is "local" or "rest" or "distant" or "files")) MeasureRealTree(parts);
         if (parts.Contains("tree")) MeasureTree();
         if (parts.Contains("image")) MeasureImage();
         if (parts.Contains("growth")) MeasureGrowth();
-        if (parts.Contains("index")) MeasureIndex();
         if (parts.Contains("sparse")) MeasureSparse();
     }
 
@@ -133,26 +132,6 @@ internal sealed partial class Comparison(string root, string folder, string rest
         }
 
         Print("growth", "holdfast");
-    }
-
-    /// <summary>The same first backup into vaults that know more and more blobs.</summary>
-    private void MeasureIndex()
-    {
-        var source = Path.Combine(folder, "tree");
-        if (!Directory.Exists(source)) DataSets.MakeTree(source, scale, seed: 1);
-        foreach (var blobs in (int[])[0, 100_000, 1_000_000, 5_000_000])
-        {
-            foreach (var tool in Tools(["restic", "holdfast"]))
-            {
-                Cost.Of(tool.Init, tool.Environment);
-                IndexFilling.FillAsync(tool.Vault, tool.PasswordFile, blobs).GetAwaiter().GetResult();
-                Step(string.Create(CultureInfo.InvariantCulture, $"index: {blobs} blobs known"), tool, tool.Backup(source), isAdded: true);
-                Step($"index: {blobs} blobs known, unchanged", tool, tool.Backup(source), isAdded: true);
-                Clean(tool);
-            }
-        }
-
-        Print("index", "holdfast");
     }
 
     private IEnumerable<Tool> Tools(IReadOnlyCollection<string> names)

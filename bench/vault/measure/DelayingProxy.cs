@@ -15,10 +15,12 @@ internal sealed class DelayingProxy : IDisposable
 {
     private const int WindowBytes = 4 << 20;
     private const int PieceBytes = 256 << 10;
+    private const int RequestLineBytes = 256;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly IPEndPoint _server;
     private readonly TimeSpan _roundTrip;
+    private int _requests;
 
     public DelayingProxy(IPEndPoint server, TimeSpan roundTrip)
     {
@@ -28,6 +30,9 @@ internal sealed class DelayingProxy : IDisposable
     }
 
     public EndPoint Address => _listener.LocalEndpoint;
+
+    /// <summary>Gets the number of HTTP/1.1 requests that have passed.</summary>
+    public int Requests => _requests;
 
     public void Dispose() => _listener.Dispose();
 
@@ -73,6 +78,9 @@ internal sealed class DelayingProxy : IDisposable
                 var length = from.Receive(buffer);
                 if (length == 0)
                     return;
+
+                if (buffer.AsSpan(0, Math.Min(length, RequestLineBytes)).IndexOf(" HTTP/1.1\r\n"u8) > 0)
+                    Interlocked.Increment(ref _requests);
 
                 var now = Stopwatch.GetTimestamp();
                 inFlight.Add(new(now, buffer, length));

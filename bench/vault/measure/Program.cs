@@ -10,4 +10,10 @@ if (args is not [var root, var folder, var restic, var tree, var runs, var scale
 }
 
 new Comparison(root, folder, restic, tree, int.Parse(runs, CultureInfo.InvariantCulture), double.Parse(scale, CultureInfo.InvariantCulture)).Run(parts);
+if (parts.Contains("aged"))
+{
+    var holdfast = Path.Join(root, "dist/holdfast");
+    await AgedMeasurement.RunAsync(holdfast, restic, folder, int.Parse(runs), double.Parse(scale));
+}
+
 return 0;

@@ -29,6 +29,8 @@ internal sealed class RestServer : IDisposable
         _proxy = new(address, roundTrip);
     }
 
+    public int Requests => _proxy.Requests;
+
     public string UrlOf(string vault) => $"rest:http://{_proxy.Address}/{vault}/";
 
     public void Dispose()
@@ -39,7 +41,7 @@ internal sealed class RestServer : IDisposable
         _server.Dispose();
     }
 
-    private static IPEndPoint FreeAddress()
+    public static IPEndPoint FreeAddress()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
