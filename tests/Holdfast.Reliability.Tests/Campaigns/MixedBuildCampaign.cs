@@ -51,6 +51,8 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
 
     public async Task RoundAsync()
     {
+        if (_segments.Count % 5 == 0)
+            await AgeWalAsync();
         var before = await FileSnapshotsAsync();
         var segment = new WalSegment(_segments.Count + 1);
         _segments.Add(segment);
@@ -82,6 +84,7 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
     public async Task VerifyAsync()
     {
         await SucceedAsync(Current, StoreWal);
+        await AgeWalAsync();
         await SucceedAsync(Current, "prune", "--max-unused", "0");
         var check = await SucceedAsync(Restic, "check", "--read-data");
         Assert.DoesNotContain("non-critical", check, StringComparison.Ordinal);
@@ -169,6 +172,9 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
             }
         }
     }
+
+    // A prune merges only older WAL snapshots.
+    private Task AgeWalAsync() => Vault.BackdateAsync(snapshot => snapshot.Hostname != Host, TimeSpan.FromDays(1));
 
     private async Task<List<Snapshot>> FileSnapshotsAsync() =>
         [.. (await Vault.SnapshotsAsync()).Where(snapshot => snapshot.Hostname == Host)];

@@ -32,6 +32,18 @@ internal sealed class VaultFolder(string path)
         return await SnapshotFiles.ListAsync(vault, unreadable: null, default);
     }
 
+    /// <summary>Makes snapshots older. No program may use the vault meanwhile.</summary>
+    public async Task BackdateAsync(Func<Snapshot, bool> which, TimeSpan by)
+    {
+        await using var backend = new DirectoryBackend(path);
+        await using var vault = await OpenAsync(backend);
+        foreach (var snapshot in (await SnapshotFiles.ListAsync(vault, unreadable: null, default)).Where(which))
+        {
+            await SnapshotFiles.SaveAsync(vault, snapshot with { Time = snapshot.Time - by }, default);
+            await backend.RemoveAsync(new(VaultFileKind.Snapshot, snapshot.Id), default);
+        }
+    }
+
     /// <summary>The files of a kind by their full path, partial ones left out.</summary>
     public string[] Files(string kind) => [.. Directory.GetFiles(System.IO.Path.Combine(path, kind), "*", SearchOption.AllDirectories).Where(file => System.IO.Path.GetFileName(file).Length == 64).Order(StringComparer.Ordinal)];
 
