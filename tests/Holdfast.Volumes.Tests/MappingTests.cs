@@ -21,7 +21,9 @@ public sealed class MappingTests
         foreach (var fault in Enum.GetValues<Fault>())
         {
             await lab.InjectAsync(fault);
-            await lab.RunAsync("if sqlite3 b/db 'insert into t values (100)' || sqlite3 b/db 'select * from t'; then exit 1; fi");
+            await lab.RunAsync(
+                "if sqlite3 b/db 'insert into t values (100)' || sqlite3 b/db 'select * from t'; then exit 1; fi"
+            );
             await ExecuteAsync(service, "insert into t values (1)");
             await lab.RunAsync("sqlite3 a/db 'insert into t values (1)'");
         }

@@ -42,7 +42,10 @@ public sealed class MovedDirectoryTests
             }
         }
 
-        await Task.WhenAll(Shell.InBackground(() => MoveAndCheck(lab.A, "b")), Shell.InBackground(() => MoveAndCheck(lab.B, "a")));
+        await Task.WhenAll(
+            Shell.InBackground(() => MoveAndCheck(lab.A, "b")),
+            Shell.InBackground(() => MoveAndCheck(lab.B, "a"))
+        );
     }
 
     [RootFact]
@@ -56,6 +59,8 @@ public sealed class MovedDirectoryTests
 
         await lab.RunAsync("rmdir a/d");
 
-        Assert.All([near.Handle.Stat(), far.Handle.Stat()], after => Assert.Equal((before.Inode, before.Mode, 0u), (after.Inode, after.Mode, after.Links)));
+        Assert.All([near.Handle.Stat(), far.Handle.Stat()], after =>
+            Assert.Equal((before.Inode, before.Mode, 0u), (after.Inode, after.Mode, after.Links))
+        );
     }
 }

@@ -11,7 +11,10 @@ public sealed class NewFileTests
     [InlineData("fdatasync", "ext4")]
     [InlineData("fdatasync", "xfs")]
     [InlineData("stat on another node", "ext4")]
-    public async Task What_was_acknowledged_or_seen_survives_a_power_cut_that_also_ends_the_creator(string call, string fileSystem)
+    public async Task What_was_acknowledged_or_seen_survives_a_power_cut_that_also_ends_the_creator(
+        string call,
+        string fileSystem
+    )
     {
         await using var lab = await VolumeLab.StartAsync(fileSystem: fileSystem);
         using var file = lab.A.Open("f");

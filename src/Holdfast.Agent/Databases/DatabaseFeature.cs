@@ -59,7 +59,9 @@ internal sealed class DatabaseFeature(
         routes.Map(ReplicatedDatabaseApi.RollBack, http => service.RollBackAsync(http.Role(), http.RequestAborted));
         var rewinds = new RewindService(operations.Cluster, node.Journal, node.Time);
         routes.Map(ReplicatedDatabaseApi.Rewind, (http, request) => rewinds.BeginAsync(http.Role(), request));
-        routes.Map(ReplicatedDatabaseApi.PreviewRewind, (http, request) => Task.FromResult(rewinds.Preview(http.Role(), request)));
+        routes.Map(ReplicatedDatabaseApi.PreviewRewind, (http, request) =>
+            Task.FromResult(rewinds.Preview(http.Role(), request))
+        );
         routes.Map(ReplicatedDatabaseApi.Reinit, http =>
             service.ReinitAsync(http.Role(), http.Node(), http.RequestAborted)
         );

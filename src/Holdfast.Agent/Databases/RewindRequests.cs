@@ -5,7 +5,6 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
-
 using static Holdfast.Agent.Databases.MemberRequests;
 
 namespace Holdfast.Agent.Databases;
@@ -70,7 +69,11 @@ internal static class RewindRequests
     public static void RequireNone(ClusterView view, RoleName name)
     {
         if (view.RewindOf(name)?.IsRunning() == true)
-            throw Refuse("rewind-running", $"Database {name} is being rewound.", $"See 'holdfast database status {name}'.");
+            throw Refuse(
+                "rewind-running",
+                $"Database {name} is being rewound.",
+                $"See 'holdfast database status {name}'."
+            );
     }
 
     private static HoldfastException Invalid(string problem) =>

@@ -30,7 +30,8 @@ internal sealed class ServerCertificateCheck(string runDirectory) : ICheck
             yield break;
         foreach (var role in view.Roles.Values.Select(role => role.Value))
         {
-            var isOwner = view.Placements.GetValueOrDefault(role.Name).Value is { IsFree: false } placement
+            var isOwner =
+                view.Placements.GetValueOrDefault(role.Name).Value is { IsFree: false } placement
                 && placement.Owner == node.Name;
             foreach (var server in role.Resources.Where(resource => resource.Type == VaultServerType.TypeName))
             {

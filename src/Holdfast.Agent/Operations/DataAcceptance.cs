@@ -80,7 +80,9 @@ internal static class DataAcceptance
             );
         }
 
-        return problems.TrueForAll(one => one.Record == first.Record && one.Problem.Found.SequenceEqual(first.Problem.Found))
+        return problems.TrueForAll(one =>
+            one.Record == first.Record && one.Problem.Found.SequenceEqual(first.Problem.Found)
+        )
             ? first
             : throw Refuse(string.Join(' ', problems.Select(one => one.Problem.Message)), "Choose one with --node.");
     }

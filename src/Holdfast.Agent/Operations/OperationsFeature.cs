@@ -68,7 +68,12 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
         routes.Map(RoleApi.PreviewAcceptData, http =>
         {
             var request = new AcceptDataRequest(http.Query("node"), Booleans.Parse(http.Query("keep")) is true);
-            var (_, problem) = DataAcceptance.Plan(Cluster.CurrentSituation().View, http.Role(), Resource(http), request);
+            var (_, problem) = DataAcceptance.Plan(
+                Cluster.CurrentSituation().View,
+                http.Role(),
+                Resource(http),
+                request
+            );
             return new Done($"{problem.Message} Clients and backups would use what is there now.");
         });
         routes.Map(RoleApi.AcceptData, (http, request) =>

@@ -1,7 +1,6 @@
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
-
 using static Holdfast.Cluster.Replication.PromotionVerdict;
 
 namespace Holdfast.Cluster.Replication;

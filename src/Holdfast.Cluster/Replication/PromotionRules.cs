@@ -2,7 +2,6 @@ using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
-
 using static Holdfast.Cluster.Replication.PromotionVerdict;
 
 namespace Holdfast.Cluster.Replication;

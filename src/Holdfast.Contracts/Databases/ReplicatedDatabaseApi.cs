@@ -81,7 +81,13 @@ public static class ReplicatedDatabaseApi
         );
 
     public static Contract<DatabaseRewindRequest, Done> PreviewRewind =>
-        new(Group, "POST /replicated-databases/{role}/rewind/preview", Inspects, [], "Explains what a rewind would do, without reading the vault.");
+        new(
+            Group,
+            "POST /replicated-databases/{role}/rewind/preview",
+            Inspects,
+            [],
+            "Explains what a rewind would do, without reading the vault."
+        );
 
     public static Contract<DatabaseRewindRequest, DatabaseRewind> Rewind =>
         new(

@@ -82,7 +82,11 @@ public static class RoleApi
         new(Group, "POST /roles/{role}/resources/{resource}/restart", Controls, [], "Restarts a resource.");
 
     public static Contract<Done> PreviewAcceptData =>
-        new(Group, "/roles/{role}/resources/{resource}/accept-data", "Explains what accepting a resource's data would do.")
+        new(
+            Group,
+            "/roles/{role}/resources/{resource}/accept-data",
+            "Explains what accepting a resource's data would do."
+        )
         {
             Query = [("node", "Whose data to accept."), ("keep", "Set to true to keep the recorded data valid.")],
         };

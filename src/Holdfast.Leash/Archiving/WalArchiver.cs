@@ -20,7 +20,8 @@ public static class WalArchiver
         if (!IsWalName(name))
         {
             throw new ArchiveException(
-                ArchiveErrorKind.Invalid, "database.archive-name",
+                ArchiveErrorKind.Invalid,
+                "database.archive-name",
                 $"'{name}' is not the name of a WAL file.",
                 "End archive_command with \"%p\"."
             );
@@ -38,7 +39,8 @@ public static class WalArchiver
             if ((File.Exists(target) || !TryCopy(file, partial, target)) && !IsSame(file, target))
             {
                 throw new ArchiveException(
-                    ArchiveErrorKind.Conflict, "database.archive-differs",
+                    ArchiveErrorKind.Conflict,
+                    "database.archive-differs",
                     $"'{name}' already exists in '{spool}' with different content.",
                     "Two servers write the same timeline or share this spool. Give each its own spool."
                 );
@@ -49,7 +51,8 @@ public static class WalArchiver
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new ArchiveException(
-                ArchiveErrorKind.Unavailable, "database.archive-failed",
+                ArchiveErrorKind.Unavailable,
+                "database.archive-failed",
                 $"'{name}' cannot be copied to '{spool}': {error.Message}",
                 "PostgreSQL keeps the file and retries."
             );
@@ -95,7 +98,8 @@ public static class WalArchiver
         if (!File.Exists(marker))
             return;
         throw new ArchiveException(
-            ArchiveErrorKind.Conflict, "database.is-copy",
+            ArchiveErrorKind.Conflict,
+            "database.is-copy",
             $"'{dataDirectory}' is a restored copy of '{File.ReadAllText(marker)}' and must not add to its backups.",
             $"If it has replaced the source, or has its own name and spool, delete {marker} and turn archive_mode on."
         );

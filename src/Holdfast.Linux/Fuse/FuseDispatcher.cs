@@ -111,7 +111,10 @@ internal sealed class FuseDispatcher(FuseFileSystem files, Action<Exception> onE
             FuseOpcode.ReleaseDir => Send(reply, files.ReleaseDirectoryAsync(request, m.UInt64(0))),
             FuseOpcode.GetXattr => GetXattrAsync(request, m.Name(8), m.Int32(0), reply),
             FuseOpcode.ListXattr => ListXattrsAsync(request, m.Int32(0), reply),
-            FuseOpcode.SetXattr => Send(reply, files.SetXattrAsync(request, m.ToXattr(HasExtendedSetXattr, request.User))),
+            FuseOpcode.SetXattr => Send(
+                reply,
+                files.SetXattrAsync(request, m.ToXattr(HasExtendedSetXattr, request.User))
+            ),
             FuseOpcode.RemoveXattr => Send(reply, files.RemoveXattrAsync(request, m.Name(0))),
             FuseOpcode.StatFs => Send(reply, files.GetSpaceAsync(request), static (to, space) => to.Value(space)),
             _ => Refuse(reply),

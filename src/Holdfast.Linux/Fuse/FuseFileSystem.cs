@@ -111,8 +111,7 @@ public abstract class FuseFileSystem
     /// <summary>Returns the names of the extended attributes, each followed by a zero.</summary>
     public virtual ValueTask<byte[]> ListXattrsAsync(FuseRequest request) => throw NotImplemented();
 
-    public virtual ValueTask SetXattrAsync(FuseRequest request, FuseXattr xattr) =>
-        throw NotImplemented();
+    public virtual ValueTask SetXattrAsync(FuseRequest request, FuseXattr xattr) => throw NotImplemented();
 
     public virtual ValueTask RemoveXattrAsync(FuseRequest request, byte[] name) => throw NotImplemented();
 

@@ -30,7 +30,10 @@ internal static class ChainSequence
     {
         var last = LastOf(known.Where(entry => entry.Facts.Name == facts.Name && entry.Facts.Engine == facts.Engine));
         var markers = new AppendMarkers(vault, SeriesOf(facts.Engine, facts.Name));
-        return facts with { Details = [.. facts.Details, Format(await markers.TakeNextAsync(last, cancellationToken))] };
+        return facts with
+        {
+            Details = [.. facts.Details, Format(await markers.TakeNextAsync(last, cancellationToken))],
+        };
     }
 
     public static KeyValuePair<string, string> Format(long number) =>

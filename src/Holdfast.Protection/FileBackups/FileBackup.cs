@@ -94,7 +94,12 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
             snapshot = await recorder.WriteAsync(vault, held, snapshot, token);
         }
 
-        return new(snapshot, result) { Findings = findings, Machine = sources.Machine?.Description, ExcludedIndexCache = cache };
+        return new(snapshot, result)
+        {
+            Findings = findings,
+            Machine = sources.Machine?.Description,
+            ExcludedIndexCache = cache,
+        };
     }
 
     // It grows with the vault, and each merge rewrites it. So it is saved only if it is a source itself.

@@ -52,10 +52,12 @@ public sealed record ParentSnapshots(
     private static Snapshot? LatestOf(IReadOnlyList<Snapshot> snapshots, IReadOnlyList<string> paths)
     {
         var recorded = paths.Select(ByteText.ToRecorded).Order(StringComparer.Ordinal).ToList();
-        return snapshots.NewestFirst().FirstOrDefault(snapshot =>
-            paths.Except(snapshot.Facts.MissedSources).Any()
-            && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded)
-        );
+        return snapshots
+            .NewestFirst()
+            .FirstOrDefault(snapshot =>
+                paths.Except(snapshot.Facts.MissedSources).Any()
+                && snapshot.Paths.Order(StringComparer.Ordinal).SequenceEqual(recorded)
+            );
     }
 
     private static bool Contains(Snapshot snapshot, string path) =>

@@ -54,7 +54,11 @@ public sealed partial class DeviceReferences
     public async Task<string[]> FindWarningsAsync(MachineSnapshot machine, CancellationToken cancellationToken)
     {
         var (files, found) = (new StoredFiles(machine.Vault), new ConcurrentBag<string>());
-        ParallelOptions parallel = new() { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken };
+        ParallelOptions parallel = new()
+        {
+            MaxDegreeOfParallelism = FilesAtOnce,
+            CancellationToken = cancellationToken,
+        };
         foreach (var directory in Directories)
         {
             if ((await files.FindAsync(machine.Snapshot.Tree, directory[1..], cancellationToken))?.Subtree is { } tree)

@@ -18,8 +18,7 @@ public static class DataWrites
     public static StoreTransaction Replace(ClusterView view, RoleName role, ResourceName resource, DataRecord? next)
     {
         var write = next is null ? Forget(role, resource) : Put(next);
-        var revision =
-            view.Unreadable.GetValueOrDefault(write.Key)?.Revision
+        var revision = view.Unreadable.GetValueOrDefault(write.Key)?.Revision
             ?? view.Data.GetValueOrDefault($"{role}/{resource}").Revision;
         var declaration = view.Roles.GetValueOrDefault(role.Role).Revision;
         return new([new(write.Key, revision), new(RegistryKeys.Role(role.Role), declaration)], [write]);

@@ -37,10 +37,16 @@ public static class ReplicationWrites
     /// Stores a rewind, on the conditions of <see cref="Replace"/> and that it too is as in the view.
     /// </summary>
     /// <param name="next">A replication record to store with it.</param>
-    public static StoreTransaction Rewind(ClusterView view, RoleName role, RewindRecord rewind, ReplicationRecord? next = null)
+    public static StoreTransaction Rewind(
+        ClusterView view,
+        RoleName role,
+        RewindRecord rewind,
+        ReplicationRecord? next = null
+    )
     {
         var key = RegistryKeys.Rewinds + role;
-        var revision = view.Unreadable.GetValueOrDefault(key)?.Revision ?? view.Rewinds.GetValueOrDefault(role).Revision;
+        var revision = view.Unreadable.GetValueOrDefault(key)?.Revision
+            ?? view.Rewinds.GetValueOrDefault(role).Revision;
         var write = new StoreWrite(key, RegistryJson.Encode(rewind, RegistryJson.Default.RewindRecord));
         var (conditions, writes) = Replace(view, role, next ?? view.ReplicationOf(role)!, null);
         return new([.. conditions, new(key, revision)], next is null ? [write] : [write, .. writes]);

@@ -28,9 +28,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     {
         try
         {
-            await using var held = await new LockRequest(vault, LockKind.Prune, time).TakeAsync(
-                cancellationToken
-            );
+            await using var held = await new LockRequest(vault, LockKind.Prune, time).TakeAsync(cancellationToken);
             return await PruneAsync(options, held, cancellationToken);
         }
         catch (HoldfastException error) when (error.Code == "vault.full")
@@ -66,8 +64,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     /// <param name="held">The lock of a prune, or an exclusive one.</param>
     internal Task<PruneStatistics> PruneAsync(PruneOptions options, VaultLock held, CancellationToken stop) =>
         held.WhileHeldAsync(
-            async token =>
-                await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token),
+            async token => await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token),
             stop
         );
 
@@ -87,7 +84,11 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     }
 
     /// <summary>Frees first what needs no writing, then what needs only index files, and repacks last.</summary>
-    private async Task<PruneStatistics> PruneFullVaultAsync(PruneOptions options, VaultLock held, CancellationToken stop)
+    private async Task<PruneStatistics> PruneFullVaultAsync(
+        PruneOptions options,
+        VaultLock held,
+        CancellationToken stop
+    )
     {
         Warn?.Invoke("The vault is short of space, so unused packs are removed first, and less may be repacked.");
         var prune = await PlanAsync(options with { MaxRepackBytes = 0 }, [], stop);
@@ -105,7 +106,11 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         (await vault.Backend.FreeBytesAsync(token) ?? long.MaxValue) / 2;
 
     // Backups write packs, then index files, then the snapshot. Listing in reverse order covers every snapshot.
-    private async Task<PreparedPrune> PlanAsync(PruneOptions options, IEnumerable<Snapshot> gone, CancellationToken stop)
+    private async Task<PreparedPrune> PlanAsync(
+        PruneOptions options,
+        IEnumerable<Snapshot> gone,
+        CancellationToken stop
+    )
     {
         progress?.Report(new(PruneStage.Plan, 0, 0));
         var (snapshots, used) = (new SnapshotScan(vault), new UsedBlobs());

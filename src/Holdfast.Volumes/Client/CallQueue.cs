@@ -134,7 +134,10 @@ internal sealed class CallQueue(VolumeClientOptions options)
                     : []
             )
             {
-                _replaying[++_lastId] = (request.File, request.DefersAttributes ? Wire.Read<AttributeChanges>(payload.Span) : null);
+                _replaying[++_lastId] = (
+                    request.File,
+                    request.DefersAttributes ? Wire.Read<AttributeChanges>(payload.Span) : null
+                );
                 link.Enqueue(request with { Id = _lastId }, payload);
             }
 
@@ -299,7 +302,13 @@ internal sealed class CallQueue(VolumeClientOptions options)
     private void ResumeAfterReplays()
     {
         if (_replaying.Count == 0)
-            _link?.Enqueue(new(Operation.Resume) { Id = _resumeId = ++_lastId, Options = RequestOptions.Delegate | RequestOptions.AllRecalls });
+            _link?.Enqueue(
+                new(Operation.Resume)
+                {
+                    Id = _resumeId = ++_lastId,
+                    Options = RequestOptions.Delegate | RequestOptions.AllRecalls,
+                }
+            );
     }
 
     private void SendWaiting()

@@ -173,7 +173,9 @@ internal sealed class DelegationClient(CallQueue calls, NodeTable nodes, VolumeC
         // The kernel may wait for a change of this node that waits for the other one.
         await refreshed.CompletesWhileRunningAsync(RefreshLimit, options.Time);
         if (refreshed.Exception?.InnerException is { } error and not FuseException { Number: Errno.Stale })
-            options.Log($"The size of a file that another node changed is outdated until its next stat: {error.Message}.");
+            options.Log(
+                $"The size of a file that another node changed is outdated until its next stat: {error.Message}."
+            );
     }
 
     /// <summary>Dropping the pages writes back those that a mapping has changed, and only that reveals them.</summary>

@@ -17,7 +17,8 @@ internal sealed class MappableFiles
 
     public bool IsWritten(FileId file) => _files.GetValueOrDefault(file) is { IsWritten: true };
 
-    public void Open(FileId file) => (CollectionsMarshal.GetValueRefOrAddDefault(_files, file, out _) ??= new()).Handles++;
+    public void Open(FileId file) =>
+        (CollectionsMarshal.GetValueRefOrAddDefault(_files, file, out _) ??= new()).Handles++;
 
     public void Close(FileId file)
     {

@@ -37,7 +37,9 @@ internal sealed class MovedDirectories(FuseMount mount, CallQueue calls, NodeTab
         mount.Notifier.DropAttributes(node);
         for (var waited = TimeSpan.Zero; waited < WaitLimit; waited += RetryInterval)
         {
-            await following.WaitAsync(RetryInterval, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await following
+                .WaitAsync(RetryInterval, options.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (following.IsCompleted || isRemovingName())
                 return;
         }
@@ -81,7 +83,8 @@ internal sealed class MovedDirectories(FuseMount mount, CallQueue calls, NodeTab
         }
     }
 
-    private bool IsInKernel(FileId directory) => nodes.Find(directory) is { } node && mount.Notifier.DropAttributes(node);
+    private bool IsInKernel(FileId directory) =>
+        nodes.Find(directory) is { } node && mount.Notifier.DropAttributes(node);
 
     /// <summary>Returns false if the path has changed again, or the kernel did not get its locks at once.</summary>
     private async Task<bool> TryLookUpAsync(FileId directory)

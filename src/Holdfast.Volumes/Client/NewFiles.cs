@@ -10,16 +10,19 @@ internal sealed class NewFiles
     public void Add(FileId file, ulong handle) => _files[file] = new(handle);
 
     /// <summary>Returns the handle that created a file, as long as its attributes may be deferred.</summary>
-    public ulong? FindDeferring(FileId file) => _files.GetValueOrDefault(file) is { MayDefer: true } entry ? entry.Handle : null;
+    public ulong? FindDeferring(FileId file) =>
+        _files.GetValueOrDefault(file) is { MayDefer: true } entry ? entry.Handle : null;
 
     public void StopDeferring(FileId file) => _files.GetValueOrDefault(file)?.MayDefer = false;
 
     public void NoteSync(FileId file, long sequence) => _files.GetValueOrDefault(file)?.SyncedThrough = sequence;
 
     /// <summary>Keeps a deferred change whose replay an older server has refused, for the file's next sync.</summary>
-    public void AddRefused(FileId file, AttributeChanges changes) => _files.GetValueOrDefault(file)?.Refused.Add(changes);
+    public void AddRefused(FileId file, AttributeChanges changes) =>
+        _files.GetValueOrDefault(file)?.Refused.Add(changes);
 
-    public AttributeChanges[] RefusedOf(FileId file) => _files.TryGetValue(file, out var entry) ? [.. entry.Refused] : [];
+    public AttributeChanges[] RefusedOf(FileId file) =>
+        _files.TryGetValue(file, out var entry) ? [.. entry.Refused] : [];
 
     public void ClearRefused(FileId file) => _files.GetValueOrDefault(file)?.Refused.Clear();
 
@@ -27,7 +30,9 @@ internal sealed class NewFiles
     /// Forgets a file with the handle that created it. Returns the sequence number of its sync, or 0.
     /// </summary>
     public long Close(FileId file, ulong handle) =>
-        _files.TryGetValue(file, out var entry) && entry.Handle == handle && _files.Remove(file) ? entry.SyncedThrough : 0;
+        _files.TryGetValue(file, out var entry) && entry.Handle == handle && _files.Remove(file)
+            ? entry.SyncedThrough
+            : 0;
 
     private sealed class Entry(ulong handle)
     {

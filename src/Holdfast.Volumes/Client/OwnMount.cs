@@ -37,7 +37,9 @@ internal static unsafe class OwnMount
     {
         var handle = stackalloc uint[] { FuseHandleBytes, FuseHandleType, (uint)(node >> 32), (uint)node, generation };
         using var root = new BackingHandle(LibC.open(mount.Path, LibC.Directory | LibC.CloseOnExec));
-        using var file = new BackingHandle(LibC.open_by_handle_at(root.Number, (byte*)handle, LibC.PathOnly | LibC.CloseOnExec));
+        using var file = new BackingHandle(
+            LibC.open_by_handle_at(root.Number, (byte*)handle, LibC.PathOnly | LibC.CloseOnExec)
+        );
         for (var count = 0; count < MaxRefreshes; count++)
         {
             if (Stat(file, ForceSync) == Stat(file, DontSync))

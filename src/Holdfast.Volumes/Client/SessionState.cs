@@ -19,12 +19,11 @@ internal sealed class SessionState
 
     public IEnumerable<(Request Request, Payload Payload)> Reclaims =>
         _open
-            .Select(open =>
-                (ReclaimOf(open.Key), default(Payload))
-            )
+            .Select(open => (ReclaimOf(open.Key), default(Payload)))
             .Concat(_locks.All.Select(held => (new Request(Operation.ReclaimLock, held.File), Payload.Of(held.Lock))));
 
-    public bool HasDeferredAttributes(FileId file) => Unsynced.ContainsAttributes(file) || NewFiles.RefusedOf(file) is not [];
+    public bool HasDeferredAttributes(FileId file) =>
+        Unsynced.ContainsAttributes(file) || NewFiles.RefusedOf(file) is not [];
 
     public IEnumerable<FileLock> LocksOf(FileId file, FileLock owner) =>
         _locks.On(file).Where(held => held.HasOwnerOf(owner));
@@ -39,7 +38,8 @@ internal sealed class SessionState
     }
 
     /// <summary>Notes an open file that the server does not know.</summary>
-    public bool TryOpen(ulong handle, FileId file) => _open.TryAdd(handle, new(file, LibC.ReadOnly)) && _unregistered.Add(handle);
+    public bool TryOpen(ulong handle, FileId file) =>
+        _open.TryAdd(handle, new(file, LibC.ReadOnly)) && _unregistered.Add(handle);
 
     /// <summary>Returns the requests that tell the server of those files.</summary>
     public Request[] TakeUnregistered()

@@ -44,7 +44,11 @@ internal sealed partial class VolumeFileSystem
     {
         while (true)
         {
-            var create = Creation(request, Operation.MakeNode, creation) with { Handle = NewHandle(), Flags = flags & AccessModeBits };
+            var create = Creation(request, Operation.MakeNode, creation) with
+            {
+                Handle = NewHandle(),
+                Flags = flags & AccessModeBits,
+            };
             var (reply, mayCacheName) = await ChangeAsync(new(create, new(name), request), name);
             if (reply.Error != Errno.Exists || (flags & LibC.Exclusive) != 0)
                 return (EntryOf(Checked(reply), mayCacheName), Opened(create.Handle));

@@ -168,7 +168,11 @@ internal sealed partial class VolumeFileSystem(CallQueue calls, NodeTable nodes,
     private async ValueTask PreventReplayAsync(FuseRequest request, bool isUndoneByWrite)
     {
         var file = nodes[request.Node];
-        if (calls.WithState(state => state.HasDeferredAttributes(file) || (isUndoneByWrite && state.Unsynced.Contains(file))))
+        if (
+            calls.WithState(state =>
+                state.HasDeferredAttributes(file) || (isUndoneByWrite && state.Unsynced.Contains(file))
+            )
+        )
             await SyncAsync(request, handle: 0, dataOnly: false);
     }
 }

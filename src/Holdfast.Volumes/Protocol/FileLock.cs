@@ -21,7 +21,10 @@ internal readonly record struct FileLock(
     /// <summary>Reads and validates the lock that a session has sent.</summary>
     public static FileLock Read(ReadOnlySpan<byte> payload, ushort seat) =>
         Wire.Read<FileLock>(payload) is { Start: >= 0 } wanted && wanted.Start <= wanted.End
-            ? wanted with { Seat = seat }
+            ? wanted with
+            {
+                Seat = seat,
+            }
             : throw new InvalidDataException("A lock has no valid range.");
 
     public bool HasOwnerOf(in FileLock other) => (Seat, Owner, IsFlock) == (other.Seat, other.Owner, other.IsFlock);

@@ -142,7 +142,8 @@ internal sealed class ChangeRunner(Export export, MetadataChanges metadata, Rece
         var reply = record.ToReply();
         if (record.Error != 0)
             return (reply, default);
-        var caches = (request.Operation.ChangesMetadata() || request.DefersAttributes) && Delegations.IsAttached(seat.Number);
+        var caches =
+            (request.Operation.ChangesMetadata() || request.DefersAttributes) && Delegations.IsAttached(seat.Number);
         var result = request.Operation == Operation.Truncate || request.DefersAttributes ? request.File : record.File;
         List<Description> changed = [];
         if (result != default)

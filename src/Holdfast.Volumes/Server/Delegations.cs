@@ -142,7 +142,9 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
     public Task WhenAnswered(FileId file, RecallKind kind)
     {
         lock (_lock)
-            return Task.WhenAll(_pending.Where(pending => pending.Concerns(file, kind)).Select(pending => pending.Task));
+            return Task.WhenAll(
+                _pending.Where(pending => pending.Concerns(file, kind)).Select(pending => pending.Task)
+            );
     }
 
     /// <param name="isKept">
@@ -188,7 +190,9 @@ internal sealed class Delegations(int epoch, TimeSpan pauseAfterRecall, TimeProv
                 {
                     var seat = BitOperations.TrailingZeroCount(seats);
                     var earlier = (holders & Bit(seat)) == 0 ? FindPending(seat, target, kind) : null;
-                    (awaited ??= []).Add(earlier ?? AddPending(seat, new(kind, target.File) { Name = target.Name ?? [] }));
+                    (awaited ??= []).Add(
+                        earlier ?? AddPending(seat, new(kind, target.File) { Name = target.Name ?? [] })
+                    );
                 }
             }
         }

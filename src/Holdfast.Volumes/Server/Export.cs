@@ -82,8 +82,8 @@ internal sealed class Export : IDisposable
         request switch
         {
             { Operation: Operation.Read } => request.Has(RequestOptions.Mappable),
-            { Operation: Operation.Lock or Operation.TestLock } or { Operation: Operation.Open, Flags: LibC.ReadWrite } =>
-                Mappings.IsClaimedByOther(session, request.File),
+            { Operation: Operation.Lock or Operation.TestLock }
+            or { Operation: Operation.Open, Flags: LibC.ReadWrite } => Mappings.IsClaimedByOther(session, request.File),
             _ => false,
         };
 
@@ -177,7 +177,9 @@ internal sealed class Export : IDisposable
     private Reply Lock(Seat seat, in Request request, ReadOnlySpan<byte> payload, out Payload result)
     {
         (Reply Reply, Payload Held) answer = default;
-        Locks.Handle(request.Operation, request.File, FileLock.Read(payload, seat.Number), (reply, held) => answer = (reply, held));
+        Locks.Handle(request.Operation, request.File, FileLock.Read(payload, seat.Number), (reply, held) =>
+            answer = (reply, held)
+        );
         result = answer.Held;
         return answer.Reply;
     }

@@ -41,7 +41,12 @@ internal sealed class MappingClaims(
 
     /// <summary>Runs a data change while no other session has or gets a claim, and no other change runs.</summary>
     /// <exception cref="FuseException">Another session keeps its claim.</exception>
-    public async ValueTask<T> RunUnclaimedAsync<T>(Session session, FileId file, Func<T> change, CancellationToken closed)
+    public async ValueTask<T> RunUnclaimedAsync<T>(
+        Session session,
+        FileId file,
+        Func<T> change,
+        CancellationToken closed
+    )
     {
         for (var recalls = 0; ; recalls++)
         {
@@ -141,7 +146,10 @@ internal sealed class MappingClaims(
     {
         lock (_lock)
             claim.IsRenewed = false;
-        var isWritten = await delegations.SendAsync(Delegations.Bit(claim.Holder.Seat.Number), new(RecallKind.Mapping, file));
+        var isWritten = await delegations.SendAsync(
+            Delegations.Bit(claim.Holder.Seat.Number),
+            new(RecallKind.Mapping, file)
+        );
         lock (_lock)
         {
             claim.Recall = null;

@@ -363,5 +363,10 @@ internal sealed class MetadataChanges(
     // An older client does not pass on its kernel's decision, and sends only the caller's primary group.
     private static bool ClearsSetGroupId(in Request request, BackingHandle file, ReadOnlySpan<byte> name) =>
         request.Has(RequestOptions.ClearSetId)
-        || (request.User != 0 && FuseXattr.IsAccessAcl(name) && file.Stat() is { IsRegularFile: true } status && status.Group != request.Group);
+        || (
+            request.User != 0
+            && FuseXattr.IsAccessAcl(name)
+            && file.Stat() is { IsRegularFile: true } status
+            && status.Group != request.Group
+        );
 }

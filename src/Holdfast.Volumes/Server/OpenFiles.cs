@@ -42,7 +42,10 @@ internal sealed class OpenFiles(ExportedTree tree) : IDisposable
         Entry? closed = null;
         lock (_lock)
         {
-            if (_handles.Remove((seat, handle), out var open) && _files[open.File].CountHandle(seat, open.Access, -1) == 0)
+            if (
+                _handles.Remove((seat, handle), out var open)
+                && _files[open.File].CountHandle(seat, open.Access, -1) == 0
+            )
                 _files.Remove(open.File, out closed);
         }
 

@@ -144,7 +144,14 @@ internal sealed class ServerConnection(
     }
 
     private void SendRecall(Recall recall) =>
-        SendNow(Recall.ReplyId, recall.ToReply() with { File = export.Tree.ForClient(recall.File) }, recall.ToPayload());
+        SendNow(
+            Recall.ReplyId,
+            recall.ToReply() with
+            {
+                File = export.Tree.ForClient(recall.File),
+            },
+            recall.ToPayload()
+        );
 
     private void Resume(in Request request)
     {
@@ -275,7 +282,11 @@ internal sealed class ServerConnection(
     {
         try
         {
-            if (!_isClosed && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer && sendsReply)
+            if (
+                !_isClosed
+                && await export.ExecuteAsync(session, request, payload, _closed.Token) is var answer
+                && sendsReply
+            )
                 Send(request.Id, answer.Reply, answer.Result);
         }
         catch (OperationCanceledException) when (_isClosed)

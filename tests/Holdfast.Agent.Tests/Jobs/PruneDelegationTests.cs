@@ -10,7 +10,13 @@ namespace Holdfast.Agent.Tests.Jobs;
 public class PruneDelegationTests
 {
     private static readonly DateTimeOffset Sunday = new(2026, 3, 1, 2, 0, 0, TimeSpan.Zero);
-    private static readonly JobRun Run = new() { Id = JobRun.IdOf(Sunday), Due = Sunday, State = JobState.Running, Reason = "" };
+    private static readonly JobRun Run = new()
+    {
+        Id = JobRun.IdOf(Sunday),
+        Due = Sunday,
+        State = JobState.Running,
+        Reason = "",
+    };
 
     [Theory]
     [InlineData("a", "0 4 * * 0", "/vault", "a")]
@@ -20,8 +26,12 @@ public class PruneDelegationTests
     [InlineData("z", "0 4 * * 1", "/vault", null)]
     [InlineData("z", "0 4 * * 0", "/other", null)]
     [InlineData("z", "every 1h", "/vault", "z")]
-    public void Only_the_last_job_of_a_day_prunes_a_vault(string other, string schedule, string vault, string? pruner) =>
-        Assert.Equal(pruner, Find(Job(other, schedule, vault), ledger => ledger, Run));
+    public void Only_the_last_job_of_a_day_prunes_a_vault(
+        string other,
+        string schedule,
+        string vault,
+        string? pruner
+    ) => Assert.Equal(pruner, Find(Job(other, schedule, vault), ledger => ledger, Run));
 
     [Fact]
     public void A_manual_run_prunes_and_nothing_is_left_to_a_job_that_may_not_run()
@@ -47,8 +57,26 @@ public class PruneDelegationTests
 
     private static RoleSpec Job(string name, string schedule, string vault)
     {
-        (string Key, string Text)[] keys = [("run", "prune"), ("policy", name), ("schedule", schedule), ("vault", vault)];
+        (string Key, string Text)[] keys =
+        [
+            ("run", "prune"),
+            ("policy", name),
+            ("schedule", schedule),
+            ("vault", vault),
+        ];
         var properties = keys.ToImmutableSortedDictionary(one => one.Key, one => PropertyValue.Of(one.Text));
-        return new() { Name = new(name), Resources = [new() { Name = new("job"), Type = "job", Properties = properties }] };
+        return new()
+        {
+            Name = new(name),
+            Resources =
+            [
+                new()
+                {
+                    Name = new("job"),
+                    Type = "job",
+                    Properties = properties,
+                },
+            ],
+        };
     }
 }

@@ -56,11 +56,17 @@ public sealed class DataAcceptanceTests
     private static Scene Restored(string systemId)
     {
         var scene = Declared(Blocking);
-        return With(scene, DataRecords.Expect(Db, scene.View.Roles[Db].Value.Resources[0], DataKind.Database, systemId));
+        return With(
+            scene,
+            DataRecords.Expect(Db, scene.View.Roles[Db].Value.Resources[0], DataKind.Database, systemId)
+        );
     }
 
     private static Scene With(Scene scene, DataRecord record) =>
-        scene with { View = scene.View with { Data = scene.View.Data.Add(record.Unit(), new(record, 1)) } };
+        scene with
+        {
+            View = scene.View with { Data = scene.View.Data.Add(record.Unit(), new(record, 1)) },
+        };
 
     private static Scene Accept(Scene scene, string resource, AcceptDataRequest request)
     {

@@ -49,7 +49,9 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         await _guard.VerifyAsync(Role, disk, ["old"], default);
         Assert.Equal(revision, View.Revision);
 
-        var refusal = await Assert.ThrowsAsync<HoldfastException>(() => _guard.VerifyAsync(Role, disk, ["new"], default));
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() =>
+            _guard.VerifyAsync(Role, disk, ["new"], default)
+        );
         Assert.Contains("file system old, but /dev/sdb1 on node a has file system new", refusal.Message);
         Assert.Single(View.ExpectedData(Role, disk)!.Mismatches);
 

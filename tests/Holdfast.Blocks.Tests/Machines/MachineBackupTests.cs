@@ -61,7 +61,9 @@ public sealed class MachineBackupTests
         async Task<string> PlanAsync(string snapshot)
         {
             string[] options = ["--file", machine.Space["new.raw"], "--snapshot", snapshot, "--dry-run", "--json"];
-            return (await machine.Space.HoldfastAsync(["recover", "node", snapshots[0].Facts.Node!, .. options])).Succeeded();
+            return (
+                await machine.Space.HoldfastAsync(["recover", "node", snapshots[0].Facts.Node!, .. options])
+            ).Succeeded();
         }
     }
 

@@ -87,7 +87,13 @@ internal sealed class DebianSite : IDisposable
                 : (string[])["--programs", Programs],
             ],
             time: time,
-            environment: name => name switch { "HOLDFAST_PASSWORD" => "secret", "XDG_CACHE_HOME" => $"{Root}/cache", _ => null }
+            environment: name =>
+                name switch
+                {
+                    "HOLDFAST_PASSWORD" => "secret",
+                    "XDG_CACHE_HOME" => $"{Root}/cache",
+                    _ => null,
+                }
         );
 
     public async Task<Ran> RunAsync(string verb, params string[] options)

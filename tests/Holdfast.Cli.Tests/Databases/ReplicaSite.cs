@@ -68,7 +68,11 @@ internal sealed class ReplicaSite(WorkerFolder vault) : IDisposable
             "job",
             vault.Properties([.. keys.Select(key => (key.Item1, PropertyValue.Of(key.Item2)))])
         );
-        var assignment = job.Begin("a", 1).Assignment with { Due = TimeProvider.System.GetUtcNow(), Cache = member.Data + ".cache" };
+        var assignment = job.Begin("a", 1).Assignment with
+        {
+            Due = TimeProvider.System.GetUtcNow(),
+            Cache = member.Data + ".cache",
+        };
         return new WorkerInProcess("database", assignment, name => new WorkerAnswer(name, Granted: true)).ResultAsync();
     }
 

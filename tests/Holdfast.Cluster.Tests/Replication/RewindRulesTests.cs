@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
-
 using static Holdfast.Cluster.Tests.Planning.Scene;
 using static Holdfast.Cluster.Tests.Replication.DatabaseScene;
 

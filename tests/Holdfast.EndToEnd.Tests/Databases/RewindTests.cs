@@ -42,7 +42,9 @@ public sealed class RewindTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDat
 
         await database.CommandAsync("role", "move", "orders", "--wait");
         await database.HealthyAsync();
-        await RunAsync($"{output[output.IndexOf("holdfast database rewind", StringComparison.Ordinal)..].Trim()} --yes");
+        await RunAsync(
+            $"{output[output.IndexOf("holdfast database rewind", StringComparison.Ordinal)..].Trim()} --yes"
+        );
         Assert.Equal("mon tue", await database.SqlAsync(Days));
     }
 

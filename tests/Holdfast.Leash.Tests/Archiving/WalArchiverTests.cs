@@ -26,7 +26,10 @@ public sealed class WalArchiverTests : IDisposable
         Assert.Equal(0, Program.Main(["archive", "--spool", Spool, file]));
 
         var copy = new FileInfo(Assert.Single(Directory.GetFiles(Spool)));
-        Assert.Equal((name, "wal", DateTime.UnixEpoch), (copy.Name, File.ReadAllText(copy.FullName), copy.LastWriteTimeUtc));
+        Assert.Equal(
+            (name, "wal", DateTime.UnixEpoch),
+            (copy.Name, File.ReadAllText(copy.FullName), copy.LastWriteTimeUtc)
+        );
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, copy.UnixFileMode);
     }
 

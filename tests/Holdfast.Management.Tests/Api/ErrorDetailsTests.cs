@@ -37,7 +37,9 @@ public sealed class ErrorDetailsTests
         var http = new DefaultHttpContext();
         http.Request.Body = new MemoryStream("""{"lifetimeSeconds":"long"}"""u8.ToArray());
 
-        var error = await Assert.ThrowsAsync<HoldfastException>(() => NodeApi.BodyAsync(http, ApiJson.Default.TokenRequest));
+        var error = await Assert.ThrowsAsync<HoldfastException>(() =>
+            NodeApi.BodyAsync(http, ApiJson.Default.TokenRequest)
+        );
 
         Assert.Equal([new("lifetimeSeconds", "must be a whole number within its range.")], error.Details!.InvalidKeys!);
     }

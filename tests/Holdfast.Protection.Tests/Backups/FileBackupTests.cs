@@ -21,7 +21,12 @@ public sealed class FileBackupTests : IAsyncLifetime, IDisposable
         using var password = new VaultPassword("secret");
         var options = new VaultOptions
         {
-            IndexCache = new(_temp["cache"]) { MinIndexBytes = 0, MinTableBytes = 1, ReservedBytes = 0 },
+            IndexCache = new(_temp["cache"])
+            {
+                MinIndexBytes = 0,
+                MinTableBytes = 1,
+                ReservedBytes = 0,
+            },
         };
         var (backend, quick) = (new MemoryBackend(), new ScryptParameters(1024, 8, 1));
         await using (await VaultRepository.InitAsync(backend, password, new() { KeyDerivation = quick }, default))
@@ -95,5 +100,12 @@ public sealed class FileBackupTests : IAsyncLifetime, IDisposable
     }
 
     private Task<FileBackupOutcome> BackUpAsync(BackupSource[] sources) =>
-        new FileBackup(_vault, TimeProvider.System).RunAsync(new() { Host = "a", Trees = new() { Sources = sources } }, default);
+        new FileBackup(_vault, TimeProvider.System).RunAsync(
+            new()
+            {
+                Host = "a",
+                Trees = new() { Sources = sources },
+            },
+            default
+        );
 }

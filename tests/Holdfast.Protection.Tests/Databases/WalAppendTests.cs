@@ -119,7 +119,10 @@ public sealed class WalAppendTests : IAsyncLifetime
         {
             var writes = 0UL;
             _lab.Faults = call =>
-                call is { Operation: BackendOperation.Save, File.Kind: not VaultFileKind.Lock } && Interlocked.Increment(ref writes) == failing ? Fault.LostAnswer : Fault.None;
+                call is { Operation: BackendOperation.Save, File.Kind: not VaultFileKind.Lock }
+                && Interlocked.Increment(ref writes) == failing
+                    ? Fault.LostAnswer
+                    : Fault.None;
             await Assert.ThrowsAsync<HoldfastException>(() => _lab.StoreAsync([4 + failing]));
             Assert.Null((await _lab.RunAsync()).Stored!.Gap);
         }

@@ -31,14 +31,25 @@ internal sealed class WalLab : IAsyncDisposable
     public WalSpool Spool => new(PathOf("spool"));
 
     public bool HasListed =>
-        Calls.Any(call => call is { Operation: BackendOperation.List or BackendOperation.Load, File.Kind: VaultFileKind.Snapshot or VaultFileKind.Index });
+        Calls.Any(call =>
+            call
+                is {
+                    Operation: BackendOperation.List or BackendOperation.Load,
+                    File.Kind: VaultFileKind.Snapshot or VaultFileKind.Index
+                }
+        );
 
     public static async Task<WalLab> CreateAsync()
     {
         var lab = new WalLab();
         using var password = new VaultPassword("secret");
         var options = new VaultInitOptions { KeyDerivation = new ScryptParameters(1024, 8, 1) };
-        lab.Vault = await VaultRepository.InitAsync(new FaultyBackend(new MemoryBackend(), Record), password, options, default);
+        lab.Vault = await VaultRepository.InitAsync(
+            new FaultyBackend(new MemoryBackend(), Record),
+            password,
+            options,
+            default
+        );
         Directory.CreateDirectory(lab.Spool.Folder);
         return lab;
 
@@ -101,9 +112,24 @@ internal sealed class WalLab : IAsyncDisposable
         await Vault.FlushAsync(default);
         var position = new PostgresBase
         {
-            Timeline = 1, Start = new((number * SegmentBytes) + 40), Stop = new((number * SegmentBytes) + 256), StopTime = now, ReadFrom = now, ServerStart = null, NextTransaction = 1, SegmentBytes = SegmentBytes, Role = "postgres",
+            Timeline = 1,
+            Start = new((number * SegmentBytes) + 40),
+            Stop = new((number * SegmentBytes) + 256),
+            StopTime = now,
+            ReadFrom = now,
+            ServerStart = null,
+            NextTransaction = 1,
+            SegmentBytes = SegmentBytes,
+            Role = "postgres",
         };
-        var facts = new DatabaseFacts { Engine = PostgresEngine.EngineName, Id = "7", Name = "orders", Type = DatabaseBackupType.Full, Details = position.Format() };
+        var facts = new DatabaseFacts
+        {
+            Engine = PostgresEngine.EngineName,
+            Id = "7",
+            Name = "orders",
+            Type = DatabaseBackupType.Full,
+            Details = position.Format(),
+        };
         facts = await ChainSequence.AssignAsync(Vault, facts, await ChainAsync(), default);
         var snapshot = DatabaseSnapshots.Make(facts, new(node.Subtree!.Value, new(), true), ["/data"], null, now, now);
         await SnapshotFiles.SaveAsync(Vault, snapshot, default);

@@ -43,7 +43,10 @@ public sealed class WalMergeTests : IAsyncLifetime
 
         Assert.Equal("1 | 2 3 4 5 | 6 | 6 8 | 9 | 10", await DescribeAsync());
         var (merged, last) = ((await _lab.ChainAsync())[1], _before[^1]);
-        Assert.Equal((last.Snapshot.Time, PostgresLog.Of(last).Until), (merged.Snapshot.Time, PostgresLog.Of(merged).Until));
+        Assert.Equal(
+            (last.Snapshot.Time, PostgresLog.Of(last).Until),
+            (merged.Snapshot.Time, PostgresLog.Of(merged).Until)
+        );
         Assert.Equal(plan, await _lab.PlanAsync(target));
         Assert.Equal(0, await Merge.RunAsync(default));
     }
@@ -74,7 +77,11 @@ public sealed class WalMergeTests : IAsyncLifetime
     public async Task A_part_that_was_pinned_meanwhile_stays()
     {
         var merged = await Merge.WriteAsync(default);
-        await SnapshotPins.EnsureAsync(_lab.Vault, new("pin", "test", _lab.Clock.Now, [_before[2].Snapshot.Id]), default);
+        await SnapshotPins.EnsureAsync(
+            _lab.Vault,
+            new("pin", "test", _lab.Clock.Now, [_before[2].Snapshot.Id]),
+            default
+        );
 
         await MergedSnapshot.RemovePartsAsync(_lab.Vault, merged, _lab.Clock, default);
 

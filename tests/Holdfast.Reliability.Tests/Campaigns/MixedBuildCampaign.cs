@@ -100,7 +100,14 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
         foreach (var segment in _segments)
         {
             var file = _scratch[segment.Name];
-            await SucceedAsync(segment.Number % 2 == 0 ? Current : Released, "database", "fetch", "orders", segment.Name, file);
+            await SucceedAsync(
+                segment.Number % 2 == 0 ? Current : Released,
+                "database",
+                "fetch",
+                "orders",
+                segment.Name,
+                file
+            );
             Assert.True(File.ReadAllBytes(file).AsSpan().SequenceEqual(segment.Content()), $"{segment.Name} differs.");
         }
     }

@@ -32,9 +32,11 @@ public sealed class ForgetterTests : IAsyncLifetime
     [InlineData(2, false)]
     public async Task A_pin_or_a_hold_that_arrives_before_a_turn_keeps_its_snapshot(int turn, bool isPin)
     {
-        var plan = await ForgetAsync(turn, () => isPin
-            ? SnapshotPins.EnsureAsync(_other, new("pin", "a recovery", Some.Noon, [_made[0].Id]), default)
-            : SnapshotFiles.ReplaceAsync(_other, _made[0], _made[0] with { Tags = [ReservedTags.Hold] }, default));
+        var plan = await ForgetAsync(turn, () =>
+            isPin
+                ? SnapshotPins.EnsureAsync(_other, new("pin", "a recovery", Some.Noon, [_made[0].Id]), default)
+                : SnapshotFiles.ReplaceAsync(_other, _made[0], _made[0] with { Tags = [ReservedTags.Hold] }, default)
+        );
 
         Assert.Equal(_made[1].Id, Assert.Single(plan.Forget).Id);
         Assert.Equal([_made[0].Time, _made[2].Time], (await LeftAsync()).Select(one => one.Time));
@@ -64,9 +66,8 @@ public sealed class ForgetterTests : IAsyncLifetime
 
     private async Task<ForgetPlan> ForgetAsync(int turn, Func<Task> before, TimeSpan delay = default)
     {
-        await using var vault = await Interleaving.OpenAsync(
-            _other.Backend,
-            call => call.Is(BackendOperation.Save, VaultFileKind.Lock) && --turn == 0 ? before() : Task.CompletedTask
+        await using var vault = await Interleaving.OpenAsync(_other.Backend, call =>
+            call.Is(BackendOperation.Save, VaultFileKind.Lock) && --turn == 0 ? before() : Task.CompletedTask
         );
         return await new Forgetter(vault, Decide, new StillClock(Some.Noon)).RunAsync(default);
 

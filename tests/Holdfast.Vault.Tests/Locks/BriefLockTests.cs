@@ -22,7 +22,8 @@ public class BriefLockTests
         await using var vault = await Interleaving.OpenAsync(other.Backend, call =>
             call.Is(BackendOperation.List, VaultFileKind.Lock) && ++looks == 5
                 ? LockFiles.RemoveAsync(other, name, default)
-                : Task.CompletedTask);
+                : Task.CompletedTask
+        );
 
         await using var held = await VaultLock.ShareAsync(vault, _clock, default);
 
@@ -56,7 +57,8 @@ public class BriefLockTests
     {
         HoldBackSchedule schedule = new();
 
-        var seconds = Enumerable.Range(0, 3600)
+        var seconds = Enumerable
+            .Range(0, 3600)
             .Where(second => schedule.ShouldHoldBack([Job(-1), Job(second)], TimeSpan.FromSeconds(second)));
 
         Assert.Equal([0, 1, 2, 3, 4], seconds.ToList());
@@ -78,5 +80,11 @@ public class BriefLockTests
         }
     }
 
-    private static LockRecord Job(int pid) => new() { Hostname = "elsewhere", Pid = pid, Time = Some.Noon };
+    private static LockRecord Job(int pid) =>
+        new()
+        {
+            Hostname = "elsewhere",
+            Pid = pid,
+            Time = Some.Noon,
+        };
 }

@@ -12,7 +12,10 @@ internal static class Interleaving
     {
         Lock gate = new();
         using var password = new VaultPassword("secret");
-        VaultOptions options = new() { Locking = new() { TurnLength = TimeSpan.Zero, ChangesAtOnce = 1 } };
+        VaultOptions options = new()
+        {
+            Locking = new() { TurnLength = TimeSpan.Zero, ChangesAtOnce = 1 },
+        };
         return await VaultRepository.OpenAsync(new FaultyBackend(backend, Act), password, options, default);
 
         Fault Act(BackendCall call)

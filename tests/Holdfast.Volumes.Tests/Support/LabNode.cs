@@ -41,7 +41,12 @@ internal sealed partial class LabNode : IAsyncDisposable
     public static ChildProcess StartProgram(params string[] arguments) =>
         ChildProcess.Start(new("dotnet", [typeof(Program).Assembly.Location, .. arguments]));
 
-    public async Task MountAsync(TimeSpan ownerTimeout, TimeSpan silenceTimeout, int maxCacheWeight = 5000, string? release = null)
+    public async Task MountAsync(
+        TimeSpan ownerTimeout,
+        TimeSpan silenceTimeout,
+        int maxCacheWeight = 5000,
+        string? release = null
+    )
     {
         string[] build = release is null ? [] : [ReleasedBuild.Command, release];
         var process = _process = StartProgram([

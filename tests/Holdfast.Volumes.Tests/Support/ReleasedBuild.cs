@@ -13,7 +13,11 @@ internal sealed class ReleasedBuild(string release) : AssemblyLoadContext
     public Task RunProgramAsync(string[] arguments) => (Task)Invoke(typeof(Program), nameof(Program.Main), [arguments]);
 
     public (IAsyncDisposable Server, Func<Stream, string, Task> Serve) StartServer(string disk, string[] nodes) =>
-        ((IAsyncDisposable, Func<Stream, string, Task>))Invoke(typeof(ReleasedBuild), nameof(StartLoadedServer), [disk, nodes]);
+        ((IAsyncDisposable, Func<Stream, string, Task>))Invoke(
+            typeof(ReleasedBuild),
+            nameof(StartLoadedServer),
+            [disk, nodes]
+        );
 
     /// <summary>Runs in the release's context, so its signature has no type of the product.</summary>
     public static (IAsyncDisposable, Func<Stream, string, Task>) StartLoadedServer(string disk, string[] nodes)
@@ -37,5 +41,8 @@ internal sealed class ReleasedBuild(string release) : AssemblyLoadContext
         File.Exists(Path.Join(directory, "Holdfast.slnx")) ? directory : FindRoot(Path.GetDirectoryName(directory)!);
 
     private object Invoke(Type type, string method, object[] arguments) =>
-        LoadFromAssemblyPath(type.Assembly.Location).GetType(type.FullName!)!.GetMethod(method)!.Invoke(null, arguments)!;
+        LoadFromAssemblyPath(type.Assembly.Location)
+            .GetType(type.FullName!)!
+            .GetMethod(method)!
+            .Invoke(null, arguments)!;
 }

@@ -37,13 +37,26 @@ public class ClusterSelectionTests
     }
 
     private static Snapshot SnapshotOf(char cluster, int day) =>
-        new() { Id = $"{day:x64}", Time = Start.AddDays(day), Tree = default, Paths = ["/srv"], Facts = new() { Cluster = cluster == '-' ? null : $"{cluster}" } };
+        new()
+        {
+            Id = $"{day:x64}",
+            Time = Start.AddDays(day),
+            Tree = default,
+            Paths = ["/srv"],
+            Facts = new() { Cluster = cluster == '-' ? null : $"{cluster}" },
+        };
 
     private static ForgetPlan KeepLast(string key, Snapshot[] all)
     {
         WorkerAssignment job = new()
         {
-            Job = "prune", Run = "1", Due = Start.AddDays(9), Attempt = 1, Epoch = "1", Node = "a", Cluster = "o",
+            Job = "prune",
+            Run = "1",
+            Due = Start.AddDays(9),
+            Attempt = 1,
+            Epoch = "1",
+            Node = "a",
+            Cluster = "o",
             Predecessors = [new("p", Start.AddDays(2))],
             Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add(key, PropertyValue.Of("any")),
         };

@@ -106,7 +106,12 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
     }
 
     /// <summary>Records the file system that a recovery has written, and returns when that is stored.</summary>
-    public async Task RecordDiskAsync(RoleName role, ResourceSpec disk, string uuid, CancellationToken cancellationToken)
+    public async Task RecordDiskAsync(
+        RoleName role,
+        ResourceSpec disk,
+        string uuid,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {

@@ -21,7 +21,9 @@ internal static class ImageContent
         // File.OpenHandle takes a lock, which can conflict with qemu's on a network file system.
         var descriptor = LibC.open(path, ReadOnly);
         if (descriptor < 0)
-            return Marshal.GetLastPInvokeError() == Errno.NoSuchFile ? false : throw new IOException($"Cannot open {path}.");
+            return Marshal.GetLastPInvokeError() == Errno.NoSuchFile
+                ? false
+                : throw new IOException($"Cannot open {path}.");
 
         using var image = new SafeFileHandle(descriptor, ownsHandle: true);
         var start = Read(image, 0, BlockBytes);

@@ -9,11 +9,18 @@ internal static class RollingRestartRule
 {
     public static bool TryApply(PlanDraft draft, RoleState role, Placement placement, NodeName owner) =>
         role is { IsReplicated: true, IsOnline: true }
-        && (TryStopForUpgrade(draft, role, placement, owner) || TryStopForRewind(draft, role, placement, owner) || TryRestart(draft, role, placement, owner));
+        && (
+            TryStopForUpgrade(draft, role, placement, owner)
+            || TryStopForRewind(draft, role, placement, owner)
+            || TryRestart(draft, role, placement, owner)
+        );
 
     private static bool TryStopForRewind(PlanDraft draft, RoleState role, Placement placement, NodeName owner)
     {
-        if (draft.View.RewindOf(role.Name) is not { Phase: RewindPhase.Switching } rewind || rewind.Epoch != placement.Epoch)
+        if (
+            draft.View.RewindOf(role.Name) is not { Phase: RewindPhase.Switching } rewind
+            || rewind.Epoch != placement.Epoch
+        )
             return false;
 
         var because = Because.Of("rewind", $"{role.Name} stops, to continue with its restored copy.");

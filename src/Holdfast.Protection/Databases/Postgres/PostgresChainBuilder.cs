@@ -57,7 +57,12 @@ internal sealed class PostgresChainBuilder(StoredFiles files, IReadOnlyDictionar
     {
         var fact = entry.Facts.Detail(entry.IsBase ? "stop-time" : "until");
         var until = PostgresBase.TryTime(fact, out var time) ? time : entry.Snapshot.Time;
-        var node = new Node { Name = "", Type = NodeType.File, ModifiedAt = StoredLogFile.TimeOf(until) };
+        var node = new Node
+        {
+            Name = "",
+            Type = NodeType.File,
+            ModifiedAt = StoredLogFile.TimeOf(until),
+        };
         var placeholder = new StoredLogFile(node, entry.Snapshot.ShortId);
         foreach (var segment in PostgresLog.SegmentsOf(entry))
             _segments[segment] = _segments.GetValueOrDefault(segment) ?? placeholder;

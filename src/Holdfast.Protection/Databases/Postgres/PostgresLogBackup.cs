@@ -158,7 +158,10 @@ public sealed class PostgresLogBackup(
 
         Node WithWriteTime(Node node) =>
             batch.WrittenAt.TryGetValue(node.Name, out var at)
-                ? node with { ModifiedAt = StoredLogFile.TimeOf(at) }
+                ? node with
+                {
+                    ModifiedAt = StoredLogFile.TimeOf(at),
+                }
                 : node;
     }
 }

@@ -77,7 +77,10 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
     }
 
     /// <returns>The files of all parts, and the part that already stands for the others, if one does.</returns>
-    private async Task<(Tree Files, Snapshot? Whole)?> TryReadAsync(List<DatabaseSnapshot> parts, CancellationToken token)
+    private async Task<(Tree Files, Snapshot? Whole)?> TryReadAsync(
+        List<DatabaseSnapshot> parts,
+        CancellationToken token
+    )
     {
         var stored = new StoredFiles(vault);
         SortedDictionary<string, Node> files = new(StringComparer.Ordinal);
@@ -89,7 +92,10 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
                 foreach (var node in tree.Nodes)
                 {
                     // Only the same blobs will do: the copy that stays could be the damaged one.
-                    if (!files.TryAdd(node.Name, node) && !(node.Content ?? []).SequenceEqual(files[node.Name].Content ?? []))
+                    if (
+                        !files.TryAdd(node.Name, node)
+                        && !(node.Content ?? []).SequenceEqual(files[node.Name].Content ?? [])
+                    )
                         return Skip($"They have two versions of {node.Name}.");
                 }
 

@@ -89,7 +89,11 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
-    private static WorkerMessage.Result WithWalFigures(WorkerMessage.Result ended, WalBackupResult saved, WorkerTalk talk)
+    private static WorkerMessage.Result WithWalFigures(
+        WorkerMessage.Result ended,
+        WalBackupResult saved,
+        WorkerTalk talk
+    )
     {
         var result = WithClosedGaps(ended, saved.ClosedGaps);
         if (saved.Reached is not var (system, last))

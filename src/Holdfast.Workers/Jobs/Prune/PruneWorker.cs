@@ -18,14 +18,21 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
 {
     protected override void Validate(PruneJob job, JobOptionsReader reader)
     {
-        foreach (var (rule, text) in job.Keep) reader.Try($"keep.{rule}", () => KeepText.With(new KeepRules(), rule, text));
-        if (reader.Failure is null && job.Keep.Count > 0) reader.Try("keep", () => KeepText.Read(job.Keep));
+        foreach (var (rule, text) in job.Keep)
+            reader.Try($"keep.{rule}", () => KeepText.With(new KeepRules(), rule, text));
+        if (reader.Failure is null && job.Keep.Count > 0)
+            reader.Try("keep", () => KeepText.Read(job.Keep));
         reader.Try("group-by", () => GroupingOf(job));
         reader.Try("delay", () => DelayOf(job));
         reader.Try("max-unused", () => OptionsOf(job));
     }
 
-    protected override async Task<WorkerMessage.Result> RunAsync(PruneJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
+    protected override async Task<WorkerMessage.Result> RunAsync(
+        PruneJob job,
+        WorkerAssignment assignment,
+        WorkerTalk talk,
+        CancellationToken stop
+    )
     {
         var rules = KeepText.Read(job.Keep) with { Zone = time.LocalTimeZone };
         var (begun, now) = (time.GetTimestamp(), time.GetUtcNow());
@@ -57,10 +64,20 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         void Warn(string warning) => talk.Log($"warning: {warning}");
 
         SnapshotFilter FilterFor(IReadOnlyList<Snapshot> snapshots) =>
-            ofHost with { Owner = ClusterSelection.ForRemoval(assignment, snapshots) };
+            ofHost with
+            {
+                Owner = ClusterSelection.ForRemoval(assignment, snapshots),
+            };
 
         ForgetPlan Decide(SnapshotInventory found) =>
-            DatabaseForget.ByRules(found.Readable, FilterFor(found.Readable), GroupingOf(job), rules, now, DelayOf(job));
+            DatabaseForget.ByRules(
+                found.Readable,
+                FilterFor(found.Readable),
+                GroupingOf(job),
+                rules,
+                now,
+                DelayOf(job)
+            );
 
         WorkerMessage.Result Result(string reason, ImmutableSortedDictionary<string, long> known) =>
             new(true, reason, Figures: known.Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
@@ -91,15 +108,30 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             ["exclusiveMilliseconds"] = done.ExclusiveMilliseconds,
         };
 
-    private static PruneOptions OptionsOf(PruneJob job) => job.MaxUnused is { } most ? new PruneOptions().WithMaxUnused(most) : new();
+    private static PruneOptions OptionsOf(PruneJob job) =>
+        job.MaxUnused is { } most ? new PruneOptions().WithMaxUnused(most) : new();
 
     private static SnapshotGrouping GroupingOf(PruneJob job) => SnapshotGrouping.Parse(job.GroupBy ?? "host,paths");
 
-    private static TimeSpan DelayOf(PruneJob job) => job.Delay is not { } text ? TimeSpan.Zero
-        : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay : throw new HoldfastException(ErrorKind.Invalid, "prune.bad-delay", $"delay: {Durations.Complaint(text)}", "Use a duration such as 7d.");
+    private static TimeSpan DelayOf(PruneJob job) =>
+        job.Delay is not { } text ? TimeSpan.Zero
+        : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay
+        : throw new HoldfastException(
+            ErrorKind.Invalid,
+            "prune.bad-delay",
+            $"delay: {Durations.Complaint(text)}",
+            "Use a duration such as 7d."
+        );
 
     private sealed class Stages(WorkerTalk talk) : IProgress<PruneProgress>
     {
-        public void Report(PruneProgress value) => talk.Progress(new WorkerMessage.Progress(value.Done, value.Total == 0 ? null : value.Total, Path: $"{value.Stage}".ToLowerInvariant()));
+        public void Report(PruneProgress value) =>
+            talk.Progress(
+                new WorkerMessage.Progress(
+                    value.Done,
+                    value.Total == 0 ? null : value.Total,
+                    Path: $"{value.Stage}".ToLowerInvariant()
+                )
+            );
     }
 }

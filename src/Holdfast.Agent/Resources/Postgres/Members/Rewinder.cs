@@ -45,7 +45,8 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
         await WriteAsync(view, rewind with { Phase = RewindPhase.Done }, record, cancellationToken);
     }
 
-    private static HoldfastException Failure(string message) => new(ErrorKind.Conflict, "database.rewind-failed", message);
+    private static HoldfastException Failure(string message) =>
+        new(ErrorKind.Conflict, "database.rewind-failed", message);
 
     private RewindRecord Accept(RewindRecord rewind)
     {
@@ -62,19 +63,23 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
         if (!_restore.IsCompleted)
             return null;
         return _restore.IsCompletedSuccessfully
-            ? rewind with { Phase = RewindPhase.Switching, Restored = _restore.Result }
+            ? rewind with
+            {
+                Phase = RewindPhase.Switching,
+                Restored = _restore.Result,
+            }
             : rewind.Failed(_restore.Exception?.InnerException?.Message ?? "The restore was interrupted.");
     }
 
-    private async Task<CopyState> RestoreAsync(MemberView view, RewindRecord rewind, CancellationToken cancellationToken)
+    private async Task<CopyState> RestoreAsync(
+        MemberView view,
+        RewindRecord rewind,
+        CancellationToken cancellationToken
+    )
     {
         await member.Server.SpoolWalAsync(cancellationToken);
         await RunJobAsync(rewind, cancellationToken);
-        var copy = await member.Server.RestoreBesideAsync(
-            rewind.Id,
-            FillAsync,
-            cancellationToken
-        );
+        var copy = await member.Server.RestoreBesideAsync(rewind.Id, FillAsync, cancellationToken);
         return copy.Shutdown.Timeline > rewind.Timeline
             ? new(new(view.Node, copy.CopyId), copy.SystemId, copy.Shutdown)
             : throw Failure($"The vault of job {rewind.Job} lacks the present timeline, {rewind.Timeline}.");
@@ -82,7 +87,12 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
         async Task FillAsync(string path, CancellationToken token)
         {
             RequireActiveTerm();
-            var restore = new VaultSource(context, view.Settings, member.AddEvent).RestoreAsync(rewind.Source, path, isInPlace: true, token);
+            var restore = new VaultSource(context, view.Settings, member.AddEvent).RestoreAsync(
+                rewind.Source,
+                path,
+                isInPlace: true,
+                token
+            );
             await Task.WhenAny(restore);
             RequireActiveTerm();
             await restore;

@@ -141,7 +141,11 @@ public interface IPostgresServer : IAsyncDisposable
     Task SpoolWalAsync(CancellationToken cancellationToken);
 
     /// <summary>Has a directory filled while the server runs, and makes it a kept copy.</summary>
-    Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken);
+    Task<UpgradedCopy> RestoreBesideAsync(
+        string id,
+        Func<string, CancellationToken, Task> fill,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Stops the server, sets its copy aside and puts a kept one, if any, in its place. Inspect it afterwards.</summary>
     Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken);

@@ -137,7 +137,11 @@ public sealed partial class PostgresServer
             await LocalConnection.ReadAsync(session, sql, [], row => row.GetString(0), cancellationToken);
     }
 
-    public async Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken)
+    public async Task<UpgradedCopy> RestoreBesideAsync(
+        string id,
+        Func<string, CancellationToken, Task> fill,
+        CancellationToken cancellationToken
+    )
     {
         await RunAsync(DirectoryStep.StageRestore);
         try

@@ -161,7 +161,11 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public Task SpoolWalAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task<UpgradedCopy> RestoreBesideAsync(string id, Func<string, CancellationToken, Task> fill, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task<UpgradedCopy> RestoreBesideAsync(
+        string id,
+        Func<string, CancellationToken, Task> fill,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException();
 
     public Task<DataDirectory> ExchangeAsync(string? keptCopyId, CancellationToken cancellationToken) =>
         ReplaceAsync("exchange");
