@@ -30,6 +30,7 @@ internal static class PruneDelegation
                 view.Roles.TryGetValue(other, out role)
                 && Read(role.Value) is var (job, itsVault)
                 && itsVault == vault
+                && (vault is not ['/', ..] || HaveSameNodes(view.Roles[name].Value, role.Value))
                 && IsReliable(role.Value, ledger)
                 && (ledger.Open?.Due ?? job.NextDue(ledger.Handled, ledger.LastEnded, calendars)) is { } due
                 && due < again
@@ -43,6 +44,11 @@ internal static class PruneDelegation
 
         return last == name.Value ? null : last;
     }
+
+    // On another node, the same directory may be another vault.
+    private static bool HaveSameNodes(RoleSpec one, RoleSpec other) =>
+        one.PossibleOwners.SequenceEqual(other.PossibleOwners)
+        && one.PreferredOwners.SequenceEqual(other.PreferredOwners);
 
     private static bool IsReliable(RoleSpec role, JobLedger ledger) =>
         role is { Desired: DesiredState.Online, Deleting: false, Maintenance: null }

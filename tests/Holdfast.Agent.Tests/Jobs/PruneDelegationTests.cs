@@ -44,6 +44,15 @@ public class PruneDelegationTests
         Assert.Null(Find(later, ledger => ledger with { Runs = [Run with { State = JobState.Failed }] }, Run));
     }
 
+    [Fact]
+    public void A_directory_is_not_left_to_a_job_on_other_nodes()
+    {
+        var later = Job("z", "0 4 * * 0", "/vault");
+
+        Assert.Null(Find(later with { PossibleOwners = [new("b")] }, ledger => ledger, Run));
+        Assert.Null(Find(later with { PreferredOwners = [new("b")] }, ledger => ledger, Run));
+    }
+
     private static string? Find(RoleSpec other, Func<JobLedger, JobLedger> change, JobRun run)
     {
         var (own, empty) = (Job("m", "0 2 * * 0", "/vault"), ClusterView.Empty);
