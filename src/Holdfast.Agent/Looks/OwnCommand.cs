@@ -57,7 +57,11 @@ internal static class OwnCommand
         }
     }
 
-    public static HoldfastException TimedOut() => new HoldfastException(ErrorKind.Unavailable, "look.timeout", $"The command took longer than {Limit.TotalMinutes:0} minutes.", "Try again, or run the command directly on the node.");
+    public static HoldfastException TimedOut() => new HoldfastException(
+        ErrorKind.Unavailable,
+        "look.timeout",
+        $"The command took longer than {Limit.TotalMinutes:0} minutes.",
+        "Try again, or run the command directly on the node.");
 
     public static HoldfastException Failed(int exitCode, string text) => new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
 

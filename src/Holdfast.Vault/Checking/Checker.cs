@@ -27,7 +27,10 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         await CheckKeysAsync(cancellationToken);
         await CheckLocksAsync(cancellationToken);
         // Before the index, which then covers a backup that ends meanwhile.
-        var snapshots = await SnapshotFiles.ListAsync(vault, (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error), cancellationToken);
+        var snapshots = await SnapshotFiles.ListAsync(
+            vault,
+            (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error),
+            cancellationToken);
         await LoadIndexAsync(cancellationToken);
         var packs = await CheckPacksAsync(cancellationToken);
         var (read, bytes, trusted) = await CheckTreesAndDataAsync(snapshots, packs, options, cancellationToken);

@@ -28,7 +28,9 @@ internal static class Problems
     /// <param name="pack">The pack.</param>
     /// <param name="isMissed">Whether something is in no index that snapshots need: then it may be in this one.</param>
     public static VaultProblem PackUnlisted(BlobId pack, bool isMissed) => Hint("check.pack-unlisted", Pack(pack), "it is not in any index",
-        isMissed ? "It may contain the missing data: holdfast vault repair index." : "A running or interrupted backup or prune left it. " + Tidy);
+        isMissed
+            ? "It may contain the missing data: holdfast vault repair index."
+            : "A running or interrupted backup or prune left it. " + Tidy);
 
     public static VaultProblem PackTwice(BlobId pack, int files) => Hint("check.pack-twice", Pack(pack), $"{files} index files list it", "No data is lost; prune removes the duplicates.");
 

@@ -20,7 +20,8 @@ public static class ForgetPlanner
         List<ForgetGroup> groups = [.. grouping.Group(subject).Select(group => new ForgetGroup(group.Key, KeepPlanner.Decide(group.Snapshots, rules, now)))];
         foreach (var group in groups) RequireMatch(group, rules);
         var own = snapshots.Where(snapshot => filter.Owner?.IsOfOtherCluster(snapshot) != true);
-        return new(groups, [.. groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep).Select(decision => decision.Snapshot)], Due(own, now), Until(now, delay));
+        var unkept = groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep);
+        return new(groups, [.. unkept.Select(decision => decision.Snapshot)], Due(own, now), Until(now, delay));
     }
 
     /// <summary>By name.</summary>

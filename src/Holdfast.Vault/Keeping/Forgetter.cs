@@ -101,9 +101,8 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     /// <summary>Applies the changes of other processes to the inventory, and returns whether there were any.</summary>
     private async Task<bool> RefreshAsync(CancellationToken token)
     {
-        var names = _removed.Keys.ToHashSet();
-        await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Snapshot, token))
-            names.Add(entry.File.Name);
+        var listed = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
+        var names = listed.Select(id => id.ToString()).Concat(_removed.Keys).ToHashSet();
         names.ExceptWith(_written.Keys);
         var before = Inventory;
         var damaged = before.Damaged.Where(file => names.Remove(file.Name)).ToList();

@@ -17,14 +17,8 @@ internal sealed class SnapshotScan(VaultRepository vault)
 
     public async Task<List<string>> ListNewAsync(CancellationToken token)
     {
-        List<string> names = [];
-        await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Snapshot, token))
-        {
-            if (!_read.Contains(entry.File.Name))
-                names.Add(entry.File.Name);
-        }
-
-        return names;
+        var ids = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
+        return [.. ids.Select(id => id.ToString()).Where(name => !_read.Contains(name))];
     }
 
     /// <param name="use">Receives the blobs, some of them repeatedly, on one thread at a time.</param>

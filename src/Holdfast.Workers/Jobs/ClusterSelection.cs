@@ -25,6 +25,13 @@ internal static class ClusterSelection
             one.Facts is { Cluster: not null, IsSafetyCopy: false } && !selector.IsOfOtherCluster(one);
     }
 
+    /// <summary>Whether a declared job covers other clusters, because its own has no backup in the vault.</summary>
+    public static bool CoversOtherClusters(WorkerAssignment job, IReadOnlyList<Snapshot> all) =>
+        job.Cluster is not null
+        && !job.Properties.ContainsKey("remove-after")
+        && ForReading(job, all) is null
+        && all.Any(one => one.Facts.Cluster is { } cluster && cluster != job.Cluster);
+
     /// <summary>Also leaves out a predecessor that went on after the restore, as after a trial.</summary>
     public static SnapshotSelector? ForRemoval(WorkerAssignment job, IReadOnlyList<Snapshot> all)
     {

@@ -103,7 +103,11 @@ internal sealed class WorkerVault : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_lock is { Lost.IsCancellationRequested: true })
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "vault.lock-lost", $"The lock on vault {Repository.Backend.Location} was lost.", "The run resumes from its checkpoint.");
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "vault.lock-lost",
+                $"The lock on vault {Repository.Backend.Location} was lost.",
+                "The run resumes from its checkpoint.");
         }
     }
 

@@ -9,7 +9,8 @@ internal static class ReadLock
 {
     /// <summary>Takes a shared lock, or says that there is none: what is on a full disk, or on one mounted read-only because it is failing, must be readable above all.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c>, or what the back end says.</exception>
-    public static async Task<VaultLock?> TakeAsync(VaultRepository vault, Action<string> warn, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<VaultLock?> TakeAsync(
+        VaultRepository vault, Action<string> warn, TimeProvider time, CancellationToken cancellationToken)
     {
         if (vault.Locking.IsDisabled) return null;
         try

@@ -77,7 +77,8 @@ internal static class ForgetCommand
             });
     }
 
-    private static async Task UndoAsync(Invocation run, OpenedVault vault, IReadOnlyList<Snapshot> chosen, bool dryRun, CancellationToken cancellationToken)
+    private static async Task UndoAsync(Invocation run, OpenedVault vault, IReadOnlyList<Snapshot> chosen,
+        bool dryRun, CancellationToken cancellationToken)
     {
         run.Report.Result(await SnapshotChanges.UndeleteAsync(vault.Repository, chosen, dryRun, cancellationToken), KeepingJson.Default.SnapshotChangeArray, changes =>
         {

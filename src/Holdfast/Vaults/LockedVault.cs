@@ -16,7 +16,8 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDi
     public VaultLock Lock => held;
 
     /// <summary>Opens and locks: exclusively to remove or rewrite, shared to read what must not be removed meanwhile, or to add.</summary>
-    public static async Task<LockedVault> OpenAsync(Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false)
+    public static async Task<LockedVault> OpenAsync(
+        Invocation run, VaultAccess access, bool exclusive, CancellationToken cancellationToken, bool asItIs = false)
     {
         var opened = await access.OpenAsync(run, cancellationToken, asItIs);
         return await LockAsync(run, opened, exclusive, cancellationToken);

@@ -46,6 +46,19 @@ public sealed class ConcurrentPruneTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_check_between_the_changes_of_a_prune_finds_only_hints()
+    {
+        HashSet<ProblemKind> found = [];
+        await PruneAsync(async call =>
+        {
+            if (call.Operation is Save or Remove)
+                found.UnionWith((await CheckAsync()).Problems.Select(problem => problem.Kind));
+        });
+
+        Assert.Equal(ProblemKind.Hint, Assert.Single(found));
+    }
+
+    [Fact]
     public async Task A_backup_keeps_its_unindexed_pack_and_the_unused_data_that_it_refers_to()
     {
         var done = await PruneBesideBackupAsync(call => call.Number == 1, killedAt: int.MaxValue);

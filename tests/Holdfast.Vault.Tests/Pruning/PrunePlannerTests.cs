@@ -130,7 +130,11 @@ public class PrunePlannerTests
     public void Uncompressed_trees_are_compressed_where_the_format_can()
     {
         PackedBlob[] index = [Blob(1, pack: 100, kind: BlobKind.Tree) with { UncompressedLength = 0, Length = 900 }];
-        var input = Input([], index) with { Used = Used(BlobKind.Tree, [1]), Packs = new Dictionary<BlobId, long> { [Some.Id(100)] = Header + 37 + 900 } };
+        var input = Input([], index) with
+        {
+            Used = Used(BlobKind.Tree, [1]),
+            Packs = new Dictionary<BlobId, long> { [Some.Id(100)] = Header + 37 + 900 },
+        };
 
         Assert.Single(PrunePlanner.Plan(input, new()).Repack);
         Assert.Empty(PrunePlanner.Plan(input with { Version = 1 }, new()).Repack);

@@ -111,7 +111,8 @@ public class PrunerTests
         await backend.SaveAsync(new(VaultFileKind.Snapshot, new string('a', 64)), new byte[100], default);
         await using var vault = await TestVault.OpenAsync(backend);
 
-        Assert.Equal("vault.damaged", (await Assert.ThrowsAsync<HoldfastException>(() => new Pruner(vault, _clock).PreviewAsync(Everything, [], default))).Code);
+        Assert.Equal("vault.damaged", (await Assert.ThrowsAsync<HoldfastException>(() =>
+            new Pruner(vault, _clock).PreviewAsync(Everything, [], default))).Code);
     }
 
     [Fact]

@@ -28,6 +28,15 @@ public class ClusterSelectionTests
         Assert.Equal(forgotten, string.Concat(plan.Forget.Reverse().Select(one => one.Facts.Cluster ?? "-")));
     }
 
+    [Theory]
+    [InlineData("host", "-x", true)]
+    [InlineData("host", "--", false)]
+    [InlineData("host", "ox", false)]
+    [InlineData("policy", "xx", false)]
+    [InlineData("remove-after", "xx", false)]
+    public void A_declared_job_reports_that_it_covers_other_clusters(string key, string clusters, bool covers) =>
+        Assert.Equal(covers, ClusterSelection.CoversOtherClusters(JobWith(key), [.. clusters.Select(SnapshotOf)]));
+
     [Fact]
     public void The_trash_of_another_cluster_is_not_emptied()
     {
@@ -46,9 +55,8 @@ public class ClusterSelectionTests
             Facts = new() { Cluster = cluster == '-' ? null : $"{cluster}" },
         };
 
-    private static ForgetPlan KeepLast(string key, Snapshot[] all)
-    {
-        WorkerAssignment job = new()
+    private static WorkerAssignment JobWith(string key) =>
+        new()
         {
             Job = "prune",
             Run = "1",
@@ -60,6 +68,10 @@ public class ClusterSelectionTests
             Predecessors = [new("p", Start.AddDays(2))],
             Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty.Add(key, PropertyValue.Of("any")),
         };
+
+    private static ForgetPlan KeepLast(string key, Snapshot[] all)
+    {
+        var job = JobWith(key);
         SnapshotFilter filter = new() { Owner = ClusterSelection.ForRemoval(job, all) };
         return ForgetPlanner.ByRules(all, filter, new(), KeepText.With(new(), "last", "1"), job.Due, TimeSpan.Zero);
     }

@@ -51,6 +51,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         foreach (var warning in ForgetPlanner.Warnings(plan, rules))
             Warn(warning);
         var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(FilterFor(all).Matches));
+        if (ClusterSelection.CoversOtherClusters(assignment, all))
+            summary += " (the rules apply to all clusters, because this cluster has no backup in the vault)";
         var figures = ImmutableSortedDictionary<string, long>
             .Empty.Add("snapshots", all.Count)
             .Add("forgotten", plan.Forget.Count)
