@@ -53,7 +53,9 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         var tokenKey = RegistryKeys.Tokens + request.TokenId;
         var token = await local.RetryingRegistry.FindAsync(tokenKey, RegistryJson.Default.TokenRecord, cancellationToken);
         var known = view.Nodes.GetValueOrDefault(node);
-        var used = TokenUse.By(node, token?.Value, request.TokenSecret, ClusterAuthority.KeyOf(request.CertificateRequest), known.Value, time.GetUtcNow());
+        var key = ClusterAuthority.KeyOf(request.CertificateRequest);
+        var retired = view.Authority?.Value.Replaced ?? [];
+        var used = TokenUse.By(node, token?.Value, request.TokenSecret, key, known.Value, retired, time.GetUtcNow());
         var others = view.Nodes.Values.Select(other => other.Value).Where(other => other.Name != node && other.Intent != NodeIntent.Evicted).ToList();
         if (others.FirstOrDefault(other => other.Address == request.Address) is { } same)
             throw new HoldfastException(ErrorKind.Conflict, "node.address-taken", $"Node {same.Name} already has the address {request.Address}.", "Give the address of the joining machine itself.");
@@ -62,7 +64,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             throw new HoldfastException(ErrorKind.Conflict, "node.end-unknown", $"The previous node {node} has not been fenced, and role {waiting} is waiting for manual fencing confirmation.", $"Make sure that it is powered off, then: holdfast node confirm-down {node}. Or join this machine under another name.");
 
         var authority = await LoadAuthorityAsync(keys, clusterKey, cancellationToken);
-        var publicKey = Convert.ToBase64String(ClusterAuthority.KeyOf(request.CertificateRequest));
+        var publicKey = Convert.ToBase64String(key);
         using var certificate = authority.Sign(request.CertificateRequest, node, request.Address, time.GetUtcNow());
         var voters = others.Where(other => other.Voter).ToList();
         var shared = local.Identity.Store == StoreKind.Postgres;

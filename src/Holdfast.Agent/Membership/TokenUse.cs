@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -16,11 +17,24 @@ internal static class TokenUse
     /// <param name="token">What the store has of it; null when it has nothing.</param>
     /// <param name="publicKey">The key of the certificate request, which its signature proved to be the asking machine's.</param>
     /// <param name="known">The record of the node's name; null when there is none.</param>
-    /// <exception cref="HoldfastException">Codes <c>token.unknown</c>, <c>token.used</c>, <c>token.expired</c>, <c>node.exists</c>.</exception>
-    public static TokenRecord By(NodeName node, TokenRecord? token, byte[] secret, byte[] publicKey, NodeRecord? known, DateTimeOffset now)
+    /// <param name="retired">The fingerprints of the certificate authorities that were replaced.</param>
+    /// <exception cref="HoldfastException">Codes <c>token.*</c>, <c>node.exists</c>.</exception>
+    public static TokenRecord By(
+        NodeName node,
+        TokenRecord? token,
+        byte[] secret,
+        byte[] publicKey,
+        NodeRecord? known,
+        IEnumerable<string> retired,
+        DateTimeOffset now
+    )
     {
         if (token is null || !CryptographicOperations.FixedTimeEquals(SHA256.HashData(secret), token.SecretHash))
             throw new HoldfastException(ErrorKind.Forbidden, "token.unknown", "This join token was not issued by this cluster.", "Create a new one with 'holdfast cluster token'.");
+
+        // The joining node checks this too, but whoever has a token can edit its fingerprint.
+        if (token.Authority is { } authority && retired.Contains(authority))
+            throw JoinToken.AuthorityReplaced();
         var key = SHA256.HashData(publicKey);
         if (token.UsedBy is { } user)
         {

@@ -30,7 +30,8 @@ internal sealed record JoinToken(string Id, byte[] Secret, string AuthorityFinge
         new(Convert.ToHexStringLower(entropy, 0, IdBytes), entropy[IdBytes..(IdBytes + SecretBytes)], authorityFingerprint, DoorAddress.At(address, port));
 
     /// <summary>The record that the store keeps of it.</summary>
-    public TokenRecord ToRecord(DateTimeOffset expires) => new(SHA256.HashData(Secret), expires);
+    public TokenRecord ToRecord(DateTimeOffset expires) =>
+        new(SHA256.HashData(Secret), expires, Authority: AuthorityFingerprint);
 
     /// <summary>The refusal of a token that names an authority which was replaced.</summary>
     public static HoldfastException AuthorityReplaced() =>

@@ -107,7 +107,14 @@ public sealed record SealedSecret(byte[] Nonce, byte[] CipherText, byte[] Tag);
 /// <param name="Expires">Wall clock of the issuing node.</param>
 /// <param name="UsedBy">The node that joined with it, once.</param>
 /// <param name="UsedByKey">SHA-256 of that node's public key, so that only the same node may repeat an interrupted join.</param>
-public sealed record TokenRecord(byte[] SecretHash, DateTimeOffset Expires, string? UsedBy = null, byte[]? UsedByKey = null);
+/// <param name="Authority">The fingerprint of the CA that it names; null if an earlier release wrote it.</param>
+public sealed record TokenRecord(
+    byte[] SecretHash,
+    DateTimeOffset Expires,
+    string? UsedBy = null,
+    byte[]? UsedByKey = null,
+    string? Authority = null
+);
 
 /// <summary>Certificates that the cluster's authority has taken back.</summary>
 /// <param name="Serials">Their serial numbers, in hexadecimal.</param>

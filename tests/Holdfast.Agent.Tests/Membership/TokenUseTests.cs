@@ -56,11 +56,24 @@ public sealed class TokenUseTests
     public void What_is_no_token_or_too_old_is_refused()
     {
         Assert.Equal("token.unknown", CodeOf(() => Use(null, C, OurKey)));
-        Assert.Equal("token.unknown", CodeOf(() => TokenUse.By(C, Fresh, new byte[24], OurKey, null, Now)));
+        Assert.Equal("token.unknown", CodeOf(() => TokenUse.By(C, Fresh, new byte[24], OurKey, null, [], Now)));
         Assert.Equal("token.expired", CodeOf(() => Use(Fresh with { Expires = Now }, C, OurKey)));
     }
 
-    private static TokenRecord Use(TokenRecord? token, NodeName node, byte[] key, NodeRecord? known = null) => TokenUse.By(node, token, Token.Secret, key, known, Now);
+    [Fact]
+    public void A_token_of_a_replaced_authority_is_refused()
+    {
+        Assert.Equal("token.authority-replaced", CodeOf(() => Join(Fresh)));
+        Assert.Equal("token.authority-replaced", CodeOf(() => Join(Use(Fresh, C, OurKey), Record(C))));
+        Assert.Equal("c", Join(Fresh with { Authority = "new" }).UsedBy);
+        Assert.Equal("c", Join(Fresh with { Authority = null }).UsedBy);
+
+        static TokenRecord Join(TokenRecord token, NodeRecord? known = null) =>
+            TokenUse.By(C, token, Token.Secret, OurKey, known, [Token.AuthorityFingerprint], Now);
+    }
+
+    private static TokenRecord Use(TokenRecord? token, NodeName node, byte[] key, NodeRecord? known = null) =>
+        TokenUse.By(node, token, Token.Secret, key, known, [], Now);
 
     private static string CodeOf(Action use) => Assert.Throws<HoldfastException>(use).Code;
 
