@@ -8,6 +8,10 @@ namespace Holdfast.Fleet.Protocol;
 /// <summary>Restricts restic's REST protocol to what a machine may do in its own vault.</summary>
 internal sealed class VaultGateway(FleetServerOptions options, VaultOpener vaults)
 {
+    private static readonly string ReserveReached =
+        $"The fleet server's disk has reached its reserve of {FleetLimits.DiskReserveBytes >> 20} MiB, "
+        + "which is kept free for records and pruning. Free up space on it.";
+
     public async Task ServeAsync(HttpContext http, Machine machine, string requestPath)
     {
         if (!VaultRequestPath.TryParse(requestPath, out var path) || path.Vault.Length > 0)
@@ -117,15 +121,13 @@ internal sealed class VaultGateway(FleetServerOptions options, VaultOpener vault
         try
         {
             if (isDiskFull)
-                throw Full("The disk is full.");
+                throw Full(ReserveReached);
             await ReceiveAsync(http, machine, path);
             machine.Vault.UploadError = null;
         }
         catch (HoldfastException error) when (error.Code == "vault.full")
         {
-            machine.Vault.UploadError = isDiskFull
-                ? "The fleet server's disk is full."
-                : "The vault has reached its quota.";
+            machine.Vault.UploadError = isDiskFull ? ReserveReached : "The vault has reached its quota.";
             throw;
         }
     }

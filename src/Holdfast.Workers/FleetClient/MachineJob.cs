@@ -28,6 +28,11 @@ internal sealed class MachineJob(
     private const int NotAllowed = 77;
     private const int Interrupted = 130;
 
+    // The vault's protocol has one status for all of these causes.
+    private const string VaultFull =
+        "The fleet server refused the upload: the vault has reached its quota or a limit, or the server's disk has "
+        + "reached its free-space reserve. Check 'holdfast fleet show NAME' on a cluster node.";
+
     private const int DefaultHookSeconds = 600;
     private const int LongestHookSeconds = 24 * 3600;
 
@@ -118,6 +123,8 @@ internal sealed class MachineJob(
         catch (Exception error)
         {
             Report.Fail(error);
+            if (error is HoldfastException { Code: "vault.full" })
+                Report.Log(VaultFull);
 
             // A laptop that sleeps or leaves the network must not use up its retries while it makes progress.
             if (error is HoldfastException { Code: "lock.lost" or "vault.unreachable" } && Checkpoint.HasAdvanced)
