@@ -19,8 +19,9 @@ internal static class SiteRebuild
         CancellationToken cancellationToken
     )
     {
+        // Uploads, photos and dumps can have such names too, but only a site has scripts or style sheets among them.
         var assets = FindReplacedAssets(plan);
-        if (assets.Count == 0)
+        if (!assets.Exists(IsScriptOrStyle))
             return;
 
         // The pages name the assets, so they all change too.
@@ -35,6 +36,9 @@ internal static class SiteRebuild
 
         static long OnDisk(long size) => size + VersionQuota.BlockSize;
     }
+
+    private static bool IsScriptOrStyle(PlanItem item) =>
+        Path.GetExtension(item.Path.ToText()) is ".js" or ".mjs" or ".css";
 
     // Pairs deleted files one to one with new files whose paths differ only in a hash.
     private static List<PlanItem> FindReplacedAssets(List<PlanItem> plan)

@@ -129,6 +129,17 @@ public sealed class SyncRunTests : IDisposable
     }
 
     [Fact]
+    public async Task Other_photos_with_similar_names_do_not_pass_the_brake()
+    {
+        await ShellAsync("mkdir b; echo old | tee b/trip-IMG_{1001..1100}.jpg");
+        await ShellAsync("echo newer | tee a/trip-IMG_{2001..2100}.jpg");
+
+        var ran = await SyncAsync("run A B --delete");
+
+        Assert.Equal((4, true), (ran.Exit, File.Exists(Path.Join(B, "trip-IMG_1001.jpg"))));
+    }
+
+    [Fact]
     public async Task The_pages_of_a_site_pass_the_brake_only_with_a_rebuilt_asset()
     {
         await ShellAsync("mkdir b; echo old | tee b/{1..100}.html b/3f2a9c1b.js; echo newer | tee a/{1..100}.html");
