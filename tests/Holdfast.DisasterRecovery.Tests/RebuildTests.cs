@@ -129,6 +129,19 @@ public sealed class RebuildTests
                 .Code
         );
 
+    [Theory]
+    [InlineData("management", true)]
+    [InlineData("web", false)]
+    public void The_management_role_is_skipped_only_if_the_nodes_cannot_run_it(string role, bool isSkipped)
+    {
+        var backup = Backup with { Records = Backup.Records.Add("roles/management", "{}"u8.ToArray()) };
+
+        var (kept, problems) = RestoreTarget.SkipUnusableManagement(backup, [new(role, "ip", "address", "No subnet.")]);
+
+        Assert.Equal((isSkipped ? Backup : backup).Records.Keys, kept.Records.Keys);
+        Assert.Equal(isSkipped, Assert.Single(problems).Message.Contains("not restored", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Roles_get_the_new_nodes_devices_addresses_and_vault()
     {

@@ -40,6 +40,8 @@ internal sealed class ClusterBackups(
         if (backup.Cluster.Format > settings.Format)
             throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"The backup uses record format {backup.Cluster.Format}, but the cluster uses format {settings.Format}. Nothing was changed.", "Upgrade all nodes, run 'holdfast cluster upgrade --finish', then restore again.");
         var another = backup.Cluster.Id != settings.Id;
+        var problems = another ? await CheckNodesAsync(backup, request.DryRun, cancellationToken) : null;
+        if (problems is not null) (backup, problems) = RestoreTarget.SkipUnusableManagement(backup, problems);
         var guards = new RestoreGuards(backup.ToView(), present, another);
         backup = backup with { Records = guards.StopRoles(backup.Records) };
         if (another) RestoreTarget.RequireEmpty(backup, present);
@@ -51,7 +53,7 @@ internal sealed class ClusterBackups(
         {
             StoppedRoles = [.. guards.StoppedRoles.Select(role => role.Name.Value)],
             PausedJobs = [.. guards.PausedJobs.Select(job => job.Name.Value)],
-            Problems = another && request.DryRun ? await CheckNodesAsync(backup, cancellationToken) : null,
+            Problems = problems,
         };
         if (request.DryRun) return response;
 
@@ -78,9 +80,11 @@ internal sealed class ClusterBackups(
         await operations.UpdateRoleAsync(ManagementRole.Name, role => role with { Resources = [.. role.Resources.Select(resource => resource.Type == ManagementType.TypeName ? resource with { RestartRequests = resource.RestartRequests + 1 } : resource)] }, cancellationToken);
     }
 
-    private async Task<List<RestoreProblem>> CheckNodesAsync(ClusterBackup backup, CancellationToken cancellationToken)
+    private async Task<List<RestoreProblem>> CheckNodesAsync(
+        ClusterBackup backup, bool allRoles, CancellationToken cancellationToken)
     {
-        var roles = backup.ToView().Roles.Values.Select(role => role.Value).Where(role => !role.IsJobOnly());
+        var roles = backup.ToView().Roles.Values.Select(role => role.Value)
+            .Where(role => allRoles ? !role.IsJobOnly() : role.Name == ManagementRole.Name);
         var problems = await declaring.CheckOnNodesAsync(operations.Situation().View, [.. roles], cancellationToken);
         return
         [

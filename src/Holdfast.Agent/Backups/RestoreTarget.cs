@@ -10,7 +10,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Backups;
 
-/// <summary>Decides whether a cluster may receive the backup of a different cluster. Pure.</summary>
+/// <summary>Decides what a cluster may receive from the backup of a different cluster. Pure.</summary>
 internal static class RestoreTarget
 {
     /// <exception cref="HoldfastException">Code <c>restore.not-empty</c>.</exception>
@@ -46,5 +46,22 @@ internal static class RestoreTarget
             || role == wanted.Roles.GetValueOrDefault(role.Name).Value
             || (role.IsJobOnly() && role.Resources[0].Text("run") == RecoverJob.Kind.Name)
             || (isRepeated && (role.IsJobOnly() || role.Desired == DesiredState.Offline));
+    }
+
+    /// <summary>Omits a management role that the nodes cannot run, and adds that to its problems.</summary>
+    public static (ClusterBackup Backup, List<RestoreProblem> Problems) SkipUnusableManagement(
+        ClusterBackup backup,
+        List<RestoreProblem> problems
+    )
+    {
+        if (!problems.Exists(IsOfManagement))
+            return (backup, problems);
+
+        const string Note = " The backup's management role is therefore not restored.";
+        var records = backup.Records.Remove(RegistryKeys.Role(ManagementRole.Name));
+        var noted = problems.ConvertAll(one => IsOfManagement(one) ? one with { Message = one.Message + Note } : one);
+        return (backup with { Records = records }, noted);
+
+        static bool IsOfManagement(RestoreProblem problem) => problem.Role == ManagementRole.Name.Value;
     }
 }

@@ -59,6 +59,9 @@ internal static class MemberSurvey
         view.Roles[role].Value.Replication switch
         {
             { Adopt: { } adopt } => others.Append(copy).Any(one => one.Copy.Node == adopt),
+
+            // A restored configuration names the database, so its restore had finished before that backup.
+            { IsRestored: true } when view.ExpectedDatabase(role) is not null => true,
             { IsRestored: true } => others.Count == 0 && view.PlacementOf(role)?.Owner == copy.Copy.Node,
             _ => true,
         };

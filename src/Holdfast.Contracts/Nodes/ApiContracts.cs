@@ -235,7 +235,7 @@ public sealed record RestoreResponse(
     /// <summary>Gets the jobs and syncs that are restored as paused.</summary>
     public IReadOnlyList<string>? PausedJobs { get; init; }
 
-    /// <summary>Gets what the nodes lack for the roles. Only a dry run into a different cluster checks that.</summary>
+    /// <summary>Gets what a different cluster lacks for the management role or, in a dry run, for any role.</summary>
     public IReadOnlyList<RestoreProblem>? Problems { get; init; }
 }
 

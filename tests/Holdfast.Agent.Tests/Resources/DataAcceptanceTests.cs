@@ -1,6 +1,7 @@
 using Holdfast.Agent.Operations;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
 using Holdfast.Cluster.Tests.Replication;
@@ -39,6 +40,13 @@ public sealed class DataAcceptanceTests
     }
 
     [Fact]
+    public void A_restored_role_that_still_declares_a_restore_promotes_its_surviving_database()
+    {
+        var spec = Blocking with { IsRestored = true };
+        Assert.Equal("b", Restored("system", spec).Empty("a").Standby("b").Empty("c").NextOwner());
+    }
+
+    [Fact]
     public void Data_in_use_is_not_given_up_and_different_findings_need_a_choice()
     {
         var record = DataRecords.Expect(Db, Disk, DataKind.FileSystem, "one");
@@ -53,9 +61,9 @@ public sealed class DataAcceptanceTests
         Assert.Equal(("c", "two one"), (left.Node, string.Join(' ', left.Expected)));
     }
 
-    private static Scene Restored(string systemId)
+    private static Scene Restored(string systemId, ReplicationSpec? spec = null)
     {
-        var scene = Declared(Blocking);
+        var scene = Declared(spec ?? Blocking);
         return With(
             scene,
             DataRecords.Expect(Db, scene.View.Roles[Db].Value.Resources[0], DataKind.Database, systemId)
