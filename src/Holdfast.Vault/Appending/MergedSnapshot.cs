@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Locks;
+using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -11,8 +12,7 @@ public sealed record MergedSnapshot(Snapshot Whole, IReadOnlyList<Snapshot> Part
 {
     /// <summary>Removes the parts that are not pinned, if their merged snapshot still exists.</summary>
     /// <remarks>It takes the exclusive lock, because a listing in progress could miss both.</remarks>
-    /// <returns>How many were removed.</returns>
-    public static async Task<int> RemovePartsAsync(
+    public static async Task<MergeStatistics> RemovePartsAsync(
         VaultRepository vault,
         IReadOnlyList<MergedSnapshot> merged,
         TimeProvider time,
@@ -24,8 +24,8 @@ public sealed record MergedSnapshot(Snapshot Whole, IReadOnlyList<Snapshot> Part
         Queue<(Snapshot Whole, Snapshot Part)[]> batches = new(removals.Chunk(vault.Locking.ChangesAtOnce));
         var turns = new ExclusiveTurns(vault, time);
         while (batches.Count > 0)
-            await turns.RunAsync(LockRules.BriefPatience, TurnAsync, cancellationToken);
-        return removed;
+            await turns.RunAsync(TimeSpan.FromMinutes(Pruner.LeastPatienceMinutes), TurnAsync, cancellationToken);
+        return new(removed, turns.Total, turns.Longest);
 
         async Task TurnAsync(VaultLock held, CancellationToken token)
         {

@@ -11,7 +11,7 @@ namespace Holdfast.Vault.Pruning;
 public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<PruneProgress>? progress = null)
 {
     private const int PacksReadAtOnce = 2;
-    private const int LeastPatienceMinutes = 2;
+    internal const int LeastPatienceMinutes = 2;
 
     private readonly ExclusiveTurns _turns = new(vault, time);
     private readonly long _started = time.GetTimestamp();

@@ -14,8 +14,9 @@ internal sealed class VaultPrune(VaultRepository vault, Action<string> report, A
         CancellationToken token
     )
     {
-        if (await new WalMerge(vault, warn, time).RunAsync(token) is > 0 and var parts)
+        var merge = await new WalMerge(vault, warn, time).RunAsync(token);
+        if (merge.Removed is > 0 and var parts)
             report($"Replaced {Plural.Of(parts, "WAL snapshot")} with merged snapshots that have the same WAL.");
-        return await new Pruner(vault, time, progress) { Warn = warn }.PruneAsync(options, token);
+        return merge.AddTo(await new Pruner(vault, time, progress) { Warn = warn }.PruneAsync(options, token));
     }
 }

@@ -55,6 +55,18 @@ public sealed class WalAppendTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_run_that_cannot_read_the_data_directory_warns_and_stores_the_spool()
+    {
+        await _lab.AddBaseAsync(5, KeyValuePair.Create(ArchiveHealth.DataFolderFact, _lab.PathOf("data")));
+        File.WriteAllBytes(_lab.Spool.PathOf(WalLab.NameOf(5)), WalLab.Segment(5));
+
+        var result = await _lab.RunAsync();
+
+        Assert.NotNull(result.Stored);
+        Assert.Contains($"'{_lab.PathOf("data")}' cannot be read", result.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_server_that_was_rolled_back_is_refused()
     {
         var error = await Assert.ThrowsAsync<HoldfastException>(() => _lab.StoreAsync([3], seed: 100));

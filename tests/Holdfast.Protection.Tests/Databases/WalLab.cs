@@ -102,7 +102,7 @@ internal sealed class WalLab : IAsyncDisposable
     }
 
     /// <summary>Adds a base backup that has only its own segment.</summary>
-    public async Task AddBaseAsync(ulong number)
+    public async Task AddBaseAsync(ulong number, params KeyValuePair<string, string>[] details)
     {
         var now = Clock.Now += TimeSpan.FromSeconds(1);
         var node = new Node { Name = "", Type = NodeType.File };
@@ -128,7 +128,7 @@ internal sealed class WalLab : IAsyncDisposable
             Id = "7",
             Name = "orders",
             Type = DatabaseBackupType.Full,
-            Details = position.Format(),
+            Details = [.. position.Format(), .. details],
         };
         facts = await ChainSequence.AssignAsync(Vault, facts, await ChainAsync(), default);
         var snapshot = DatabaseSnapshots.Make(facts, new(node.Subtree!.Value, new(), true), ["/data"], null, now, now);

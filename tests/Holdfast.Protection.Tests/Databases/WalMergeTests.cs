@@ -3,6 +3,7 @@ using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Appending;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Copying;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Backends;
@@ -39,7 +40,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         var target = new RecoveryTarget.Moment(_before[1].Snapshot.Time.AddSeconds(-1));
         var plan = await _lab.PlanAsync(target);
 
-        Assert.Equal(6, await Merge.RunAsync(default));
+        Assert.Equal(6, (await Merge.RunAsync(default)).Removed);
 
         Assert.Equal("1 | 2 3 4 5 | 6 | 6 8 | 9 | 10", await DescribeAsync());
         var (merged, last) = ((await _lab.ChainAsync())[1], _before[^1]);
@@ -48,7 +49,44 @@ public sealed class WalMergeTests : IAsyncLifetime
             (merged.Snapshot.Time, PostgresLog.Of(merged).Until)
         );
         Assert.Equal(plan, await _lab.PlanAsync(target));
-        Assert.Equal(0, await Merge.RunAsync(default));
+        Assert.Equal(0, (await Merge.RunAsync(default)).Removed);
+    }
+
+    [Fact]
+    public async Task The_lock_times_of_a_merge_count_towards_the_prune()
+    {
+        var merge = await Merge.RunAsync(default);
+        var total = new MergeStatistics(4, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(2)).AddTo(
+            new() { ExclusiveMilliseconds = 500, LongestExclusiveMilliseconds = 400 }
+        );
+
+        Assert.InRange(merge.LongestExclusive, TimeSpan.FromTicks(1), merge.Exclusive);
+        Assert.Equal((3500L, 2000L), (total.ExclusiveMilliseconds, total.LongestExclusiveMilliseconds));
+    }
+
+    [Fact]
+    public async Task WAL_that_goes_back_is_not_merged_with_the_WAL_before_it()
+    {
+        await _lab.StoreAsync([8, 6, 7]);
+        _lab.Clock.Now += TimeSpan.FromHours(1);
+
+        await Merge.RunAsync(default);
+
+        Assert.Equal("1 | 2 3 4 5 8 | 6 7", await DescribeAsync());
+    }
+
+    [Fact]
+    public async Task A_merged_snapshot_that_was_copied_replaces_those_of_the_target()
+    {
+        var whole = Assert.Single(await Merge.WriteAsync(default)).Whole;
+        // Snapshots with the same time are sorted by their random IDs.
+        for (var own = 0; own < 8; own++)
+            await SnapshotFiles.SaveAsync(_lab.Vault, whole, default);
+        var copy = await SnapshotFiles.SaveAsync(_lab.Vault, CopiedSnapshot.Of(whole), default);
+
+        await Merge.RunAsync(default);
+
+        Assert.Equal(copy.Id, Assert.Single(await _lab.ChainAsync(), entry => !entry.IsBase).Snapshot.Id);
     }
 
     [Fact]
@@ -58,7 +96,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         await SnapshotFiles.RemoveAsync(_lab.Vault, merged.Parts[1], default);
         Assert.Equal(5, (await _lab.PlanAsync(RecoveryTarget.Latest)).Count());
 
-        Assert.Equal(3, await Merge.RunAsync(default));
+        Assert.Equal(3, (await Merge.RunAsync(default)).Removed);
 
         Assert.Equal(merged.Whole.Id, (await _lab.ChainAsync())[1].Snapshot.Id);
         Assert.Null((await _lab.StoreAsync([6])).Gap);
@@ -70,7 +108,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         var merged = await Merge.WriteAsync(default);
         await SnapshotFiles.RemoveAsync(_lab.Vault, merged[0].Whole, default);
 
-        Assert.Equal(0, await MergedSnapshot.RemovePartsAsync(_lab.Vault, merged, _lab.Clock, default));
+        Assert.Equal(0, (await MergedSnapshot.RemovePartsAsync(_lab.Vault, merged, _lab.Clock, default)).Removed);
     }
 
     [Fact]
@@ -121,7 +159,7 @@ public sealed class WalMergeTests : IAsyncLifetime
             _lab.Clock.Now += TimeSpan.FromHours(1);
         }
 
-        Assert.Equal(0, await Merge.RunAsync(default));
+        Assert.Equal(0, (await Merge.RunAsync(default)).Removed);
         Assert.Single(_warnings);
     }
 

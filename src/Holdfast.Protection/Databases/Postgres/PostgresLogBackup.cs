@@ -49,11 +49,15 @@ public sealed class PostgresLogBackup(
     /// <inheritdoc cref="WalSwitch.RunAsync"/>
     internal async Task<string?> SwitchAsync(LogChain chain, string? data, CancellationToken cancellationToken)
     {
-        if (
-            data is null
-            || ControlHeader.TryRead(data) is not { } control
-            || chain.Entries.FindLast(entry => entry.IsBase && entry.Facts.Id == control.SystemId) is not { } backup
-        )
+        if (data is null)
+            return null;
+        if (ControlHeader.TryRead(data) is not { } control)
+        {
+            return WalSwitch.Warning(chain.Name, $"the data directory '{data}' cannot be read")
+                + " If the server is running, back up its WAL on that machine, as root or as the database user.";
+        }
+
+        if (chain.Entries.FindLast(entry => entry.IsBase && entry.Facts.Id == control.SystemId) is not { } backup)
             return null;
         PostgresOptions server = new()
         {

@@ -16,8 +16,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
     private const int TreesAhead = 16;
 
     /// <summary>Merges the WAL of all databases. The caller holds no lock.</summary>
-    /// <returns>How many snapshots were removed.</returns>
-    public async Task<int> RunAsync(CancellationToken cancellationToken)
+    public async Task<MergeStatistics> RunAsync(CancellationToken cancellationToken)
     {
         vault.Locking.RequireEnabled();
         try
@@ -29,7 +28,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
         {
             // The prune that follows is what frees space.
             warn($"WAL snapshots were not merged: {error.Message}");
-            return 0;
+            return default;
         }
     }
 
@@ -99,7 +98,9 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
                         return Skip($"They have two versions of {node.Name}.");
                 }
 
-                if (part.Time == parts[^1].Snapshot.Time && tree.Nodes.Count > largest.Files)
+                // Of two with the same files, a copy stays. The next vault copy would bring it back otherwise.
+                var winsTie = tree.Nodes.Count == largest.Files && part.Original is not null;
+                if (part.Time == parts[^1].Snapshot.Time && (tree.Nodes.Count > largest.Files || winsTie))
                     largest = (tree.Nodes.Count, part);
             }
         }

@@ -28,7 +28,7 @@ internal static class WalRuns
         foreach (var entry in entries)
         {
             var key = KeyOf(entry) is { } own ? $"{own}\n{groupOf(entry)}" : null;
-            if (key is null || key != previous)
+            if (key is null || key != previous || GoesBack(runs[^1][^1], entry))
                 runs.Add([]);
             runs[^1].Add(entry);
             previous = key;
@@ -64,6 +64,10 @@ internal static class WalRuns
         };
         return new(snapshot with { Facts = snapshot.Facts with { Unknown = facts.Format() } }, facts);
     }
+
+    // It may come from a second server, and only the order of the snapshots tells the WAL of the two apart.
+    private static bool GoesBack(DatabaseSnapshot previous, DatabaseSnapshot next) =>
+        WalRange.In(next).Max(range => range.Last) < WalRange.In(previous).Max(range => range.Last);
 
     // Retention keeps a history file for ever, and with it all WAL in its snapshot. Unknown facts cannot be combined.
     private static string? KeyOf(DatabaseSnapshot entry) =>

@@ -32,15 +32,16 @@ internal static class WalSwitch
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Warning($"the server did not archive them in {Limit.TotalSeconds:0} s");
+            return Warning(server.Name, $"the server did not archive them in {Limit.TotalSeconds:0} s");
         }
         catch (Exception error) when (error is HoldfastException or IOException or UnauthorizedAccessException)
         {
-            return Warning(error.Message.TrimEnd('.'));
+            return Warning(server.Name, error.Message.TrimEnd('.'));
         }
-
-        string Warning(string cause) => $"The latest commits of '{server.Name}' may not be stored yet: {cause}.";
     }
+
+    public static string Warning(string name, string cause) =>
+        $"The latest commits of '{name}' may not be stored yet: {cause}.";
 
     private static async Task SwitchAsync(PostgresOptions server, string data, CancellationToken cancellationToken)
     {
