@@ -84,7 +84,7 @@ internal sealed class AgedMeasurement(string holdfast, string restic, string dir
         var jobs = Enumerable
             .Range(0, AgedVault.Items)
             .Select(item =>
-                $"kind: Job\nname: job-{item}\nrun: backup\nschedule: on-demand\n"
+                $"kind: Job\nname: job-{item}\nrun: backup\nschedule: on-demand\nuser: {Environment.UserName}\n"
                 + $"vault: {Vault}\npassword-file: {PasswordFile}\npaths: [/items/{item}]"
             );
         cluster.Command("vault", "set", "aged", $"location={Vault}", $"passwordFile={PasswordFile}");

@@ -30,7 +30,7 @@ internal static class PruneDelegation
                 view.Roles.TryGetValue(other, out role)
                 && Read(role.Value) is var (job, itsVault)
                 && itsVault == vault
-                && (vault is not ['/', ..] || HaveSameNodes(view.Roles[name].Value, role.Value))
+                && (!IsDirectory(vault) || HaveSameNodes(view.Roles[name].Value, role.Value))
                 && IsReliable(role.Value, ledger)
                 && (ledger.Open?.Due ?? job.NextDue(ledger.Handled, ledger.LastEnded, calendars)) is { } due
                 && due < again
@@ -44,6 +44,9 @@ internal static class PruneDelegation
 
         return last == name.Value ? null : last;
     }
+
+    private static bool IsDirectory(string? vault) =>
+        vault is ['/', ..] || vault?.StartsWith("local:", StringComparison.Ordinal) == true;
 
     // On another node, the same directory may be another vault.
     private static bool HaveSameNodes(RoleSpec one, RoleSpec other) =>
