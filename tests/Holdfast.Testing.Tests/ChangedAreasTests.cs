@@ -36,7 +36,7 @@ public sealed class ChangedAreasTests
     [InlineData("src/Holdfast.Agent/Deleted/Deleted.cs", "")]
     [InlineData("src/Holdfast.Volumes/README.md", "")]
     [InlineData("tests/Holdfast.Testing.Tests/WaitTests.cs", "tooling")]
-    [InlineData("tests/Holdfast.Volumes.Tests/Support/Shell.cs", "volume-campaigns volumes")]
+    [InlineData("tests/Holdfast.Volumes.Tests/Support/Shell.cs", "upgrade volume-campaigns volumes")]
     [InlineData("docs/design/a file with spaces.md", "")]
     public async Task A_file_belongs_to_the_nearest_entry_or_to_the_tests_beside_it(string path, string areas) =>
         Assert.Equal(areas, (await RunAsync(path)).Succeeded().TrimEnd().Replace('\n', ' '));

@@ -113,13 +113,8 @@ public static class PolicyCompiler
 
     private static JobText Prune(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "prune").AddPlace(null, policy.Schedule)
-            .Add("schedule", policy.Retention.When ?? DefaultPruneTime(thing, name)).Add("zone", policy.Schedule.Zone)
+            .Add("schedule", policy.Retention.When ?? string.Create(CultureInfo.InvariantCulture, $"{PolicyNames.Spread(name, 60)} {1 + PolicyNames.Spread(name + "h", 4)} * * 0")).Add("zone", policy.Schedule.Zone)
             .Add("host", host).Add("keep", policy.Retention.Keep).Add("delay", policy.Retention.Delay);
-
-    // WAL leaves thousands of small files each day, which a prune merges.
-    private static string DefaultPruneTime(ProtectedThing thing, string name) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{PolicyNames.Spread(name, 60)} {1 + PolicyNames.Spread(name + "h", 4)} * * {(thing.HasWal ? "*" : "0")}");
 
     private static JobText Proof(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "proof").AddPlace(null, policy.Schedule)
