@@ -27,6 +27,12 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
     public const string ArchiveFailingFigure = "archiveFailing";
 
+    /// <summary>
+    /// The figure of a WAL run that may have left commits on the server: the time of the newest data in the vault, in
+    /// Unix milliseconds. A run without it has stored every commit from before its start.
+    /// </summary>
+    public const string SecuredUntilFigure = "walSecuredUntil";
+
     /// <summary>The number of gaps in the WAL between base backups. A run without any omits it.</summary>
     public const string ClosedGapsFigure = "walGaps";
 
