@@ -77,6 +77,8 @@ public static class JobKinds
                     format,
                     $"Job {role.Name}"
                 );
+            foreach (var key in job.Properties.Keys.Intersect([CheckJob.ReadPeriodKey, CheckJob.HealFromKey]))
+                RecordFormat.RequireKey(key, CheckJob.HealingFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))

@@ -16,6 +16,12 @@ public sealed record CatalogCursor(DateTimeOffset Time, string Id);
 /// <param name="Next">Null on the last page.</param>
 public sealed record CatalogPage(IReadOnlyList<int> Unchanged, byte[] Snapshots, CatalogCursor? Next)
 {
+    /// <summary>Gets the errors that the vault has on record. Only the first page has them.</summary>
+    public VaultDamageInfo? Damage { get; init; }
+
+    /// <summary>Gets when test restores failed, by snapshot ID. Only the first page has them.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset>? FailedTests { get; init; }
+
     public static byte[] Compress(SnapshotLine[] lines)
     {
         using var output = new MemoryStream();
