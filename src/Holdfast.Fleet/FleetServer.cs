@@ -24,6 +24,7 @@ namespace Holdfast.Fleet;
 /// </summary>
 public sealed class FleetServer : IAsyncDisposable
 {
+    internal const string LockFile = "server.lock";
     private readonly CancellationTokenSource _stopping = new();
     private readonly FileStream _directoryLock;
     private readonly WebApplication _port;
@@ -80,7 +81,7 @@ public sealed class FleetServer : IAsyncDisposable
         FleetServer? server = null;
         try
         {
-            var lockPath = Path.Join(options.DataDirectory, "server.lock");
+            var lockPath = Path.Join(options.DataDirectory, LockFile);
             directoryLock = new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
             server = new FleetServer(new FleetServices(options, secrets), directoryLock);
             await server.ListenAsync(cancellationToken);
@@ -137,7 +138,10 @@ public sealed class FleetServer : IAsyncDisposable
     {
         var options = Services.Options;
         var leftovers = Directory.GetDirectories(Services.Machines.TemporaryPath);
+        foreach (var machine in Services.Machines.All)
+            await Services.Vaults.AdoptRecoveredAsync(machine, cancellationToken);
         await _port.StartAsync(cancellationToken);
+        Services.Url = Url;
         File.Delete(options.Socket);
         await _socket.StartAsync(cancellationToken);
         File.SetUnixFileMode(options.Socket, RecordFile.FileMode);

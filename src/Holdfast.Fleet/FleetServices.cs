@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Offsite;
+using Holdfast.Fleet.Recovery;
 using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet;
@@ -10,6 +13,8 @@ internal sealed class FleetServices : IDisposable
     public FleetServices(FleetServerOptions options, string[] secrets)
     {
         Options = options;
+        Recovery = new(options.DataDirectory);
+        Recovery.RequireRestored();
         Keys = new(options.DataDirectory, secrets, StartupWarnings);
         Authority = new(options, Secret);
         Machines = new(options.DataDirectory, options.Time, StartupWarnings);
@@ -23,6 +28,14 @@ internal sealed class FleetServices : IDisposable
 
     /// <summary>Gets the damage that did not prevent the start.</summary>
     public List<string> StartupWarnings { get; } = [];
+
+    /// <summary>Gets or sets where machines reach the server. It is known once the server listens.</summary>
+    public string Url { get; set; } = "";
+
+    public RecoveryState Recovery { get; }
+
+    /// <summary>Gets the last copy of the server's records to each off-site location since the start.</summary>
+    public ConcurrentDictionary<string, RecordsCopyState> RecordsCopies { get; } = [];
 
     public MasterKeyStore Keys { get; }
 

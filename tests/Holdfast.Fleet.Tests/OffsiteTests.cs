@@ -1,22 +1,13 @@
-using System.Net;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
-using Holdfast.Contracts.Nodes;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
-using Holdfast.Vault.Repository;
-using Holdfast.Vault.Serving;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Tests;
 
 [Tier(Tier.Integration), Area(Area.Fleet), Slow]
-public sealed class OffsiteTests : FleetServerTest
+public sealed class OffsiteTests : OffsiteTest
 {
-    private const string Copies = "offsite/site/fleet/pc";
-    private static readonly ScryptParameters Cheap = new(1024, 8, 1);
-    private string _password = "first";
-
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 3)]
@@ -32,7 +23,7 @@ public sealed class OffsiteTests : FleetServerTest
         Assert.Empty((await StatusAsync()).Errors);
         Assert.Equal(snapshots[^kept..], await CopiedAsync());
         Assert.Equal(2 * kept, Packs().Length);
-        await File.WriteAllTextAsync(Folder["password"], _password);
+        await File.WriteAllTextAsync(Folder["password"], Password);
         var dump = await machine.ResticAsync("-r", Folder[Copies], "-p", Folder["password"], "dump", "latest", "/file");
         Assert.Equal("day 2", dump.Succeeded());
     }
@@ -101,14 +92,14 @@ public sealed class OffsiteTests : FleetServerTest
     }
 
     [Fact]
-    public async Task Copies_follow_a_rotation_of_the_password()
+    public async Task Copies_follow_a_rotation_of_thePassword()
     {
         await using var server = await StartAsync();
         var snapshots = await BackUpAsync(await EnrollAsync(), days: 1);
         await using var registered = await OpenAsync("offsite/site");
 
-        _password = "second";
-        using var password = new VaultPassword(_password);
+        Password = "second";
+        using var password = new VaultPassword(Password);
         await registered.Keys.ChangePasswordAsync(password, Cheap, default);
         await DeclareAsync(server);
         await Server.Maintenance.CopyAsync(default);
@@ -131,76 +122,4 @@ public sealed class OffsiteTests : FleetServerTest
 
         Assert.Equal(2, (await CopiedAsync()).Count);
     }
-
-    private async Task<VaultServer> StartAsync(bool isAppendOnly = false)
-    {
-        var directory = Folder.CreateSubdirectory("offsite").FullName;
-        await CreateAsync();
-        await File.WriteAllTextAsync(Folder["users"], VaultUsers.Line("site", "login"));
-        var server = await VaultServer.StartAsync(
-            new()
-            {
-                Listen = [new(IPAddress.Loopback, 0)],
-                DataDirectory = directory,
-                UsersFile = Folder["users"],
-                AppendOnly = isAppendOnly,
-            },
-            default
-        );
-        await DeclareAsync(server);
-        return server;
-    }
-
-    private async Task CreateAsync()
-    {
-        using var password = new VaultPassword(_password);
-        var backend = new DirectoryBackend(Folder["offsite/site"]);
-        await using var vault = await VaultRepository.InitAsync(
-            backend,
-            password,
-            new() { KeyDerivation = Cheap },
-            default
-        );
-    }
-
-    private async Task DeclareAsync(VaultServer server)
-    {
-        var (location, reference) = ($"rest:{server.Addresses[0]}site/", SealedPassword.NewReference());
-        await PutJobsAsync(Job("every 1d", ("daily", "1")) with { Copies = [new(location, reference)] });
-        Dictionary<string, VaultLogin> logins = new()
-        {
-            [location] = new("site", "login"),
-            [reference] = new("", _password),
-        };
-        Server.Services.Jobs.Accept(new([], logins));
-        Advance(days: 0.01);
-    }
-
-    private async Task<List<string>> BackUpAsync(TestMachine machine, int days)
-    {
-        List<string> snapshots = [];
-        for (var day = 0; day < days; day++)
-        {
-            snapshots.Add(await machine.BackUpAsync($"day {day}"));
-            Advance(days: 1);
-        }
-
-        await Server.Maintenance.CopyAsync(default);
-        Assert.Empty((await StatusAsync()).Errors);
-        return snapshots;
-    }
-
-    private async Task<VaultRepository> OpenAsync(string directory)
-    {
-        using var password = new VaultPassword(_password);
-        return await VaultRepository.OpenAsync(new DirectoryBackend(Folder[directory]), password, default);
-    }
-
-    private async Task<List<string>> CopiedAsync()
-    {
-        await using var vault = await OpenAsync(Copies);
-        return [.. (await SnapshotFiles.ListAsync(vault, null, default)).Select(copy => copy.LastingId)];
-    }
-
-    private string[] Packs() => Directory.GetFiles(Folder[$"{Copies}/data"], "*", SearchOption.AllDirectories);
 }

@@ -81,6 +81,9 @@ public static class FleetApi
             "Has a machine restore files at its next poll, if it allows that."
         );
 
+    public static Contract<Done> CompleteRecovery =>
+        new(Group, "POST /fleet/recovery/complete", Configures, [], "Resumes the fleet's retention after a recovery.");
+
     public static Contract<Done> ReplaceAuthority =>
         new(Group, "POST /fleet/authority/replace", Configures, [], "Starts replacing the fleet server's CA.");
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -17,6 +18,7 @@ public sealed record FleetJobList(string Revision, IReadOnlyList<FleetJob> Jobs)
 /// <param name="DataName">The file name of that output, or the name of a database.</param>
 /// <param name="CheckSchedule">When the server checks the machine's vault; null for its default.</param>
 /// <param name="Copies">The off-site vaults to which the server copies the snapshots.</param>
+/// <param name="CheckRead">How much data a check reads, such as 10% or none; null for all once a month.</param>
 public sealed record FleetJob(
     string Name,
     string Policy,
@@ -34,5 +36,6 @@ public sealed record FleetJob(
     string? Engine = null,
     string? CheckSchedule = null,
     IReadOnlyList<JobVault>? Copies = null,
-    bool AllowEmpty = false
+    bool AllowEmpty = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? CheckRead = null
 );

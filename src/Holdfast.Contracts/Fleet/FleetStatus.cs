@@ -8,12 +8,18 @@ public sealed record FleetStatus(FleetServerInfo? Server, IReadOnlyList<FleetMac
 /// <param name="Url">Where machines reach it.</param>
 /// <param name="JobsRevision">The <see cref="FleetJobList.Revision"/> that it has.</param>
 /// <param name="AwaitingAuthority">The machines that delay a replacement of the CA; null unless one is under way.</param>
+/// <param name="RetentionPausedSince">The time of a recovery that has not been declared complete.</param>
+/// <param name="RecordsCopied">When its keys and machine records were last copied off site.</param>
+/// <param name="RecordsCopyError">Why the last such copy to one of the vaults failed.</param>
 public sealed record FleetServerInfo(
     string Url,
     string? JobsRevision,
     long FreeBytes,
     DateTimeOffset AuthorityExpires,
-    IReadOnlyList<string>? AwaitingAuthority = null
+    IReadOnlyList<string>? AwaitingAuthority = null,
+    DateTimeOffset? RetentionPausedSince = null,
+    DateTimeOffset? RecordsCopied = null,
+    string? RecordsCopyError = null
 );
 
 [JsonConverter(typeof(CamelCaseEnum<FleetMachineState>))]
@@ -37,6 +43,7 @@ public enum FleetMachineState
 /// <param name="FailedRestore">The last restore, for a day after it ended without success.</param>
 /// <param name="QuotaBytes">Its own quota, or else the server's default.</param>
 /// <param name="LastCheck">When the last check of its vault ended.</param>
+/// <param name="LastCopy">When one of its snapshots was last copied off site.</param>
 public sealed record FleetMachine(
     string Name,
     FleetMachineState State,
@@ -54,7 +61,8 @@ public sealed record FleetMachine(
     FleetRun? FailedRestore = null,
     long? QuotaBytes = null,
     DateTimeOffset? LastCheck = null,
-    bool CheckFailed = false
+    bool CheckFailed = false,
+    DateTimeOffset? LastCopy = null
 );
 
 /// <param name="QuotaBytes">Null for the server's default.</param>
@@ -76,7 +84,20 @@ public sealed record FleetJobStatus(
     bool? RpoMet,
     DateTimeOffset? NextDue,
     FleetRun? LastRun,
-    string? Obstacle = null
+    string? Obstacle = null,
+    IReadOnlyList<FleetCopyStatus>? Copies = null
+);
+
+/// <summary>One off-site vault of a machine's job.</summary>
+/// <param name="LastBackup">When the newest completed backup that it has of the job started.</param>
+/// <param name="LastCopy">When a snapshot of the machine was last copied there.</param>
+public sealed record FleetCopyStatus(
+    string Location,
+    DateTimeOffset? LastBackup,
+    DateTimeOffset? LastCopy,
+    DateTimeOffset? LastCheck,
+    bool CheckFailed,
+    string? Error
 );
 
 [JsonConverter(typeof(CamelCaseEnum<FleetRunState>))]

@@ -53,6 +53,7 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         Map(FleetApi.Restore, (http, request) =>
             new(fleet.Runs.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
         );
+        Map(FleetApi.CompleteRecovery, _ => new(fleet.Recovery.Complete()));
         Map(FleetApi.ReplaceAuthority, _ => ReplaceAuthority());
         MapAsync(FleetApi.RotateSecret, async http =>
         {

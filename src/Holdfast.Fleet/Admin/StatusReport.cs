@@ -14,6 +14,7 @@ internal sealed class StatusReport(FleetServices fleet)
     public FleetStatus Describe(string url)
     {
         var authority = fleet.Authority.State;
+        var records = fleet.Jobs.Offsite.Select(one => fleet.RecordsCopies.GetValueOrDefault(one.Location)).ToList();
         return new(
             new(
                 url,
@@ -21,7 +22,12 @@ internal sealed class StatusReport(FleetServices fleet)
                 new DriveInfo(fleet.Options.DataDirectory).AvailableFreeSpace,
                 authority.Expires,
                 authority.Record.Next is null ? null : [.. fleet.Enrollment.AwaitingAuthority().Order()]
-            ),
+            )
+            {
+                RetentionPausedSince = fleet.Recovery.Record?.Since,
+                RecordsCopied = records.Max(copy => copy?.Saved),
+                RecordsCopyError = records.Select(copy => copy?.Attempt.Error).OfType<string>().FirstOrDefault(),
+            },
             [.. fleet.Machines.All.Select(Describe).OrderBy(machine => machine.Name, StringComparer.Ordinal)]
         );
     }
@@ -53,7 +59,7 @@ internal sealed class StatusReport(FleetServices fleet)
             ? $"{run.Job}: {run.Reason}"
             : null;
 
-    private static List<string> VaultErrors(Machine machine, DateTimeOffset now)
+    private static List<string> VaultErrors(Machine machine, List<CopyRecord> copies, DateTimeOffset now)
     {
         var state = machine.Record.Maintenance;
         string?[] errors =
@@ -63,8 +69,8 @@ internal sealed class StatusReport(FleetServices fleet)
             machine.Vault.UploadError,
             state.Prune?.Error is { } prune ? $"Retention: {prune}" : null,
             state.Check?.Error is { } check ? $"Check: {check}" : null,
-            state.Copy?.Error is { } copy ? $"Off-site copy: {copy}" : null,
-            state.Offsite?.Error is { } offsite ? $"Off-site vault: {offsite}" : null,
+            .. copies.Select(copy => copy.Copy?.Error is { } error ? $"Off-site copy: {error}" : null),
+            .. copies.Select(copy => copy.Check?.Error is { } error ? $"Off-site vault: {error}" : null),
         ];
         return [.. errors.OfType<string>()];
     }
@@ -73,7 +79,8 @@ internal sealed class StatusReport(FleetServices fleet)
     {
         var (record, claims, now) = (machine.Record, machine.Claims, fleet.Options.Time.GetUtcNow());
         var jobs = fleet.Jobs.For(machine);
-        var vaultErrors = VaultErrors(machine, now);
+        var copies = JobCatalog.OffsiteOf(jobs).Select(machine.CopyAt).ToList();
+        var vaultErrors = VaultErrors(machine, copies, now);
         var failedRestore =
             record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown
                 ? run
@@ -107,7 +114,10 @@ internal sealed class StatusReport(FleetServices fleet)
             record.Settings.QuotaBytes ?? fleet.Options.QuotaBytes,
             record.Maintenance.Check?.Time,
             record.Maintenance.Check?.Error is not null
-        );
+        )
+        {
+            LastCopy = copies.Max(copy => copy.LastCopy),
+        };
     }
 
     private FleetJobStatus Describe(Machine machine, ScheduledJob job, DateTimeOffset now)
@@ -120,7 +130,19 @@ internal sealed class StatusReport(FleetServices fleet)
             job.Job.RpoSeconds is { } rpo ? now - progress.LastBackup <= TimeSpan.FromSeconds(rpo) : null,
             machine.Record.CredentialHash is null ? null : fleet.Runs.NextStart(machine, job, now),
             machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun,
-            fleet.Jobs.ObstacleOf(job, machine)
+            fleet.Jobs.ObstacleOf(job, machine),
+            [
+                .. from vault in job.Job.Copies ?? []
+                let copy = machine.CopyAt(vault)
+                select new FleetCopyStatus(
+                    vault.Location,
+                    copy.Backups?.ContainsKey(job.Name) == true ? copy.Backups[job.Name] : null,
+                    copy.LastCopy,
+                    copy.Check?.Time,
+                    copy.Check?.Error is not null,
+                    copy.Copy?.Error ?? copy.Check?.Error
+                ),
+            ]
         );
     }
 

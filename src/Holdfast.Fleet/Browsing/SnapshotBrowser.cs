@@ -32,7 +32,7 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
         var arrivals = vaults.ReconcileArrivals(machine);
         var matches =
             snapshot == "latest"
-                ? arrivals.Where(arrival => arrival.State == FleetRunState.Completed).TakeLast(1)
+                ? arrivals.Where(arrival => arrival.IsUsable).TakeLast(1)
                 : arrivals.Where(arrival => arrival.Id.StartsWith(snapshot, StringComparison.Ordinal));
         return matches.ToList() is [var match] && snapshot.Length >= 4
             ? match.Id

@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Storage;
@@ -9,6 +10,9 @@ namespace Holdfast.Fleet.Jobs;
 /// <summary>The jobs of all policies, and the calendars and logins that they refer to.</summary>
 internal sealed class JobCatalog
 {
+    // The agent needs this long to supply the logins after a start or a change of the jobs.
+    private static readonly TimeSpan LoginDelay = TimeSpan.FromSeconds(25);
+
     private readonly Lock _lock = new();
     private readonly string _path;
     private readonly TimeProvider _time;
@@ -37,6 +41,14 @@ internal sealed class JobCatalog
     public CalendarBook Calendars { get; private set; } = CalendarBook.Empty;
 
     public IReadOnlyDictionary<string, VaultLogin> Logins { get; private set; } = new Dictionary<string, VaultLogin>();
+
+    public bool HasLogins => (_time.GetUtcNow() - Changed).Duration() >= LoginDelay;
+
+    /// <summary>Gets the off-site vaults of all jobs.</summary>
+    public IReadOnlyList<JobVault> Offsite => OffsiteOf(_jobs);
+
+    public static IReadOnlyList<JobVault> OffsiteOf(IEnumerable<ScheduledJob> jobs) =>
+        [.. jobs.SelectMany(job => job.Job.Copies ?? []).DistinctBy(vault => vault.Location)];
 
     public IReadOnlyList<ScheduledJob> For(Machine machine) => Array.FindAll(_jobs, job => job.AppliesTo(machine));
 

@@ -75,6 +75,8 @@ internal sealed record ScheduledJob(
         }
     }
 
+    public bool CopiesTo(JobVault vault) => Job.Copies?.Any(copy => copy.Location == vault.Location) == true;
+
     public bool AppliesTo(Machine machine) =>
         (Job.Machines is null || FileSystemName.MatchesSimpleExpression(Job.Machines, machine.Name, ignoreCase: false))
         && (Job.Label is null || machine.Record.Settings.Labels?.Contains(Job.Label) == true);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Storage;
 
 namespace Holdfast.Fleet.Machines;
@@ -73,6 +74,16 @@ internal sealed class Machine
 
     public void UpdateMaintenance(Func<MaintenanceRecord, MaintenanceRecord> change) =>
         Update(record => record with { Maintenance = change(record.Maintenance) });
+
+    public CopyRecord CopyAt(JobVault vault) => Record.Maintenance.Copies?.GetValueOrDefault(vault.Location) ?? new();
+
+    public void UpdateCopy(JobVault vault, Func<CopyRecord, CopyRecord> change) =>
+        UpdateMaintenance(record =>
+            record with
+            {
+                Copies = (record.Copies ?? []).SetItem(vault.Location, change(CopyAt(vault))),
+            }
+        );
 
     /// <summary>Locks the machine out at once, even if the disk then refuses the record.</summary>
     public void Revoke()

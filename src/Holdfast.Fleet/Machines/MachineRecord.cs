@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Fleet.Machines;
@@ -59,20 +60,33 @@ internal sealed record JobProgress(
 );
 
 /// <param name="IsPruning">Set during a prune, so that the lock of a server that crashed is removed.</param>
-/// <param name="Copied">The last arrival that the off-site vaults have.</param>
-/// <param name="CopiedRevision">The revision of the jobs at that copy.</param>
-/// <param name="Offsite">The last check and prune of the off-site vaults.</param>
 /// <param name="Rebuild">The last loss of the machine's arrivals or runs.</param>
+/// <param name="Copies">The state of each off-site vault, by location.</param>
+/// <param name="Lost">The snapshots whose files have vanished, until a repair has looked for their copies.</param>
 internal sealed record MaintenanceRecord(
     bool IsPruning = false,
     TaskResult? Prune = null,
     TaskResult? Check = null,
-    TaskResult? Copy = null,
-    DateTimeOffset? Copied = null,
-    string? CopiedRevision = null,
-    TaskResult? Offsite = null,
     TaskResult? Rebuild = null,
-    bool IsPruneRequested = false
+    bool IsPruneRequested = false,
+    ImmutableDictionary<string, CopyRecord>? Copies = null,
+    ImmutableList<Arrival>? Lost = null
+);
+
+/// <summary>What the server knows of one off-site vault of a machine.</summary>
+/// <param name="Copy">The last attempt to copy.</param>
+/// <param name="Change">The machine's last change that the vault has.</param>
+/// <param name="Revision">The revision of the jobs at that copy.</param>
+/// <param name="LastCopy">When a snapshot was last copied.</param>
+/// <param name="Backups">When the newest completed backup that it has of each job started.</param>
+/// <param name="Check">The last check and prune.</param>
+internal sealed record CopyRecord(
+    TaskResult? Copy = null,
+    DateTimeOffset? Change = null,
+    string? Revision = null,
+    DateTimeOffset? LastCopy = null,
+    ImmutableDictionary<string, DateTimeOffset>? Backups = null,
+    TaskResult? Check = null
 );
 
 internal sealed record TaskResult(DateTimeOffset Time, string? Error);
@@ -81,10 +95,23 @@ internal sealed record TaskResult(DateTimeOffset Time, string? Error);
 /// <param name="Run">The run that was open when it arrived.</param>
 /// <param name="State">The outcome of that run, if it reported this snapshot.</param>
 /// <param name="IsRecovered">Whether its record was lost. Its time and job are unknown, so it never expires.</param>
+/// <param name="Original">Its ID on arrival, if it has since come back from an off-site vault.</param>
+/// <param name="IsDamaged">Whether the last check found that it cannot be restored in full.</param>
 internal sealed record Arrival(
     string Id,
     DateTimeOffset Time,
     OpenRun? Run = null,
     FleetRunState? State = null,
-    bool IsRecovered = false
-);
+    bool IsRecovered = false,
+    string? Original = null,
+    bool IsDamaged = false
+)
+{
+    /// <summary>Gets the ID by which the off-site vaults know it.</summary>
+    [JsonIgnore]
+    public string LastingId => Original ?? Id;
+
+    /// <summary>Gets whether it counts as a backup.</summary>
+    [JsonIgnore]
+    public bool IsUsable => State == FleetRunState.Completed && !IsDamaged;
+}

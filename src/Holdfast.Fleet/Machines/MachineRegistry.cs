@@ -11,6 +11,7 @@ namespace Holdfast.Fleet.Machines;
 /// <summary>The machines in the data directory.</summary>
 internal sealed class MachineRegistry
 {
+    public const string ContactsFile = "contacts.json";
     private const int IdLength = 32;
     private readonly ConcurrentDictionary<string, Machine> _machines = new(StringComparer.Ordinal);
     private readonly string _root;
@@ -45,7 +46,7 @@ internal sealed class MachineRegistry
 
     private string MachinesPath => Path.Join(_root, "machines");
 
-    private string ContactsPath => Path.Join(_root, "contacts.json");
+    private string ContactsPath => Path.Join(_root, ContactsFile);
 
     public Machine? Find(string name) => _machines.GetValueOrDefault(name);
 

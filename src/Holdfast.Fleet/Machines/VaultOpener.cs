@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Holdfast.Contracts.Fleet;
+using System.Security.Cryptography;
+using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
@@ -28,6 +29,50 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
         var backend = new DirectoryBackend(machine.Vault.Directory);
         VaultOptions options = new() { ReadLimits = limits, IndexCache = new(cacheDirectory) };
         return await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
+    }
+
+    /// <summary>Creates or opens a vault with an interim password, because a recovery has no master key.</summary>
+    public static async Task<VaultRepository> OpenForRecoveryAsync(
+        Machine machine,
+        VaultConfig? offsite,
+        CancellationToken stop
+    )
+    {
+        var (path, directory) = (InterimPasswordPath(machine), machine.Vault.Directory);
+        if (!File.Exists(path))
+            RecordFile.Write(path, RandomNumberGenerator.GetHexString(64), StoredJson.Default.String);
+        using var password = new VaultPassword(RecordFile.Read(path, StoredJson.Default.String)!);
+        if (!Directory.Exists(directory))
+        {
+            var staging = new DirectoryBackend(Path.Join(machine.Directory, Path.GetRandomFileName()));
+            var options = InitOptions with { ChunkerPolynomial = offsite?.ChunkerPolynomial };
+            await (await VaultRepository.InitAsync(staging, password, options, stop)).DisposeAsync();
+            Directory.Move(staging.Location, directory);
+        }
+
+        return await VaultRepository.OpenAsync(new DirectoryBackend(directory), password, stop);
+    }
+
+    /// <summary>Replaces the interim password of a recovered vault with the one that the machine knows.</summary>
+    public async Task AdoptRecoveredAsync(Machine machine, CancellationToken stop)
+    {
+        var path = InterimPasswordPath(machine);
+        if (!File.Exists(path))
+            return;
+        using var interim = new VaultPassword(RecordFile.Read(path, StoredJson.Default.String)!);
+        using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
+        try
+        {
+            var backend = new DirectoryBackend(machine.Vault.Directory);
+            await using var vault = await VaultRepository.OpenAsync(backend, interim, stop);
+            await vault.Keys.ChangePasswordAsync(password, InitOptions.KeyDerivation, stop);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.wrong-password")
+        {
+            // An earlier start was interrupted after the change.
+        }
+
+        File.Delete(path);
     }
 
     /// <summary>Records an upload. A snapshot that is uploaded again keeps its first arrival.</summary>
@@ -63,21 +108,24 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
             arrivals = arrivals.AddRange(present.Select(machine.Vault.RecoverArrival).OrderBy(one => one.Time));
             if (machine.Damage is not null)
                 return arrivals;
-            machine.Update(record =>
-                record with
-                {
-                    LastArrival = present.Count > 0 ? now : record.LastArrival,
-                    Jobs = record.Jobs.ToImmutableDictionary(
-                        job => job.Key,
-                        job => job.Value with { LastBackup = LastBackup(arrivals, job.Key) }
-                    ),
-                }
-            );
+            var last = present.Count > 0 ? now : machine.Record.LastArrival;
+            machine.Update(record => WithLastBackups(record with { LastArrival = last }, arrivals));
             machine.WriteArrivals(arrivals);
             return arrivals;
         }
     }
 
+    public static MachineRecord WithLastBackups(MachineRecord record, ImmutableList<Arrival> arrivals) =>
+        record with
+        {
+            Jobs = record.Jobs.ToImmutableDictionary(
+                job => job.Key,
+                job => job.Value with { LastBackup = LastBackup(arrivals, job.Key) }
+            ),
+        };
+
+    private static string InterimPasswordPath(Machine machine) => Path.Join(machine.Directory, "interim-password");
+
     private static DateTimeOffset? LastBackup(ImmutableList<Arrival> arrivals, string job) =>
-        arrivals.FindLast(arrival => arrival.State == FleetRunState.Completed && arrival.Run?.Job == job)?.Run?.Started;
+        arrivals.FindLast(arrival => arrival.IsUsable && arrival.Run?.Job == job)?.Run?.Started;
 }

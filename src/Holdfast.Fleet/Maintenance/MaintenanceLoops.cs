@@ -1,8 +1,5 @@
-using Holdfast.Cluster.Jobs;
-using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Offsite;
-using Holdfast.Fleet.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Fleet.Maintenance;
@@ -13,11 +10,10 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ContactInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RunSilence = TimeSpan.FromDays(1);
-    private static readonly TimeSpan Retry = TimeSpan.FromDays(1);
-    private static readonly TimeSpan CopyRetry = TimeSpan.FromMinutes(15);
 
-    // The agent needs this long to supply the logins after a start or a change of the jobs.
-    private static readonly TimeSpan LoginDelay = TimeSpan.FromSeconds(25);
+    private readonly MaintenanceSchedule _schedule = new(fleet);
+    private readonly TaskRunner _runner = new(fleet.Options.Time, logger);
+    private readonly Dictionary<string, Task> _queues = [];
 
     private DateTimeOffset Now => fleet.Options.Time.GetUtcNow();
 
@@ -32,7 +28,7 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
             RepeatAsync(Interval, token => Task.Run(Housekeep, token), stop),
             RepeatAsync(Interval, PruneAsync, stop),
             RepeatAsync(Interval, CheckAsync, stop),
-            RepeatAsync(Interval, CopyAsync, stop)
+            RepeatCopiesAsync(stop)
         );
 
     public void SaveContacts() => Try("Saving the contact times", fleet.Machines.SaveContacts);
@@ -51,21 +47,12 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task PruneAsync(CancellationToken stop)
     {
-        foreach (var machine in WithBackups)
+        foreach (var machine in WithBackups.Where(_schedule.IsPruneDue))
         {
-            var state = machine.Record.Maintenance;
-            if (
-                (state.IsPruning || state.IsPruneRequested ? Now : Due(machine, state.Prune, job => job.Prune))
-                    is not { } due
-                || due > Now
-            )
-                continue;
-
             // A machine that was overdue only because the server was down still gets time to finish its backup.
             var since = machine.PruneWaitsSince ??= Now;
-            var result = await RunAsync(
-                machine,
-                "Prune",
+            var result = await _runner.RunAsync(
+                $"Prune of {machine.Name}",
                 () => new VaultPruning(fleet, logger).TryRunAsync(machine, since, stop),
                 stop
             );
@@ -78,87 +65,40 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task CheckAsync(CancellationToken stop)
     {
-        foreach (var machine in WithBackups.Where(IsCheckDue))
+        foreach (var machine in WithBackups.Where(_schedule.IsCheckDue))
         {
-            if (
-                await RunAsync(machine, "Check", () => new VaultCheck(fleet).TryRunAsync(machine, stop), stop) is
-                { } result
-            )
+            var (check, task) = (new VaultCheck(fleet), $"Check of {machine.Name}");
+            if (await _runner.RunAsync(task, () => check.TryRunAsync(machine, stop), stop) is { } result)
                 Save(machine, record => record with { Check = result });
         }
     }
 
-    public async Task CopyAsync(CancellationToken stop)
+    /// <summary>Starts a round for each off-site vault that is idle, and returns when those rounds end.</summary>
+    public Task CopyAsync(CancellationToken stop)
     {
-        if ((Now - fleet.Jobs.Changed).Duration() < LoginDelay)
-            return;
-        foreach (var machine in WithBackups.Where(IsCopyDue))
+        if (fleet.Recovery.IsRehearsal || !fleet.Jobs.HasLogins)
+            return Task.CompletedTask;
+        List<Task> started = [];
+        foreach (var target in fleet.Jobs.Offsite)
         {
-            if (
-                await RunAsync(machine, "Copy", () => new OffsiteCopy(fleet).RunAsync(machine, stop), stop) is
-                { } result
-            )
-                Save(machine, record => record with { Copy = result });
+            if (_queues.GetValueOrDefault(target.Location) is { IsCompleted: false })
+                continue;
+            var queue = new OffsiteQueue(fleet, target, logger);
+            started.Add(_queues[target.Location] = GuardAsync(_ => Task.Run(() => queue.RunAsync(stop), stop), stop));
         }
 
-        // In this loop, so that a prune never locks a copy out; one machine a round, so that copies do not wait long.
-        var offsite = new OffsiteMaintenance(fleet, logger);
-        if (
-            WithBackups.Where(IsOffsiteDue).MinBy(one => one.Record.Maintenance.Offsite?.Time ?? default) is { } next
-            && await RunAsync(next, "Off-site check", () => offsite.RunAsync(next, stop), stop) is { } outcome
-        )
-            Save(next, record => record with { Offsite = outcome });
+        return Task.WhenAll(started);
     }
 
-    // A prune may have removed what a check complained about.
-    private bool IsCheckDue(Machine machine) =>
-        (
-            machine.Record.Maintenance is { Check: { Error: not null } failed, Prune: { Error: null } pruned }
-            && pruned.Time > failed.Time
-        )
-        || Due(machine, machine.Record.Maintenance.Check, job => job.Check) <= Now;
-
-    private bool IsOffsiteDue(Machine machine) =>
-        machine.Record.Maintenance is { Copy: not null } state && Due(machine, state.Offsite, job => job.Check) <= Now;
-
-    private bool IsCopyDue(Machine machine)
+    private async Task RepeatCopiesAsync(CancellationToken stop)
     {
-        var state = machine.Record.Maintenance;
-        if (state.Copy is { Error: not null } failed)
-            return (Now - failed.Time).Duration() >= CopyRetry;
-        return fleet.Jobs.For(machine).Any(job => job.Job.Copies?.Count > 0)
-            && (state.Copied != OffsiteCopy.LastChange(machine.Record) || state.CopiedRevision != fleet.Jobs.Revision);
-    }
+        await RepeatAsync(Interval, StartAsync, stop);
+        await Task.WhenAll(_queues.Values);
 
-    private DateTimeOffset? Due(Machine machine, TaskResult? last, Func<ScheduledJob, JobSpec> scheduleOf)
-    {
-        var since = last?.Time ?? machine.Record.Enrolled ?? Now;
-        return fleet
-            .Jobs.For(machine)
-            .Select(scheduleOf)
-            .DefaultIfEmpty(ScheduledJob.DefaultMaintenance)
-            .Select(schedule => schedule.NextDue(since, since, fleet.Jobs.Calendars))
-            .Append(last?.Error is null ? null : since + Retry)
-            .Min();
-    }
-
-    /// <returns>Null if the task must be tried again.</returns>
-    private async Task<TaskResult?> RunAsync(Machine machine, string task, Func<Task<bool>> run, CancellationToken stop)
-    {
-        try
+        Task StartAsync(CancellationToken token)
         {
-            return await run() ? new(Now, null) : null;
-        }
-        catch (HoldfastException busy) when (busy.Code == "fleet.vault-busy")
-        {
-            return null;
-        }
-        catch (Exception error) when (!stop.IsCancellationRequested)
-        {
-            // Any exception, because one machine's forged files must not stop the work for the others.
-            var message = UntrustedText.Line(error.Message, 1000);
-            ServerLog.TaskFailed(logger, $"{task} of {machine.Name}", message);
-            return new(Now, message);
+            _ = CopyAsync(token);
+            return Task.CompletedTask;
         }
     }
 
@@ -167,33 +107,26 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     private void Delete(string directory) => Try($"Deleting {directory}", () => Directory.Delete(directory, true));
 
-    private void Try(string task, Action work)
-    {
-        try
-        {
-            work();
-        }
-        catch (Exception error)
-        {
-            ServerLog.TaskFailed(logger, task, error.Message);
-        }
-    }
+    private void Try(string task, Action work) => _runner.Try(task, work);
 
     private async Task RepeatAsync(TimeSpan interval, Func<CancellationToken, Task> work, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval, fleet.Options.Time);
-        while (!stop.IsCancellationRequested)
+        await using var ending = stop.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+            await GuardAsync(work, stop);
+    }
+
+    private async Task GuardAsync(Func<CancellationToken, Task> work, CancellationToken stop)
+    {
+        try
         {
-            try
-            {
-                await timer.WaitForNextTickAsync(stop);
-                await work(stop);
-            }
-            catch (Exception error)
-            {
-                if (!stop.IsCancellationRequested)
-                    ServerLog.TaskFailed(logger, "Maintenance", error.Message);
-            }
+            await work(stop);
+        }
+        catch (Exception error)
+        {
+            if (!stop.IsCancellationRequested)
+                ServerLog.TaskFailed(logger, "Maintenance", error.Message);
         }
     }
 }

@@ -72,6 +72,8 @@ internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
                 await VaultLock.UnlockAsync(vault, all: true, TimeProvider.System, stop);
             await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, stop);
             await IndexRebuild.RunAsync(vault, held, stop);
+            if (fleet.Recovery.IsPaused)
+                return;
             await ForgetAsync(machine, vault, stop);
             await FreeSpaceAsync(vault, held, stop);
             machine.Vault.UploadError = null;

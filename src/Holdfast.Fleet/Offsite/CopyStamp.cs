@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Offsite;
@@ -14,7 +15,7 @@ internal static class CopyStamp
         snapshot with
         {
             Time = arrival.Time,
-            Original = null,
+            Original = BlobId.TryParse(arrival.Original ?? "", out var original) ? original : null,
             Facts = arrival.State is FleetRunState.Incomplete or FleetRunState.Failed
                 ? snapshot.Facts with
                 {
@@ -23,22 +24,26 @@ internal static class CopyStamp
                 : snapshot.Facts,
             Tags =
             [
-                .. snapshot.Tags.Where(tag => !ReservedTags.IsReserved(tag)),
+                .. Remove(snapshot).Tags,
                 $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
             ],
         };
 
-    /// <returns>Null unless it is a reported backup of this machine, rather than of an earlier one of its name.</returns>
+    public static Snapshot Remove(Snapshot copy) =>
+        copy with
+        {
+            Tags = [.. copy.Tags.Where(tag => !ReservedTags.IsReserved(tag))],
+        };
+
+    /// <returns>Null unless it is a copy of this machine, rather than of an earlier one of its name.</returns>
     public static Arrival? Read(Snapshot copy, string machineId)
     {
         foreach (var tag in copy.Tags)
         {
-            if (
-                tag.Split('/', 3) is [var owner, var outcome, var job]
-                && owner == OwnerOf(machineId)
-                && Enum.TryParse<FleetRunState>(outcome, out var state)
-            )
-                return new(copy.LastingId, copy.Time, new("", job, copy.Time, IsManual: false), state);
+            if (tag.Split('/', 3) is not [var owner, var outcome, var job] || owner != OwnerOf(machineId))
+                continue;
+            var run = job.Length == 0 ? null : new OpenRun("", job, copy.Time, IsManual: false);
+            return new(copy.LastingId, copy.Time, run, Enum.TryParse(outcome, out FleetRunState state) ? state : null);
         }
 
         return null;

@@ -1,16 +1,19 @@
+using System.Collections.Immutable;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Locks;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Offsite;
 
-/// <summary>Copies a machine's backups to the off-site vaults of its jobs.</summary>
-internal sealed class OffsiteCopy(FleetServices fleet)
+/// <summary>Copies a machine's backups to one off-site vault.</summary>
+internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault target)
 {
+    private HoldfastException? _failure;
+
     /// <summary>The time of the last event that gave the machine something to copy.</summary>
     public static DateTimeOffset? LastChange(MachineRecord record) =>
         record
@@ -18,85 +21,76 @@ internal sealed class OffsiteCopy(FleetServices fleet)
             .Append(record.LastArrival)
             .Max();
 
-    /// <summary>The arrivals that belong in each off-site vault.</summary>
-    public static ILookup<JobVault, Arrival> Targets(
-        IReadOnlyList<ScheduledJob> jobs,
-        IReadOnlyList<Arrival> arrivals
-    ) =>
-        (
-            from job in jobs
-            from vault in job.Job.Copies ?? []
-            from arrival in arrivals
-            where Covers(job, arrival)
-            select (vault, arrival)
-        )
-            .Distinct()
-            .ToLookup(one => one.vault, one => one.arrival);
-
-    public async Task<bool> RunAsync(Machine machine, CancellationToken stop)
+    public async Task<bool> RunAsync(CancellationToken stop)
     {
+        if (machine.Vault.IsExclusive)
+            return false;
         var (change, revision) = (LastChange(machine.Record), fleet.Jobs.Revision);
-        using var use = machine.Vault.Enter();
-        var arrivals = fleet.Vaults.ReconcileArrivals(machine);
-        await using var source = await fleet.Vaults.OpenAsync(machine, stop);
-        await source.LoadIndexAsync((_, _) => { }, stop);
-        HoldfastException? failure = null;
-        foreach (var target in Targets(fleet.Jobs.For(machine), arrivals))
-        {
-            List<Snapshot> snapshots = [];
-            foreach (var arrival in target)
-            {
-                await TryAsync(async () =>
-                {
-                    var snapshot = await SnapshotFiles.LoadAsync(source, arrival.Id, stop);
-                    snapshots.Add(CopyStamp.Apply(snapshot, arrival, machine.Record.Id));
-                });
-            }
-
-            if (snapshots.Count == 0)
-                continue;
-            await TryAsync(() => CopyAsync(source, snapshots, target.Key, machine.Name, stop));
-        }
-
-        if (failure is not null)
-            throw failure;
-        machine.UpdateMaintenance(record => record with { Copied = change, CopiedRevision = revision });
+        if (Wanted().Count > 0)
+            await CopyAsync(stop);
+        if (_failure is not null)
+            throw _failure;
+        machine.UpdateCopy(target, record => record with { Change = change, Revision = revision });
         return true;
-
-        // One damaged snapshot or unreachable vault must not stop the other copies.
-        async Task TryAsync(Func<Task> step)
-        {
-            try
-            {
-                await step();
-            }
-            catch (HoldfastException error)
-            {
-                failure ??= error;
-            }
-        }
     }
 
     // Archived WAL arrives without a report.
     private static bool Covers(ScheduledJob job, Arrival arrival) =>
         arrival.State is null ? job.Job.Kind == "database" && !arrival.IsRecovered : arrival.Run?.Job == job.Name;
 
-    private async Task CopyAsync(
-        VaultRepository source,
-        List<Snapshot> snapshots,
-        JobVault vault,
-        string machine,
-        CancellationToken stop
-    )
+    private Dictionary<string, Arrival> Wanted()
     {
-        await using var offsite = new OffsiteVault(vault, machine, fleet.Jobs.Logins);
-        await using var target = await offsite.OpenAsync(source.Config, stop);
-        await using var held = await VaultLock.ShareAsync(target, TimeProvider.System, stop);
-        await target.LoadIndexAsync(stop);
-        HoldfastException? damage = null;
-        var copier = new Copier(source, target) { OnDamaged = (_, error) => damage ??= error };
-        await copier.CopyAsync(snapshots, held, stop).CountAsync(stop);
-        if (damage is not null)
-            throw damage;
+        var jobs = fleet.Jobs.For(machine).Where(job => job.CopiesTo(target)).ToList();
+        return fleet
+            .Vaults.ReconcileArrivals(machine)
+            .Where(arrival => jobs.Exists(job => Covers(job, arrival)))
+            .ToDictionary(arrival => arrival.Id);
     }
+
+    private async Task CopyAsync(CancellationToken stop)
+    {
+        await using var source = await fleet.Vaults.OpenAsync(machine, stop);
+        await using var offsite = OffsiteVault.Of(fleet, target, machine.Name);
+        var vault = await offsite.OpenAsync(new() { ChunkerPolynomial = source.Config.ChunkerPolynomial }, stop);
+        await using var held = await VaultLock.ShareAsync(vault, TimeProvider.System, stop);
+        await vault.LoadIndexAsync(stop);
+
+        // Only now, so that waiting for the off-site vault delays no prune or repair.
+        using var use = machine.Vault.Enter();
+        var arrivals = Wanted();
+        await source.LoadIndexAsync((_, _) => { }, stop);
+        List<Snapshot> snapshots = [];
+        foreach (var arrival in arrivals.Values)
+        {
+            try
+            {
+                var snapshot = await SnapshotFiles.LoadAsync(source, arrival.Id, stop);
+                snapshots.Add(CopyStamp.Apply(snapshot, arrival, machine.Record.Id));
+            }
+            catch (HoldfastException error)
+            {
+                Skip(arrival, error);
+            }
+        }
+
+        var copier = new Copier(source, vault) { OnDamaged = (snapshot, error) => Skip(arrivals[snapshot.Id], error) };
+        var outcomes = await copier.CopyAsync(snapshots, held, stop).ToListAsync(stop);
+        var backups = outcomes
+            .Select(outcome => arrivals[outcome.Source.Id])
+            .Where(arrival => arrival is { State: FleetRunState.Completed, Run.Job: not null })
+            .GroupBy(arrival => arrival.Run!.Job!, arrival => arrival.Run!.Started)
+            .ToImmutableDictionary(job => job.Key, job => job.Max());
+        machine.UpdateCopy(target, record =>
+            record with
+            {
+                Backups = backups,
+                LastCopy = outcomes.Exists(outcome => !outcome.WasThere || record.LastCopy is null)
+                    ? fleet.Options.Time.GetUtcNow()
+                    : record.LastCopy,
+            }
+        );
+    }
+
+    // One damaged snapshot must not stop the others. Known damage is reported by the check.
+    private void Skip(Arrival arrival, HoldfastException error) => _failure ??= arrival.IsDamaged ? null : error;
 }

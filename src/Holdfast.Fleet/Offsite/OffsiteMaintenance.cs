@@ -5,40 +5,21 @@ using Holdfast.Vault.Checking;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Fleet.Offsite;
 
-/// <summary>Checks a machine's off-site vaults, and applies retention to those that are sound.</summary>
-internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
+/// <summary>Checks a machine's off-site vault, and applies retention to it if it is sound.</summary>
+internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, JobVault target, ILogger logger)
 {
-    public async Task<bool> RunAsync(Machine machine, CancellationToken stop)
+    public async Task<bool> RunAsync(CancellationToken stop)
     {
-        using var use = machine.Vault.Enter();
-
-        // The next copy then compares all snapshots, and replaces any that an off-site vault has lost.
-        machine.UpdateMaintenance(record => record with { Copied = null });
-        HoldfastException? failure = null;
-        foreach (var target in OffsiteCopy.Targets(fleet.Jobs.For(machine), fleet.Vaults.ReconcileArrivals(machine)))
-        {
-            try
-            {
-                await MaintainAsync(machine, target.Key, stop);
-            }
-            catch (HoldfastException error)
-            {
-                failure ??= error;
-            }
-        }
-
-        return failure is null ? true : throw failure;
-    }
-
-    private async Task MaintainAsync(Machine machine, JobVault target, CancellationToken stop)
-    {
-        await using var offsite = new OffsiteVault(target, machine.Name, fleet.Jobs.Logins);
-        await using var vault = await offsite.OpenAsync(source: null, stop);
+        // The next copy then compares all snapshots, and replaces any that the off-site vault has lost.
+        machine.UpdateCopy(target, record => record with { Change = null });
+        await using var offsite = OffsiteVault.Of(fleet, target, machine.Name);
+        var vault = await offsite.OpenAsync(create: null, stop);
         CheckReport report;
         await using (await VaultLock.ShareAsync(vault, TimeProvider.System, stop))
             report = await new VaultCheck(fleet).CheckAsync(machine, vault, stop);
@@ -48,9 +29,14 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
             throw new HoldfastException(error.Kind, error.Code, $"{vault.Backend.Location}: {error.Message}");
         }
 
-        if (machine.Record.IsRevoked)
-            return;
-        var forgetter = new Forgetter(vault, found => PlanForget(machine, found.Readable), TimeProvider.System)
+        if (!machine.Record.IsRevoked && !fleet.Recovery.IsPaused)
+            await PruneAsync(vault, report, stop);
+        return true;
+    }
+
+    private async Task PruneAsync(VaultRepository vault, CheckReport report, CancellationToken stop)
+    {
+        var forgetter = new Forgetter(vault, found => PlanForget(found.Readable), TimeProvider.System)
         {
             OnRemoved = (copy, _) => ServerLog.ForgotCopy(logger, copy.Id, vault.Backend.Location),
         };
@@ -66,18 +52,18 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, ILogger logger)
     }
 
     // The rules judge the copies themselves, so neither a loss on this server nor failed copies can empty the vault.
-    private ForgetPlan PlanForget(Machine machine, IReadOnlyList<Snapshot> copies)
+    private ForgetPlan PlanForget(IReadOnlyList<Snapshot> copies)
     {
         var arrivals = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().Distinct();
         var expired = ArrivalRetention
             .Expired(
-                [.. arrivals],
+                [.. arrivals.Where(arrival => arrival.State is not null)],
                 fleet.Jobs.For(machine),
                 fleet.Options.MinimumRetention,
                 fleet.Options.Time.GetUtcNow()
             )
             .Select(arrival => arrival.Id)
-            .Except(machine.Vault.ListSnapshots())
+            .Except(machine.ReadArrivals().Select(arrival => arrival.LastingId))
             .ToHashSet();
         var removable = copies
             .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)

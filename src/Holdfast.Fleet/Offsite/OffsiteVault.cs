@@ -10,42 +10,40 @@ namespace Holdfast.Fleet.Offsite;
 /// <c>LOCATION/fleet/NAME</c>, a vault with the keys of the registered one at LOCATION. In that one itself, a
 /// forged snapshot could pass for another machine's or for a database of the cluster.
 /// </summary>
-internal sealed class OffsiteVault : IAsyncDisposable
+/// <remarks>It is opened once, and owns the repository that it returns.</remarks>
+internal sealed class OffsiteVault(string location, string name, VaultConnectOptions connect, VaultPassword password)
+    : IAsyncDisposable
 {
-    private readonly string _registered;
-    private readonly VaultUrl _url;
-    private readonly VaultConnectOptions _connect;
-    private readonly VaultPassword _password;
-    private readonly IVaultBackend _backend;
+    private readonly IVaultBackend _backend = VaultBackends.Open(UrlOf(location, name), connect);
+    private VaultRepository? _opened;
+    private bool _ownsPassword;
 
-    public OffsiteVault(JobVault vault, string machine, IReadOnlyDictionary<string, VaultLogin> logins)
+    /// <summary>Connects with the credentials that the agent has supplied.</summary>
+    public static OffsiteVault Of(FleetServices fleet, JobVault vault, string name, RetryOptions? retry = null)
     {
-        var parent = vault.Location.EndsWith(':') ? vault.Location : vault.Location.TrimEnd('/') + "/";
-        (_registered, _url) = (vault.Location, VaultUrl.Parse($"{parent}fleet/{machine}"));
-        _connect = new()
+        fleet.Recovery.RequireNoRehearsal();
+        var logins = fleet.Jobs.Logins;
+        var connect = new VaultConnectOptions
         {
             Environment = VaultLogin.EnvironmentOf(logins, vault.Location, Environment.GetEnvironmentVariable),
+            Retry = retry ?? new(),
         };
-        _password =
+        var password =
             !SealedPassword.IsReference(vault.PasswordFile) ? VaultPassword.FromFile(vault.PasswordFile)
             : logins.TryGetValue(vault.PasswordFile, out var login) ? new VaultPassword(login.Password)
             : throw SealedPassword.Missing(vault.PasswordFile);
-        _backend = VaultBackends.Open(_url, _connect);
+        return new(vault.Location, name, connect, password) { _ownsPassword = true };
     }
 
     /// <summary>Opens it, after it has followed any rotation of the registered vault's password.</summary>
-    /// <param name="source">The vault to copy from, if a missing one is to be created.</param>
-    public async Task<VaultRepository> OpenAsync(VaultConfig? source, CancellationToken stop)
+    /// <param name="create">How to create it if it is missing; null to fail then.</param>
+    public async Task<VaultRepository> OpenAsync(VaultInitOptions? create, CancellationToken stop)
     {
         // Opening the registered vault also proves that its disk is mounted.
-        await using var backend = VaultBackends.Open(VaultUrl.Parse(_registered), _connect);
-        await using var registered = await VaultRepository.OpenAsync(backend, _password, stop);
-        if (source is not null && !await ExistsAsync(stop))
-            await registered.CreateWithSameKeyAsync(
-                _backend,
-                new() { ChunkerPolynomial = source.ChunkerPolynomial },
-                stop
-            );
+        await using var backend = VaultBackends.Open(VaultUrl.Parse(location), connect);
+        await using var registered = await VaultRepository.OpenAsync(backend, password, stop);
+        if (create is not null && !await ExistsAsync(stop))
+            await registered.CreateWithSameKeyAsync(_backend, create, stop);
         try
         {
             await registered.MirrorKeysAsync(_backend, stop);
@@ -55,16 +53,32 @@ internal sealed class OffsiteVault : IAsyncDisposable
             // An append-only server keeps its old keys.
         }
 
-        return await VaultRepository.OpenAsync(_backend, _password, stop);
+        return _opened = await VaultRepository.OpenAsync(_backend, password, stop);
     }
 
-    public ValueTask DisposeAsync()
+    /// <summary>Opens it and loads its index, without writing anything. Null if it does not exist.</summary>
+    public async Task<VaultRepository?> TryReadAsync(CancellationToken stop)
     {
-        _password.Dispose();
-        return _backend.DisposeAsync();
+        if (!await ExistsAsync(stop))
+            return null;
+        _opened = await VaultRepository.OpenAsync(_backend, password, stop);
+        await _opened.LoadIndexAsync((_, _) => { }, stop);
+        return _opened;
     }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_opened is not null)
+            await _opened.DisposeAsync();
+        if (_ownsPassword)
+            password.Dispose();
+        await _backend.DisposeAsync();
+    }
+
+    private static VaultUrl UrlOf(string location, string name) =>
+        VaultUrl.Parse($"{(location.EndsWith(':') ? location : location.TrimEnd('/') + "/")}fleet/{name}");
 
     private async Task<bool> ExistsAsync(CancellationToken stop) =>
-        (_url is not VaultUrl.Directory local || Directory.Exists(local.Path))
+        (UrlOf(location, name) is not VaultUrl.Directory local || Directory.Exists(local.Path))
         && await _backend.LengthAsync(VaultFile.Config, stop) is not null;
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Recovery;
 using Holdfast.Fleet.Trust;
 
 namespace Holdfast.Fleet.Storage;
@@ -11,6 +12,7 @@ namespace Holdfast.Fleet.Storage;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true
 )]
+[JsonSerializable(typeof(RecoveryRecord))]
 [JsonSerializable(typeof(ServerRecord))]
 [JsonSerializable(typeof(MachineRecord))]
 [JsonSerializable(typeof(ImmutableList<Arrival>))]

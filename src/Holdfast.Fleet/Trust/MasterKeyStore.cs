@@ -7,6 +7,8 @@ namespace Holdfast.Fleet.Trust;
 /// <summary>Keeps the wrapped master key. It is in two files, because no vault opens without it.</summary>
 internal sealed class MasterKeyStore
 {
+    public const string CopyFile = "key-copy.json";
+    private const string KeyFile = "key.json";
     private readonly Lock _lock = new();
     private readonly string[] _paths;
 
@@ -14,8 +16,8 @@ internal sealed class MasterKeyStore
     /// <exception cref="HoldfastException"><c>fleet.wrong-secret</c>, <c>fleet.record-damaged</c>.</exception>
     public MasterKeyStore(string directory, string[] secrets, List<string> warnings)
     {
-        _paths = [Path.Join(directory, "key.json"), Path.Join(directory, "key-copy.json")];
-        if (!_paths.Any(File.Exists) && !Directory.Exists(Path.Join(directory, "machines")))
+        _paths = [Path.Join(directory, KeyFile), Path.Join(directory, CopyFile)];
+        if (!HasFleet(directory))
         {
             Key = new(RandomNumberGenerator.GetHexString(64, lowercase: true));
             Rotate(secrets[^1]);
@@ -52,6 +54,9 @@ internal sealed class MasterKeyStore
     }
 
     public FleetSecret Key { get; }
+
+    public static bool HasFleet(string directory) =>
+        Array.Exists([KeyFile, CopyFile, "machines"], name => Path.Exists(Path.Join(directory, name)));
 
     public void Rotate(string secret)
     {

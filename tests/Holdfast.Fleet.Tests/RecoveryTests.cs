@@ -1,0 +1,151 @@
+using System.Net;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Recovery;
+using Holdfast.Vault.Crypto;
+
+namespace Holdfast.Fleet.Tests;
+
+[Tier(Tier.Integration), Area(Area.Fleet), Slow]
+public sealed class RecoveryTests : OffsiteTest
+{
+    [Fact]
+    public async Task Machines_continue_with_a_recovered_server_and_nothing_expires_until_the_recovery_is_complete()
+    {
+        await using var server = await StartAsync();
+        var (machine, idle, revoked) = (await EnrollAsync(), await EnrollAsync("idle"), await EnrollAsync("revoked"));
+        machine.Claims += "allow restores\n";
+        var copied = await BackUpAsync(machine, days: 2);
+        await Admin.CallAsync(FleetApi.Revoke.At("revoked"), default);
+        await Admin.CallAsync(FleetApi.Restore.At("pc"), new("latest", "/"), default);
+        Advance(days: 0.01);
+        await Server.Maintenance.CopyAsync(default);
+        await machine.ReportAsync(await machine.StartRunAsync(), 0, "");
+        copied.Add(await machine.BackUpAsync("newer than the records"));
+        await Server.Maintenance.CopyAsync(default);
+        var (arrivals, lastBackup) = (await ArrivalsAsync(), (await StatusAsync()).Jobs[0].LastBackup);
+        var configured = Now;
+        Advance(days: 0.01);
+
+        await LoseServerAsync();
+        var result = await RecoverAsync(configured: configured);
+        await RestartAsync();
+        await DeclareAsync(server);
+
+        Assert.Equal((3, 3, 0), (result.Machines, result.Snapshots, result.Warnings.Count));
+        Assert.Equal(arrivals, await ArrivalsAsync());
+        Assert.Equal(lastBackup, (await StatusAsync()).Jobs[0].LastBackup);
+        Assert.Equal("newer than the records", (await machine.ResticAsync("dump", "latest", "/file")).Succeeded());
+        Assert.Equal(HttpStatusCode.Unauthorized, await revoked.SendAsync(HttpMethod.Get, "config"));
+        await (await idle.OpenAsync()).DisposeAsync();
+        Assert.Null(Server.Services.Machines.Get("pc").Record.Restore);
+
+        Advance(days: 8);
+        copied.Add(await machine.BackUpAsync("after"));
+        await Server.Maintenance.PruneAsync(default);
+        await Admin.CallAsync(FleetApi.Forget.At("pc", (await SnapshotsAsync())[3]), default);
+        await Server.Maintenance.CopyAsync(default);
+        Assert.Equal(3, (await SnapshotsAsync()).Length);
+        Assert.Equal(copied, await CopiedAsync());
+
+        await Admin.CallAsync(FleetApi.CompleteRecovery, default);
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+        Assert.Equal([copied[3]], await CopiedAsync());
+    }
+
+    [Fact]
+    public async Task A_rehearsal_writes_nothing_off_site()
+    {
+        await using var server = await StartAsync();
+        var machine = await EnrollAsync();
+        await BackUpAsync(machine, days: 1);
+        var before = OffsiteFiles();
+
+        await LoseServerAsync();
+        await RecoverAsync(isRehearsal: true);
+        await RestartAsync();
+        await DeclareAsync(server);
+        await BackUpAsync(machine, days: 1);
+
+        Assert.Equal(before, OffsiteFiles());
+        await RefusedAsync("fleet.rehearsal", () => Admin.CallAsync(FleetApi.CompleteRecovery, default));
+
+        List<(string, DateTime)> OffsiteFiles() =>
+            [
+                .. Directory
+                    .GetFileSystemEntries(Folder["offsite"], "*", SearchOption.AllDirectories)
+                    .Select(path => (path, File.GetLastWriteTimeUtc(path))),
+            ];
+    }
+
+    [Fact]
+    public async Task An_interrupted_recovery_resumes_with_a_configuration_from_before_a_rotation()
+    {
+        await using var server = await StartAsync();
+        await EnrollAsync("second");
+        await BackUpAsync(await EnrollAsync(), days: 1);
+        var configured = Now;
+        Advance(days: 0.01);
+        Server.Services.Keys.Rotate(new string('r', 32));
+        await Server.Maintenance.CopyAsync(default);
+        await LoseServerAsync();
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => RecoverAsync(stopAt: "second"));
+        await RefusedAsync("fleet.recovery-unfinished", RestartAsync);
+        await RecoverAsync(configured: configured);
+        await RestartAsync();
+
+        Assert.Equal("day 0"u8.ToArray(), await DownloadAsync(Assert.Single(await SnapshotsAsync()), "/file"));
+    }
+
+    [Fact]
+    public async Task Neither_a_running_server_nor_another_fleet_is_overwritten()
+    {
+        await using var server = await StartAsync();
+        await RefusedAsync("fleet.no-records", () => RecoverAsync());
+        await Server.Maintenance.CopyAsync(default);
+        await RefusedAsync("fleet.directory-in-use", () => RecoverAsync());
+
+        await LoseServerAsync();
+        await RestartAsync();
+        await StopAsync();
+
+        await RefusedAsync("fleet.directory-in-use", () => RecoverAsync());
+    }
+
+    private async Task<List<(DateTimeOffset, string?, FleetRunState?)>> ArrivalsAsync()
+    {
+        var list = await Admin.CallAsync(FleetApi.ListSnapshots.At("pc"), default);
+        return [.. list.Snapshots.Select(one => (one.Arrived, one.Job, one.State))];
+    }
+
+    private async Task LoseServerAsync()
+    {
+        await StopAsync();
+        Directory.Delete(Folder["data"], recursive: true);
+    }
+
+    private async Task<FleetRecoveryResult> RecoverAsync(
+        bool isRehearsal = false,
+        DateTimeOffset? configured = null,
+        string? stopAt = null
+    )
+    {
+        using var password = new VaultPassword(Password);
+        var recovery = new FleetRecovery(Folder["offsite/site"], new(), password);
+        var request = new FleetRecoveryRequest((await recovery.FindAsync(null, default)).FleetId, Folder["data"])
+        {
+            IsRehearsal = isRehearsal,
+            ConfigurationTime = configured,
+            Owner = Environment.UserName,
+        };
+        return await recovery.RestoreAsync(request, Say, default);
+
+        void Say(string line)
+        {
+            if (line.Split(' ')[^1] == stopAt)
+                throw new OperationCanceledException();
+        }
+    }
+}
