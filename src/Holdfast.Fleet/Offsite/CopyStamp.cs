@@ -22,11 +22,7 @@ internal static class CopyStamp
                     IsIncomplete = true,
                 }
                 : snapshot.Facts,
-            Tags =
-            [
-                .. Remove(snapshot).Tags,
-                $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}",
-            ],
+            Tags = [.. Remove(snapshot).Tags, $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}"],
         };
 
     public static Snapshot Remove(Snapshot copy) =>

@@ -53,7 +53,7 @@ public sealed class FleetRecovery(string location, VaultConnectOptions connect, 
             [] => throw NoRecords(),
             [var only] => only,
             var several => throw FleetErrors.Invalid(
-                "The vault has several fleets. Choose one with --fleet: "
+                "The vault has several fleets. Choose one with --id: "
                     + string.Join(", ", several.Select(one => $"{one.FleetId} ({one.Url}, saved {one.Time:u})"))
             ),
         };
@@ -72,7 +72,11 @@ public sealed class FleetRecovery(string location, VaultConnectOptions connect, 
         if (IsInPlace(request))
         {
             Pause(directory, request.IsRehearsal);
-            return new(0, 0, [$"{directory} already has this fleet, so nothing was restored from its off-site copies."]);
+            return new(
+                0,
+                0,
+                [$"{directory} already has this fleet, so nothing was restored from its off-site copies."]
+            );
         }
 
         List<string> warnings = [];

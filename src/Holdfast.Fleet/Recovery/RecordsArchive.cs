@@ -86,7 +86,9 @@ internal sealed partial class RecordsArchive(Snapshot snapshot, Dictionary<strin
         return new(from, Unpack(content));
     }
 
-    private static bool IsRecord(string path) => path != RecoveryState.FileName && RecordPath().IsMatch(path);
+    // A multi-use token may have been revoked or used up since.
+    private static bool IsRecord(string path) =>
+        path is not (RecoveryState.FileName or "tokens.json") && RecordPath().IsMatch(path);
 
     private static byte[] Pack(FleetServices fleet)
     {

@@ -48,6 +48,8 @@ internal static class FleetCommands
             FleetMaintenanceCommands.Forget(),
             Authority(),
             FleetMaintenanceCommands.RotateSecret(),
+            new FleetRecoverCommand().Create(),
+            FleetMaintenanceCommands.CompleteRecovery(),
             EnrollmentCommands.Enroll(),
             EnrollmentCommands.Convert(),
             MachineCommands.Run(),

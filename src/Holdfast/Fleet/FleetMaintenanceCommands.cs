@@ -6,7 +6,7 @@ using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Cli.Fleet;
 
-/// <summary><c>holdfast fleet forget</c> and <c>rotate-secret</c>.</summary>
+/// <summary>The commands that maintain the fleet's vaults and its secret.</summary>
 internal static class FleetMaintenanceCommands
 {
     public static Verb Forget()
@@ -33,6 +33,13 @@ internal static class FleetMaintenanceCommands
                 }
             );
     }
+
+    public static Verb CompleteRecovery() =>
+        new Verb(
+            "complete-recovery",
+            "Resume the fleet's retention, which a recovery has paused.",
+            "holdfast fleet complete-recovery"
+        ).Does(async (run, stop) => run.Report.Done(await run.Agent.CallAsync(FleetApi.CompleteRecovery, stop)));
 
     public static Verb RotateSecret()
     {

@@ -40,11 +40,17 @@ internal sealed class ConnectionOptions
     /// <param name="asItIs">Whether everything is asked of the vault itself: who looks whether it is whole must not look at copies.</param>
     public IVaultBackend Open(Invocation run, SelectedVault vault, bool asItIs = false)
     {
+        var place = VaultUrl.Parse(vault.Location);
+        var backend = VaultBackends.Open(place, Read(run, vault));
+        return VaultCache.Before(backend, place, asItIs ? null : CacheFolder(run), run.Surroundings.Time);
+    }
+
+    public VaultConnectOptions Read(Invocation run, SelectedVault vault)
+    {
         var url = vault.Location;
         var logins = vault.Login is { } login ? new Dictionary<string, VaultLogin> { [url] = login } : run.Surroundings.Logins;
-        var place = VaultUrl.Parse(url);
         var notice = new WaitNotice(run.Report.Warn, run.Surroundings.Time);
-        var backend = VaultBackends.Open(place, new()
+        return new()
         {
             CertificateAuthorityFile = run.Get(_authority),
             UploadBytesPerSecond = run.Get(_upload),
@@ -59,8 +65,7 @@ internal sealed class ConnectionOptions
                 notice.Tell(error, pause);
                 Waiting?.Invoke(error, pause);
             },
-        });
-        return VaultCache.Before(backend, place, asItIs ? null : CacheFolder(run), run.Surroundings.Time);
+        };
     }
 
     /// <summary>Opens a vault; its index is not read yet.</summary>

@@ -136,7 +136,8 @@ internal sealed class VaultAccess
         Log(run, $"Using vault {VaultUrl.Parse(vault.Location)} from {vault.Origin}, with the password from {vault.Password?.Origin ?? "the prompt"}.");
     }
 
-    private static async Task<VaultPassword> PasswordAsync(Invocation run, SelectedVault vault, CancellationToken cancellationToken) =>
+    public static async Task<VaultPassword> PasswordAsync(
+        Invocation run, SelectedVault vault, CancellationToken cancellationToken) =>
         vault.Password is { } source ? await source.ReadAsync(cancellationToken)
             : await SecretPrompt.AskAsync(run, "Vault password: ", cancellationToken)
                 ?? throw new UsageException("password-missing", "No password was given, and there is no terminal to prompt on.", "Use --password-file, or set HOLDFAST_PASSWORD_FILE or HOLDFAST_PASSWORD.");

@@ -62,7 +62,7 @@ public sealed class CommandClassificationTests
         console second-factor: set
         coverage: accept protect withdraw
         database: backup dump log prove
-        fleet: add backup download enroll
+        fleet: add backup complete-recovery download enroll recover
         history: move
         iscsi: serve
         job: pause resume
