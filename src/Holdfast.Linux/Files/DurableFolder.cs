@@ -48,13 +48,6 @@ public static class DurableFolder
         return true;
     }
 
-    /// <summary>Gives a file a second name; false when that is taken.</summary>
-    public static bool TryLink(string from, string to)
-    {
-        if (LibC.link(from, to) == 0) return true;
-        return Marshal.GetLastPInvokeError() == Errno.Exists ? false : throw Failure($"link {to}");
-    }
-
     /// <summary>Removes a name; false when there is none.</summary>
     public static bool TryRemove(string path)
     {

@@ -23,12 +23,11 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
-    public void Rename_and_link_never_replace_a_file()
+    public void A_rename_never_replaces_a_file()
     {
         var (from, to) = (Create("from", "new"), Create("to", "old"));
 
         Assert.False(DurableFolder.TryRename(from, to));
-        Assert.False(DurableFolder.TryLink(from, to));
 
         Assert.Equal(("new", "old"), (File.ReadAllText(from), File.ReadAllText(to)));
     }

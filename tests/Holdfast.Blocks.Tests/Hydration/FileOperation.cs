@@ -49,7 +49,7 @@ internal sealed record FileOperation(OperationKind Kind, string Name, string Oth
         if (Kind == OperationKind.Rename)
             File.Move(path, other, overwrite: true);
         else if (Kind == OperationKind.Link)
-            Assert.True(DurableFolder.TryLink(path, other));
+            Assert.Equal(0, LibC.link(path, other));
         else if (Kind == OperationKind.Delete)
             File.Delete(path);
         else
