@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Sync.Deltas;
 

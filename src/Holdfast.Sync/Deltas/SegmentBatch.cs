@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Security.Cryptography;
+using Holdfast.Vault.Crypto;
 using static Holdfast.Sync.Deltas.ContentDigest;
 
 namespace Holdfast.Sync.Deltas;

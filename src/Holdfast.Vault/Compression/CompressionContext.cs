@@ -9,6 +9,11 @@ internal sealed unsafe class CompressionContext : SafeHandle
     // which would be 2 to 3 % smaller than that. A table of 256 KiB stays in the second-level cache.
     private static readonly (int Parameter, int Value)[] Auto = [(LibZstd.CompressionLevel, 1), (LibZstd.HashLog, 16), (LibZstd.MinMatch, 5)];
 
+    // WAL repeats at short distances. On pgbench's, a table that fits the first-level cache takes a quarter less time
+    // for 1 % more space.
+    private static readonly (int Parameter, int Value)[] Log =
+        [(LibZstd.CompressionLevel, 1), (LibZstd.HashLog, 13), (LibZstd.MinMatch, 6)];
+
     // restic's own "max" is about this.
     private static readonly (int Parameter, int Value)[] Max = [(LibZstd.CompressionLevel, 12)];
 
@@ -20,11 +25,11 @@ internal sealed unsafe class CompressionContext : SafeHandle
 
     public override bool IsInvalid => handle == 0;
 
-    public static CompressionContext Create(CompressionMode mode)
+    public static CompressionContext Create(CompressionMode mode, bool isLog = false)
     {
         var context = LibZstd.ZSTD_createCCtx();
         if (context.IsInvalid) throw new InvalidOperationException("libzstd: ZSTD_createCCtx failed.");
-        foreach (var (parameter, value) in mode == CompressionMode.Max ? Max : Auto)
+        foreach (var (parameter, value) in mode == CompressionMode.Max ? Max : isLog ? Log : Auto)
         {
             var answer = LibZstd.ZSTD_CCtx_setParameter(context, parameter, value);
             if (LibZstd.ZSTD_isError(answer) != 0) throw new InvalidOperationException($"libzstd: parameter {parameter} cannot be {value}: {LibZstd.ErrorName(answer)}.");

@@ -6,14 +6,16 @@ namespace Holdfast.Vault.Compression;
 internal sealed class Zstd(CompressionMode mode) : IDisposable
 {
     private readonly ConcurrentBag<CompressionContext> _compressors = [];
+    private readonly ConcurrentBag<CompressionContext> _logCompressors = [];
     private readonly ConcurrentBag<DecompressionContext> _decompressors = [];
 
     /// <summary>Compresses into the output and returns the length, or 0 when it does not fit there.</summary>
-    public int TryCompress(ReadOnlySpan<byte> input, Span<byte> output)
+    public int TryCompress(ReadOnlySpan<byte> input, Span<byte> output, bool isLog = false)
     {
-        var context = _compressors.TryTake(out var idle) ? idle : CompressionContext.Create(mode);
+        var pool = isLog ? _logCompressors : _compressors;
+        var context = pool.TryTake(out var idle) ? idle : CompressionContext.Create(mode, isLog);
         var length = context.TryCompress(input, output);
-        _compressors.Add(context);
+        pool.Add(context);
         return length;
     }
 
@@ -38,6 +40,7 @@ internal sealed class Zstd(CompressionMode mode) : IDisposable
     public void Dispose()
     {
         while (_compressors.TryTake(out var compressor)) compressor.Dispose();
+        while (_logCompressors.TryTake(out var compressor)) compressor.Dispose();
         while (_decompressors.TryTake(out var decompressor)) decompressor.Dispose();
     }
 }

@@ -11,14 +11,14 @@ internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, boo
     public bool VerifiesIds { get; init; } = true;
 
     /// <summary>Compresses and seals. The box is lent: <see cref="SealedBlob.Return"/>.</summary>
-    public SealedBlob Seal(BlobKind kind, ReadOnlySpan<byte> content)
+    public SealedBlob Seal(BlobKind kind, ReadOnlySpan<byte> content, bool isLog = false)
     {
         var buffer = BlobMemory.Rent(content.Length + Sealer.Overhead);
         // Compressed into the place where the box will have it, and encrypted there.
         var inner = buffer.AsSpan(Sealer.NonceBytes, content.Length);
         var compress = kind == BlobKind.Tree ? compressTrees : compressData;
         // A box that would be no shorter is not worth opening later.
-        var compressed = compress && content.Length > 1 ? zstd.TryCompress(content, inner[..^1]) : 0;
+        var compressed = compress && content.Length > 1 ? zstd.TryCompress(content, inner[..^1], isLog) : 0;
         var length = compressed == 0 ? content.Length : compressed;
         key.Seal(compressed == 0 ? content : inner[..compressed], buffer.AsSpan(0, length + Sealer.Overhead));
         return new(buffer, length + Sealer.Overhead, compressed == 0 ? 0 : content.Length);

@@ -42,9 +42,14 @@ internal sealed class PackSink : IAsyncDisposable
 
     /// <summary>Stores a blob unless the index has it, or another call stores it: hashes, compresses and seals on the caller's thread.</summary>
     /// <remarks>Whoever stores it: when this ends, the next flush writes it. So it waits for another call that is still at work on it, and takes over what that one gives up.</remarks>
-    public async ValueTask<SavedBlob> SaveAsync(BlobKind kind, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    public ValueTask<SavedBlob> SaveAsync(BlobKind kind, ReadOnlyMemory<byte> content, CancellationToken token) =>
+        SaveAsync(kind, BlobId.Of(content.Span), content, isLog: false, token);
+
+    /// <summary>Stores a blob that the caller has hashed.</summary>
+    /// <param name="isLog">Whether to compress it with the parameters for a database's log.</param>
+    public async ValueTask<SavedBlob> SaveAsync(
+        BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
     {
-        var id = BlobId.Of(content.Span);
         _failure?.Throw();
         while (!_reservations.TryReserve(kind, id, out var inPack))
         {
@@ -55,13 +60,14 @@ internal sealed class PackSink : IAsyncDisposable
         try
         {
             // A small blob takes less time to seal than to wait for a turn, and little memory.
-            if (content.Length < SmallBlobBytes) return new(id, IsNew: true, await SealAsync(kind, id, content, cancellationToken));
+            if (content.Length < SmallBlobBytes)
+                return new(id, IsNew: true, await SealAsync(kind, id, content, isLog, cancellationToken));
 
             // No more at once than there are processors: each takes memory for a compressed blob, and more would be no faster.
             await _sealing.WaitAsync(cancellationToken);
             try
             {
-                return new(id, IsNew: true, await SealAsync(kind, id, content, cancellationToken));
+                return new(id, IsNew: true, await SealAsync(kind, id, content, isLog, cancellationToken));
             }
             finally
             {
@@ -75,9 +81,10 @@ internal sealed class PackSink : IAsyncDisposable
         }
     }
 
-    private async ValueTask<int> SealAsync(BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    private async ValueTask<int> SealAsync(
+        BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
     {
-        var blob = _codec.Seal(kind, content.Span);
+        var blob = _codec.Seal(kind, content.Span, isLog);
         try
         {
             await AppendAsync(kind, id, blob, cancellationToken);

@@ -17,6 +17,21 @@ public sealed partial class VaultRepository
     /// <summary>Empties the index. What is saved next depends on no existing pack, and is not deduplicated.</summary>
     public void UnloadIndex() => Index.Clear();
 
+    /// <summary>Saves a log as <see cref="FixedBlocks"/>, and reports each blob and its length in order.</summary>
+    public async Task SaveBlocksAsync(
+        ReadOnlyMemory<byte> batch,
+        Action<SavedBlob, int> onSaved,
+        CancellationToken token
+    )
+    {
+        var ids = FixedBlocks.Hash(batch.Span, Sha256Lanes.IsFaster);
+        for (var index = 0; index < ids.Length; index++)
+        {
+            var block = batch[FixedBlocks.RangeOf(index, batch.Length)];
+            onSaved(await _sink.SaveAsync(BlobKind.Data, ids[index], block, isLog: true, token), block.Length);
+        }
+    }
+
     /// <summary>Reads saved data blobs pack by pack, for a caller that compares them with the original.</summary>
     /// <param name="receive">Gets each blob, authenticated but not hashed again. May be called concurrently.</param>
     public Task ReadBackAsync(

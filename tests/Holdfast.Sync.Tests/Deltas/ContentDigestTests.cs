@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Sync.Deltas;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Sync.Tests.Deltas;
 

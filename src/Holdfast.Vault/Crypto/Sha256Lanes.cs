@@ -6,10 +6,10 @@ using System.Runtime.Intrinsics.X86;
 using System.Security.Cryptography;
 using Words = System.Runtime.Intrinsics.Vector256<uint>;
 
-namespace Holdfast.Sync.Deltas;
+namespace Holdfast.Vault.Crypto;
 
 /// <summary>SHA-256 (FIPS 180-4) of eight messages of equal length at once, one in each lane of a vector.</summary>
-internal static class Sha256Lanes
+public static class Sha256Lanes
 {
     public const int Count = 8;
 
