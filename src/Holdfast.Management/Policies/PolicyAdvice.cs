@@ -27,8 +27,6 @@ internal static class PolicyAdvice
         if (policy.Rpo is null) yield return new("rpoSeconds", "is not set, so no alert is raised when backups are too old.");
         if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not set, so the RTO cannot be estimated from test restores.");
         if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not set, so every snapshot is kept until the vault is full.");
-        if (policy.Retention.Keep.IsEmpty && jobs.Any(each => each.Purpose == "log"))
-            yield return new("retention.keep", "is not set, so no prune merges WAL snapshots, and restores slow down.");
         if (policy.Vaults.Length == 1 && !policy.Things.IsEmpty && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not set, so damage to the only vault would go undetected.");
     }
 

@@ -23,7 +23,13 @@ internal static class WorkPreviews
     }
 
     public static VaultWorkAnswer Of(PruneLine plan) =>
-        new(null, null, Nothing, Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
+        new(null, null,
+            MergedIn(plan) is > 0 and var parts ? $"{parts} WAL snapshots would be merged. {Nothing}" : Nothing,
+            Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
+
+    // A node of an earlier release does not report it.
+    private static int MergedIn(PruneLine plan) =>
+        plan.Statistics.TryGetProperty("walSnapshotsMerged", out var parts) ? parts.GetInt32() : 0;
 
     public static VaultWorkAnswer Of(SeedLine plan) =>
         new(null, null, plan.Complete ? $"{Plural.Of(plan.Snapshots.Count, "snapshot")} would be copied. {Nothing}" : $"The seed is incomplete and would be rejected. {Nothing}", Found: plan.Missing, Figures: new Dictionary<string, long> { ["snapshots"] = plan.Snapshots.Count });

@@ -1,4 +1,6 @@
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
@@ -8,29 +10,40 @@ namespace Holdfast.Protection.Databases;
 /// <summary>Saves log files as the one directory of a snapshot, and compares the vault's copy with them.</summary>
 internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
 {
+    private static readonly int FilesAtOnce = Math.Min(Environment.ProcessorCount, 4);
+
+    private readonly NodeReader _nodes = new(TimeZoneInfo.Utc, withAccessTime: false);
+
+    /// <summary>Gets what has been saved so far.</summary>
+    public BackupCounts Counts { get; } = new();
+
     /// <summary>Saves the files' content, without a flush and without a tree.</summary>
-    /// <returns>The counts, and the files by name.</returns>
-    public async Task<(BackupResult Result, Tree Files)> SaveContentAsync(
-        IEnumerable<string> paths,
-        CancellationToken cancellationToken
-    )
+    /// <exception cref="HoldfastException"><c>database.incomplete</c></exception>
+    public async Task<Tree> SaveContentAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
     {
-        var sink = new ContentSink(vault);
-        var request = new BackupRequest
-        {
-            Sources = [.. paths.Select(path => new BackupSource("/" + Path.GetFileName(path)) { ReadFrom = path })],
-            Zone = TimeZoneInfo.Utc,
-        };
-        var backup = new TreeBackup(vault, sink, new(vault.Config.ChunkerPolynomial), time);
-        return (await backup.RunAsync(request, cancellationToken), sink.Root);
+        var sorted = paths.Distinct().OrderBy(Path.GetFileName, StringComparer.Ordinal).ToList();
+        var files = new Node[sorted.Count];
+        await Parallel.ForAsync(
+            0,
+            files.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = FilesAtOnce, CancellationToken = cancellationToken },
+            async (index, token) => files[index] = await SaveFileAsync(sorted[index], token)
+        );
+        return new(files);
     }
 
     /// <summary>Saves the trees, without a flush.</summary>
+    /// <param name="beside">Other entries of the root, whose names sort before the directory's.</param>
     /// <returns>The snapshot's root.</returns>
-    public async Task<BlobId> SaveTreesAsync(string directory, Tree files, CancellationToken cancellationToken)
+    public async Task<BlobId> SaveTreesAsync(
+        string directory,
+        Tree files,
+        Node[] beside,
+        CancellationToken cancellationToken
+    )
     {
         var saved = await files.SaveAsync(vault, cancellationToken);
-        var root = new Tree([TreeEditor.Folder(files.Nodes[0], directory, saved.Id, time.GetUtcNow())]);
+        var root = new Tree([.. beside, TreeEditor.Folder(files.Nodes[0], directory, saved.Id, time.GetUtcNow())]);
         return (await root.SaveAsync(vault, cancellationToken)).Id;
     }
 
@@ -68,6 +81,51 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
         }
     }
 
+    private async Task<Node> SaveFileAsync(string path, CancellationToken token)
+    {
+        var buffer = BlobMemory.Rent(FixedBlocks.BatchBytes);
+        List<BlobId> content = [];
+        try
+        {
+            using var file = Descriptor.OpenToRead(LinuxPath.Of(path), directory: false);
+            var stat = FileStat.Of(file);
+            if (stat.Type != NodeType.File)
+                throw Unreadable(path, "it is not a regular file");
+            var size = 0L;
+            while (Fill(file, buffer.AsSpan(0, FixedBlocks.BatchBytes), size) is > 0 and var length)
+            {
+                await vault.SaveBlocksAsync(buffer.AsMemory(0, length), Add, token);
+                size += length;
+            }
+
+            Counts.AddRead(size);
+            Counts.AddFile(isNew: true, isChanged: true, size);
+            return _nodes.ReadFile([], Path.GetFileName(path), stat, content, (ulong)size);
+        }
+        catch (LinuxError error)
+        {
+            throw Unreadable(path, error.Message.TrimEnd('.'));
+        }
+        finally
+        {
+            BlobMemory.Return(buffer);
+        }
+
+        void Add(SavedBlob blob, int length)
+        {
+            content.Add(blob.Id);
+            Counts.AddBlob(BlobKind.Data, blob, length);
+        }
+    }
+
+    private static int Fill(Descriptor file, Span<byte> buffer, long offset)
+    {
+        var filled = 0;
+        while (filled < buffer.Length && file.Read(buffer[filled..], offset + filled) is > 0 and var read)
+            filled += read;
+        return filled;
+    }
+
     private static bool HasAt(string path, long offset, ReadOnlySpan<byte> content)
     {
         Span<byte> buffer = stackalloc byte[64 << 10];
@@ -91,24 +149,11 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
             "Nothing was removed. Run: holdfast vault check"
         );
 
-    /// <summary>Holds back the tree and the flush, which would each leave another small file in the vault.</summary>
-    private sealed class ContentSink(IBlobSink vault) : IBlobSink
-    {
-        public Tree Root { get; private set; } = Tree.Empty;
-
-        public ValueTask<SavedBlob> SaveAsync(
-            BlobKind kind,
-            ReadOnlyMemory<byte> content,
-            CancellationToken cancellationToken
-        )
-        {
-            if (kind == BlobKind.Data)
-                return vault.SaveAsync(kind, content, cancellationToken);
-            var id = BlobId.Of(content.Span);
-            Root = TreeJson.Parse(content.Span, id);
-            return new(new SavedBlob(id, IsNew: false, AddedBytes: 0));
-        }
-
-        public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
+    private static HoldfastException Unreadable(string path, string cause) =>
+        new(
+            ErrorKind.Unavailable,
+            "database.incomplete",
+            $"'{path}' cannot be read: {cause}.",
+            "No snapshot was saved, and nothing was removed. Check the file and its permissions, and retry."
+        );
 }

@@ -41,6 +41,9 @@ public sealed record PruneStatistics
     /// <summary>Gets the packs that were to go, but stay because a backup used them during the prune.</summary>
     public int PacksReused { get; init; }
 
+    /// <summary>Gets the WAL snapshots that merged ones replace before the prune.</summary>
+    public int WalSnapshotsMerged { get; init; }
+
     /// <summary>Gets how long the vault was locked exclusively in all; 0 in a preview.</summary>
     public long ExclusiveMilliseconds { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -31,7 +32,7 @@ internal static class DatabaseRestorePoint
         // A WAL backup may have finished since the index was read, and its files would look like a gap.
         if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
             await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
-        chain = DatabaseCatalog.Until(chain, database.UntilSnapshot);
+        chain = await new MergedWal(vault, warn).UntilAsync(chain, database.UntilSnapshot, cancellationToken);
         return (DatabaseBaseFilter.Apply(chain, database, new(TimeProvider.System.GetUtcNow()), warn), [.. unreadable]);
     }
 

@@ -56,7 +56,11 @@ internal static class MaintenancePreviews
     {
         var options = request.Work.MaxUnused is { } limit ? new PruneOptions().WithMaxUnused(limit) : new();
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        var prune = await new Pruner(vault.Repository, context.Time).PreviewAsync(options, [], stop);
+        var prune = await new VaultPrune(vault.Repository, _ => { }, context.Warn, context.Time).PreviewAsync(
+            options,
+            [],
+            stop
+        );
         return prune.ToLine(dryRun: true);
     }
 

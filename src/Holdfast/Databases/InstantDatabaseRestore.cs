@@ -98,7 +98,7 @@ internal sealed class InstantDatabaseRestore(
         var invariant = CultureInfo.InvariantCulture;
         keys.Set("database", Name);
         keys.Set("database-id", restored.Base.Facts.Id);
-        keys.Set("until-snapshot", request.Chain[^1].Snapshot.Id);
+        keys.Set("until-snapshot", request.Chain[^1].EndsWith?.Id ?? request.Chain[^1].Snapshot.Id);
         keys.Set("base", request.Base);
         keys.Set("timeline", request.Target.Timeline?.ToString(invariant));
         keys.Set("target-time", (request.Target as RecoveryTarget.Moment)?.Time.ToString("O", invariant));

@@ -40,7 +40,7 @@ internal static class PruneCommand
         PruneStatistics done = null!;
         var prune = new VaultPrune(vault.Repository, run.Report.Info, run.Report.Warn, run.Surroundings.Time);
         await ProgressView.RunAsync(run.Report, "Pruning", async say => done = dryRun
-            ? await new Pruner(vault.Repository, run.Surroundings.Time).PreviewAsync(options, gone, token)
+            ? await prune.PreviewAsync(options, gone, token)
             : await prune.RunAsync(options, new StageProgress(say), token));
         return done;
     }
@@ -52,6 +52,8 @@ internal static class PruneCommand
         report.Line($"unused:   {SizeText.Format(statistics.Unused.Bytes + statistics.Duplicate.Bytes)}, of which {SizeText.Format(statistics.UnusedAfter)} {(dryRun ? "would stay" : "stay")} within the limit");
         report.Line($"{(dryRun ? "to repack:" : "repacked:")} {Phrases.Count(statistics.PacksRepacked, "pack", "packs")}, {SizeText.Format(statistics.Repack.Bytes)}");
         report.Line($"{(dryRun ? "to remove:" : "removed: ")} {Phrases.Count(statistics.PacksRemoved + statistics.PacksUnreferenced, "unused pack", "unused packs")}");
+        if (dryRun && statistics.WalSnapshotsMerged is > 0 and var parts)
+            report.Line($"to merge: {parts} WAL snapshots, into fewer that have the same WAL");
         if (statistics.PacksReused is > 0 and var reused)
             report.Line($"kept:     {Phrases.Count(reused, "pack", "packs")} that backups used during the prune");
         if (!dryRun) report.Line($"locked:   exclusively for {statistics.ExclusiveMilliseconds / 1000.0:0.0} s");

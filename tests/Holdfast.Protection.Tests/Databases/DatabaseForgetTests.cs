@@ -119,6 +119,17 @@ public sealed class DatabaseForgetTests
         Assert.Equal(forgotten, string.Join(' ', Forgotten(all, KeepText.With(new(), "within", "10h"))));
     }
 
+    [Fact]
+    public void A_base_that_is_dated_in_the_future_does_not_move_the_window()
+    {
+        Snapshot[] all =
+        [
+            Base("before", 1, hour: 0), Log("log", 1, 8, hour: 1), Base("newest", 9, hour: 21), Base("future", 10, 999),
+        ];
+
+        Assert.Empty(Forgotten(all, KeepText.With(new(), "within", "10h")));
+    }
+
     private static IEnumerable<string> Forgotten(Snapshot[] all, KeepRules rules, string? host = null) =>
         DatabaseForget.ByRules(all, new SnapshotFilter { Hosts = host is null ? [] : [host] }, SnapshotGrouping.Default, rules, Noon.AddDays(1), TimeSpan.Zero).Forget.Select(snapshot => snapshot.Id);
 

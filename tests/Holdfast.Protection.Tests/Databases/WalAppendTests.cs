@@ -2,6 +2,9 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Appending;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Backends;
 
@@ -64,6 +67,98 @@ public sealed class WalAppendTests : IAsyncLifetime
 
         Assert.NotNull(result.Stored);
         Assert.Contains($"'{_lab.PathOf("data")}' cannot be read", result.Warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("archive_status/000000010000000000000006.ready")]
+    [InlineData("000000010000000000000006")]
+    public async Task A_run_that_leaves_WAL_on_a_stopped_server_reports_the_time_that_it_secured(string left)
+    {
+        Directory.CreateDirectory(_lab.PathOf("data/global"));
+        Directory.CreateDirectory(_lab.PathOf("data/pg_wal/archive_status"));
+        File.WriteAllBytes(_lab.PathOf("data/global/pg_control"), [7, .. new byte[63]]);
+        await _lab.AddBaseAsync(5, KeyValuePair.Create(ArchiveHealth.DataFolderFact, _lab.PathOf("data")));
+        var written = _lab.Clock.Now += TimeSpan.FromSeconds(5);
+        await _lab.StoreAsync([5]);
+        Assert.True(await _lab.RunAsync() is { Warning: null, SecuredUntil: null });
+
+        File.WriteAllBytes(_lab.PathOf("data/pg_wal/" + left), WalLab.Segment(6));
+
+        Assert.Equal(written, (await _lab.RunAsync()).SecuredUntil);
+    }
+
+    [Theory]
+    [InlineData("forgotten base")]
+    [InlineData("new timeline")]
+    [InlineData("failed run")]
+    public async Task The_summary_is_not_trusted_after_a(string change)
+    {
+        if (change == "forgotten base")
+            await SnapshotFiles.RemoveAsync(_lab.Vault, (await _lab.ChainAsync())[0].Snapshot, default);
+        if (change == "new timeline")
+            File.WriteAllText(_lab.Spool.PathOf("00000002.history"), "1\t0/600000\tpromoted\n");
+        if (change == "failed run")
+        {
+            _lab.Faults = call => call.File.Kind == VaultFileKind.Pack ? Fault.Full : Fault.None;
+            await Assert.ThrowsAsync<HoldfastException>(() => _lab.StoreAsync([5]));
+            _lab.Faults = _ => Fault.None;
+        }
+
+        await _lab.StoreAsync([5]);
+
+        Assert.True(_lab.HasListed);
+    }
+
+    [Fact]
+    public async Task A_summary_serves_only_its_own_writer_and_series()
+    {
+        await using var vault = await _lab.OpenAsync();
+        var (own, other) = (Summary, new SeriesCache(vault, "other"));
+        other.Write(new("", default, []));
+        File.Copy(own, Directory.GetFiles(_lab.PathOf("a/series-v1")).Single(file => file != own), overwrite: true);
+
+        Assert.Null(other.Read());
+        Assert.False((await OpenChainAsync(vault)).IsListed);
+        Assert.True((await OpenChainAsync(vault, "another spool")).IsListed);
+    }
+
+    [Fact]
+    public async Task A_refusal_by_the_summary_is_checked_against_a_listing()
+    {
+        await using var vault = await _lab.OpenAsync();
+        var chain = await OpenChainAsync(vault);
+
+        Assert.Equal(
+            4,
+            await chain.CheckAsync(() => chain.IsListed ? chain.Entries.Count : throw WalGaps.Error(""), default)
+        );
+    }
+
+    [Fact]
+    public async Task An_append_does_not_rely_on_an_index_from_before_its_lock()
+    {
+        await using var vault = await _lab.OpenAsync();
+        await vault.LoadIndexAsync(default);
+
+        await (await OpenChainAsync(vault)).BeginAppendAsync(default);
+
+        Assert.True((await vault.SaveAsync(BlobKind.Data, WalLab.Segment(2), default)).IsNew);
+    }
+
+    [Fact]
+    public async Task A_run_that_another_writer_overtook_leaves_no_summary()
+    {
+        await using var vault = await _lab.OpenAsync();
+        await using var held = await VaultLock.ShareAsync(vault, _lab.Clock, default);
+        var chain = await OpenChainAsync(vault);
+        await _lab.StoreAsync([6], "clone");
+        var path = _lab.PathOf(WalLab.NameOf(5));
+        File.WriteAllBytes(path, WalLab.Segment(5));
+        await new PostgresLogBackup(vault, held, _lab.Clock).StoreAsync(chain, new(_lab.Spool, [path]), default);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => _lab.StoreAsync([6], seed: 100));
+
+        Assert.Equal("database.log-differs", error.Code);
     }
 
     [Fact]
@@ -167,6 +262,13 @@ public sealed class WalAppendTests : IAsyncLifetime
 
         Assert.True(WalLab.Segment(2).SequenceEqual(File.ReadAllBytes(target)));
         Assert.True(WalLab.Segment(3).SequenceEqual(File.ReadAllBytes(staged.PathOf(Assert.Single(staged.List())))));
+    }
+
+    private async Task<LogChain> OpenChainAsync(VaultRepository vault, string? writer = null)
+    {
+        var chain = new LogChain(vault, PostgresEngine.EngineName, "orders", WalRuns.Summarize, _lab.Clock);
+        await chain.OpenAsync(writer ?? _lab.Spool.Folder, default);
+        return chain;
     }
 
     private async Task RemoveMarkersAsync()

@@ -90,13 +90,18 @@ internal sealed class WalLab : IAsyncDisposable
         return last!;
     }
 
+    public async Task<VaultRepository> OpenAsync(string node = "a")
+    {
+        using var password = new VaultPassword("secret");
+        var options = new VaultOptions { IndexCache = new(PathOf(node)) };
+        return await VaultRepository.OpenAsync(Vault.Backend, password, options, default);
+    }
+
     public async Task<WalBackupResult> RunAsync(string node = "a")
     {
         Calls.Clear();
         Clock.Now += TimeSpan.FromSeconds(20);
-        using var password = new VaultPassword("secret");
-        var options = new VaultOptions { IndexCache = new(PathOf(node)) };
-        await using var vault = await VaultRepository.OpenAsync(Vault.Backend, password, options, default);
+        await using var vault = await OpenAsync(node);
         await using var held = await VaultLock.ShareAsync(vault, Clock, default);
         return await new PostgresLogBackup(vault, held, Clock).RunAsync("orders", Spool, default);
     }
@@ -138,10 +143,11 @@ internal sealed class WalLab : IAsyncDisposable
     public Task<IReadOnlyList<DatabaseSnapshot>> ChainAsync() => DatabaseCatalog.ListAsync(Vault, default);
 
     /// <summary>The names of the WAL files that a restore would use.</summary>
-    public async Task<IEnumerable<string>> PlanAsync(RecoveryTarget target)
+    public async Task<IEnumerable<string>> PlanAsync(RecoveryTarget target, string? until = null)
     {
         await Vault.LoadIndexAsync(default);
-        var reader = new PostgresChainReader(Vault, await ChainAsync());
+        var chain = await new MergedWal(Vault, Assert.Fail).UntilAsync(await ChainAsync(), until, default);
+        var reader = new PostgresChainReader(Vault, chain);
         Calls.Clear();
         return (await reader.PlanAsync(target, null, default)).Plan.Log.Select(file => file.Node.Name);
     }

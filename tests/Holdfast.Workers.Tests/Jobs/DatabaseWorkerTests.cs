@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Tests.Databases;
 
 namespace Holdfast.Workers.Tests.Jobs;
@@ -90,6 +91,8 @@ public sealed class DatabaseWorkerTests(WorkerFolder folder) : IClassFixture<Wor
 
         Assert.All([stored, found, next], result => Assert.True(result is { Completed: true, Snapshot: not null }, result.Reason));
         Assert.Equal(stored.Snapshot, found.Snapshot);
+        Assert.False(stored.Figures!.ContainsKey(DatabaseJob.SecuredUntilFigure));
+        Assert.Equal(0, found.Figures![DatabaseJob.SecuredUntilFigure]);
         Assert.Equal(["log", "log"], await TypesAsync("bills"));
     }
 

@@ -115,14 +115,14 @@ public sealed class PostgresLogBackup(
         {
             var gaps = await chain.CheckAsync(CheckIdle, token);
             await chain.EndIdleAsync(token);
-            return new(null, gaps, warning);
+            return new WalBackupResult(null, gaps, warning).With(chain);
         }
 
         var stored = await StoreAsync(chain, new(spool, [.. names.Select(spool.PathOf)]), token);
         spool.Remove(names);
         if (FindGap() is not null)
             await chain.ListAsync(token);
-        return new(stored with { Gap = FindGap() }, stored.ClosedGaps, warning);
+        return new WalBackupResult(stored with { Gap = FindGap() }, stored.ClosedGaps, warning).With(chain);
 
         string? FindGap() =>
             WalGaps.FindInVault(chain.Entries.FindAll(entry => entry.Facts.Id == stored.Saved.Facts.Id));
@@ -142,23 +142,18 @@ public sealed class PostgresLogBackup(
     )
     {
         var writer = new LogFileWriter(vault, time);
-        var (result, files) = await writer.SaveContentAsync(batch.Paths, cancellationToken);
-        if (!result.IsComplete)
-        {
-            throw new HoldfastException(
-                ErrorKind.Unavailable,
-                "database.incomplete",
-                $"Some files in the spool '{batch.Spool.Folder}' cannot be read.",
-                "Nothing was removed. Check the file permissions and retry."
-            );
-        }
-
-        var root = await writer.SaveTreesAsync("wal", new([.. files.Nodes.Select(WithWriteTime)]), cancellationToken);
+        var files = await writer.SaveContentAsync(batch.Paths, cancellationToken);
+        var root = await writer.SaveTreesAsync(
+            "wal",
+            new([.. files.Nodes.Select(WithWriteTime)]),
+            [],
+            cancellationToken
+        );
         await vault.FlushAsync(cancellationToken);
         var stored = (await new StoredFiles(vault).ListAsync(root, "wal", cancellationToken))!;
         await WalConflicts.RequireNoneAsync(vault, earlier, stored, cancellationToken);
         await writer.VerifyAsync(stored, batch.Paths, cancellationToken);
-        return result with { Tree = root };
+        return new(root, writer.Counts, IsComplete: true);
 
         Node WithWriteTime(Node node) =>
             batch.WrittenAt.TryGetValue(node.Name, out var at)

@@ -77,8 +77,8 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
             SegmentBytes = _server.SegmentBytes,
             Role = _options.Role,
         };
-        var log = await SaveLogAsync(vault, chunker, facts, cancellationToken);
-        var tree = await CompleteAsync(vault, result.Tree, stop.Label, stop.TablespaceMap, log.Tree, cancellationToken);
+        var log = await SaveLogAsync(vault, facts, cancellationToken);
+        var tree = await CompleteAsync(vault, result.Tree, stop.Label, stop.TablespaceMap, log, cancellationToken);
         await vault.FlushAsync(cancellationToken);
         if (!archiver.IsOn) _warnings.Add($"WAL archiving is off ({(MemberDirectory.IsMember(_folder) ? "the role has no job of type log" : "archive_mode")}). Commits after this backup cannot be restored.");
         List<KeyValuePair<string, string>> details =
@@ -90,7 +90,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         if (MemberDirectory.IsMember(_folder)) details.Add(new(MemberDirectory.TimelineFact, facts.Timeline.ToString(CultureInfo.InvariantCulture)));
         if (CopyMarker.SourceOf(_folder) is { } original) details.Add(new(CopyMarker.Fact, original));
         if (archiver.Spool is { } spool) details.Add(new(ArchiveHealth.SpoolFact, spool));
-        return new(result with { Tree = tree, IsComplete = result.IsComplete && log.IsComplete }, [.. sources.Select(source => source.Path)], details)
+        return new(result with { Tree = tree }, [.. sources.Select(source => source.Path)], details)
         {
             Warnings = _warnings, ArchiveProblem = await archiver.FindProblemAsync(_session, _options.Time, cancellationToken),
         };
@@ -118,14 +118,16 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         return [.. sources.DistinctBy(source => source.Path)];
     }
 
-    private Task<BackupResult> SaveLogAsync(VaultRepository vault, Chunker chunker, PostgresBase facts, CancellationToken cancellationToken)
+    private async Task<BlobId> SaveLogAsync(VaultRepository vault, PostgresBase facts, CancellationToken token)
     {
         var (folder, member) = (Path.Combine(_folder, "pg_wal"), new MemberDirectory(_folder));
         // Histories tell recovery how this timeline came to be; few and tiny.
         var names = facts.OwnSegments.Select(segment => segment.Name(facts.SegmentBytes))
             .Concat(MemberDirectory.IsMember(_folder) ? member.HistoryFilesOf(member.ReadHistory()) : Directory.EnumerateFiles(folder, "*.history").Select(path => Path.GetFileName(path)));
-        return new TreeBackup(vault, vault, chunker, _options.Time).RunAsync(
-            new BackupRequest { Sources = [.. names.Select(name => new BackupSource("/" + name) { ReadFrom = Path.Combine(folder, name) })], Zone = TimeZoneInfo.Utc }, cancellationToken);
+        // The same blobs as in a WAL backup, so that the two copies are stored once and compared by their IDs.
+        var paths = names.Select(name => Path.Combine(folder, name));
+        var files = await new LogFileWriter(vault, _options.Time).SaveContentAsync(paths, token);
+        return (await files.SaveAsync(vault, token)).Id;
     }
 
     private async Task<BlobId> CompleteAsync(VaultRepository vault, BlobId root, string label, string map, BlobId log, CancellationToken cancellationToken)

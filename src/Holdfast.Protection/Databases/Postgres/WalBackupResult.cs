@@ -10,9 +10,26 @@ public sealed record WalBackupResult(
     string? Warning
 )
 {
+    /// <summary>Gets the time of the newest data in the vault if there is a <see cref="Warning"/>.</summary>
+    public DateTimeOffset? SecuredUntil { get; init; }
+
+    /// <summary>Gets whether the run listed the vault's snapshots, as one run in each hour does.</summary>
+    public bool HasListed { get; init; }
+
     /// <summary>Gets a member's system identifier, and the last segment that its newest base backup reaches.</summary>
     public (string SystemId, string Segment)? Reached { get; init; }
 
     /// <summary>Gets the first and last segment of a member that are missing before that base backup.</summary>
     public (string First, string Last)? EarlierGap { get; init; }
+
+    /// <summary>Adds what the chain shows after the run.</summary>
+    internal WalBackupResult With(LogChain chain) =>
+        this with
+        {
+            HasListed = chain.IsListed,
+            SecuredUntil = Warning is null ? null : chain.Entries.Max(DataTimeOf),
+        };
+
+    private static DateTimeOffset? DataTimeOf(DatabaseSnapshot entry) =>
+        PostgresBase.TryTime(entry.Facts.Detail(entry.IsBase ? "stop-time" : "until"), out var time) ? time : null;
 }

@@ -17,9 +17,12 @@ public static partial class WalFiles
     public static string HistoryName(uint timeline) => string.Create(CultureInfo.InvariantCulture, $"{timeline:X8}.history");
 
     /// <summary>Reads the directory in which a snapshot has its WAL.</summary>
-    internal static async Task<Tree> ListAsync(StoredFiles files, DatabaseSnapshot entry, CancellationToken token) =>
-        await files.ListAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", token)
-        ?? throw DatabaseErrors.Damaged(entry, "its WAL is missing");
+    internal static async Task<Tree> ListAsync(StoredFiles files, DatabaseSnapshot entry, CancellationToken token)
+    {
+        var tree = await files.ListAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", token)
+            ?? throw DatabaseErrors.Damaged(entry, "its WAL is missing");
+        return entry.EndsWith is { } last ? new([.. tree.Nodes.Where(node => last.Reaches(node.Name))]) : tree;
+    }
 
     [GeneratedRegex(@"^(?:[0-9A-F]{24}(?:\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history)$", RegexOptions.CultureInvariant)]
     private static partial Regex Archived();

@@ -15,7 +15,21 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
 {
     private const int TreesAhead = 16;
 
-    /// <summary>Merges the WAL of all databases. The caller holds no lock.</summary>
+    /// <summary>Gets the name of the only database to merge; null for all.</summary>
+    public string? Database { get; init; }
+
+    /// <summary>Gets the number of snapshots below which nothing is merged.</summary>
+    public int MinimumParts { get; init; } = 1;
+
+    /// <summary>Gets the number of parts after which the later periods are left for the next merge.</summary>
+    public int EnoughParts { get; init; } = int.MaxValue;
+
+    /// <summary>Counts the snapshots that a merge would replace if all are readable. It only lists.</summary>
+    /// <param name="gone">The snapshots that count as forgotten.</param>
+    public async Task<int> PreviewAsync(IEnumerable<Snapshot> gone, CancellationToken token) =>
+        (await PlanAsync(gone, token)).Sum(parts => parts.Count);
+
+    /// <summary>Merges the WAL. The caller holds no lock.</summary>
     public async Task<MergeStatistics> RunAsync(CancellationToken cancellationToken)
     {
         vault.Locking.RequireEnabled();
@@ -34,15 +48,19 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
 
     internal async Task<List<MergedSnapshot>> WriteAsync(CancellationToken cancellationToken)
     {
-        if ((await PlanAsync(cancellationToken)).Count == 0)
+        if (await PreviewAsync([], cancellationToken) < MinimumParts)
             return [];
         await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
         return await held.WhileHeldAsync(token => WriteAsync(held, token), cancellationToken);
     }
 
-    private async Task<List<List<DatabaseSnapshot>>> PlanAsync(CancellationToken token)
+    private async Task<List<List<DatabaseSnapshot>>> PlanAsync(IEnumerable<Snapshot> gone, CancellationToken token)
     {
-        var databases = (await DatabaseCatalog.ListAsync(vault, token)).Select(entry => entry.Snapshot).ToList();
+        var databases = (await DatabaseCatalog.ListAsync(vault, token))
+            .Where(entry => Database is null || entry.Facts.Name == Database)
+            .Select(entry => entry.Snapshot)
+            .ExceptBy(gone.Select(snapshot => snapshot.Id), snapshot => snapshot.Id)
+            .ToList();
         return databases.Count == 0
             ? []
             : WalMergePlanner.Plan(await SnapshotPins.MarkAsync(vault, databases, token), time.GetUtcNow());
@@ -50,58 +68,64 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
 
     private async Task<List<MergedSnapshot>> WriteAsync(VaultLock held, CancellationToken token)
     {
-        var runs = await PlanAsync(token); // A prune may have removed a part's data before the lock was taken.
+        var runs = await PlanAsync([], token); // A prune may have removed a part's data before the lock was taken.
         await vault.LoadIndexAsync(token);
         // With an index of its own, it reads its trees back from the vault and not from the cache.
         await using var writer = vault.Reopen(new());
         List<MergedSnapshot> merged = [];
         foreach (var parts in runs)
         {
-            if (await TryReadAsync(parts, token) is not var (files, whole))
+            if (await TryReadAsync(parts, token) is not var (files, replaced, whole))
                 continue;
             if (whole is null)
             {
-                var root = await new LogFileWriter(writer, time).SaveTreesAsync("wal", files, token);
+                var list = await MergedPart.SaveAsync(writer, replaced, files.Nodes[0], token);
+                var root = await new LogFileWriter(writer, time).SaveTreesAsync("wal", files, [list], token);
                 await writer.FlushAsync(token);
-                await new StoredFiles(writer).ListAsync(root, "wal", token);
-                var snapshot = WalMergePlanner.Describe(parts, root, files);
+                var stored = new StoredFiles(writer);
+                await stored.ListAsync(root, "wal", token);
+                await stored.ReadAsync(list, token);
+                var snapshot = WalMergePlanner.Describe(parts, replaced.Min(part => part.Time), root, files);
                 whole = await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token);
             }
 
             merged.Add(new(whole, [.. parts.Select(part => part.Snapshot).Where(part => part.Id != whole.Id)]));
+            if (merged.Sum(one => one.Parts.Count) >= EnoughParts)
+                break;
         }
 
         vault.UnloadIndex();
         return merged;
     }
 
-    /// <returns>The files of all parts, and the part that already stands for the others, if one does.</returns>
-    private async Task<(Tree Files, Snapshot? Whole)?> TryReadAsync(
+    /// <returns>All files, all parts with their own parts, and any part that already stands for the rest.</returns>
+    private async Task<(Tree Files, List<MergedPart> Replaced, Snapshot? Whole)?> TryReadAsync(
         List<DatabaseSnapshot> parts,
         CancellationToken token
     )
     {
         var stored = new StoredFiles(vault);
         SortedDictionary<string, Node> files = new(StringComparer.Ordinal);
-        (int Files, Snapshot? Snapshot) largest = default;
+        List<MergedPart> replaced = [];
+        (int Files, Snapshot? Snapshot) whole = default;
         try
         {
-            await foreach (var (part, tree) in ReadAhead.SelectAsync(parts, TreesAhead, ReadAsync, token))
+            await foreach (var (part, tree, earlier) in ReadAhead.SelectAsync(parts, TreesAhead, ReadAsync, token))
             {
                 foreach (var node in tree.Nodes)
                 {
-                    // Only the same blobs will do: the copy that stays could be the damaged one.
+                    // Copies with different blobs are both read, so the one that stays is not damaged.
                     if (
                         !files.TryAdd(node.Name, node)
-                        && !(node.Content ?? []).SequenceEqual(files[node.Name].Content ?? [])
+                        && !await WalConflicts.AreSameAsync(stored, node, files[node.Name], token)
                     )
                         return Skip($"They have two versions of {node.Name}.");
                 }
 
-                // Of two with the same files, a copy stays. The next vault copy would bring it back otherwise.
-                var winsTie = tree.Nodes.Count == largest.Files && part.Original is not null;
-                if (part.Time == parts[^1].Snapshot.Time && (tree.Nodes.Count > largest.Files || winsTie))
-                    largest = (tree.Nodes.Count, part);
+                replaced.AddRange([.. earlier, MergedPart.Of(part)]);
+                HashSet<string> covered = [part.Snapshot.Id, .. earlier.Select(one => one.Id)];
+                if (parts.TrueForAll(other => covered.Contains(other.Snapshot.Id)))
+                    whole = (tree.Nodes.Count, part.Snapshot);
             }
         }
         catch (HoldfastException error) when (VaultErrors.IsLoss(error))
@@ -111,12 +135,14 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
 
         return files.Count == 0
             ? Skip("They have no files.")
-            : (new([.. files.Values]), largest.Files == files.Count ? largest.Snapshot : null);
+            : (new([.. files.Values]), [.. replaced.Distinct()], whole.Files == files.Count ? whole.Snapshot : null);
 
-        async Task<(Snapshot, Tree)> ReadAsync(DatabaseSnapshot part, CancellationToken stop) =>
-            (part.Snapshot, await WalFiles.ListAsync(stored, part, stop));
+        async Task<(DatabaseSnapshot, Tree, List<MergedPart>)> ReadAsync(
+            DatabaseSnapshot part,
+            CancellationToken stop
+        ) => (part, await WalFiles.ListAsync(stored, part, stop), await MergedPart.ListAsync(stored, part, stop));
 
-        (Tree, Snapshot?)? Skip(string cause)
+        (Tree, List<MergedPart>, Snapshot?)? Skip(string cause)
         {
             var range = $"{parts[0].Snapshot.ShortId} to {parts[^1].Snapshot.ShortId}";
             warn($"The WAL snapshots {range} of '{parts[0].Facts.Name}' were not merged. {cause}");

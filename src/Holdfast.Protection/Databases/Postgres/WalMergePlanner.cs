@@ -28,9 +28,13 @@ internal static class WalMergePlanner
         ];
 
     /// <summary>The merged snapshot. It has the time of its last part, when all of its WAL had arrived.</summary>
-    public static Snapshot Describe(List<DatabaseSnapshot> parts, BlobId root, Tree files)
+    public static Snapshot Describe(List<DatabaseSnapshot> parts, DateTimeOffset since, BlobId root, Tree files)
     {
-        var snapshot = WalRuns.Combine(parts).Snapshot;
+        var (snapshot, database) = WalRuns.Combine(parts);
+        database = database with
+        {
+            Details = [.. database.Details, new(MergedPart.SinceFact, PostgresBase.TimeText(since))],
+        };
         var summaries = parts.Select(part => part.Snapshot.Summary).OfType<SnapshotSummary>().ToList();
         var summary = new SnapshotSummary
         {
@@ -43,9 +47,18 @@ internal static class WalMergePlanner
             TotalFilesProcessed = files.Nodes.Count,
             TotalBytesProcessed = files.Nodes.Sum(node => (long)node.Size),
         };
-        var facts = snapshot.Facts with { DeltaBytes = summary.DataAdded, UsedBytes = summary.TotalBytesProcessed };
+        var facts = snapshot.Facts with
+        {
+            DeltaBytes = summary.DataAdded,
+            UsedBytes = summary.TotalBytesProcessed,
+            Unknown = database.Format(),
+        };
         return snapshot with { Id = "", Original = null, Tree = root, Summary = summary, Facts = facts };
     }
+
+    /// <summary>The tags that a part has in common with its merged snapshot.</summary>
+    public static IEnumerable<string> SharedTagsOf(Snapshot part) =>
+        part.Tags.Where(tag => !tag.StartsWith(RunTag, StringComparison.Ordinal));
 
     /// <summary>Everything by which a filter or a keep rule could tell two parts apart.</summary>
     private static string GroupOf(DatabaseSnapshot entry)
@@ -54,9 +67,8 @@ internal static class WalMergePlanner
         var hasUnknownFacts = snapshot.Facts.Unknown.Count != entry.Facts.Format().Count;
         if (snapshot.IsHeld() || snapshot.Pin is not null || snapshot.HasTag(ReservedTags.Repaired) || hasUnknownFacts)
             return snapshot.Id;
-        var tags = snapshot.Tags.Where(tag => !tag.StartsWith(RunTag, StringComparison.Ordinal));
         var facts = snapshot.Facts with { DeltaBytes = null, UsedBytes = null, Unknown = [] };
         return $"{snapshot.Time.UtcTicks / Period.Ticks} {snapshot.Hostname}\n"
-            + string.Join('\n', tags.Concat(facts.Format()));
+            + string.Join('\n', SharedTagsOf(snapshot).Concat(facts.Format()));
     }
 }

@@ -8,7 +8,7 @@ namespace Holdfast.Protection.Databases.Postgres;
 /// </summary>
 internal static class WalRuns
 {
-    private static readonly string[] CombinedFacts = ["wal", "file", "until", ChainSequence.Fact];
+    private static readonly string[] CombinedFacts = ["wal", "file", "until", ChainSequence.Fact, MergedPart.SinceFact];
     private static readonly string[] SharedFacts =
     [
         "segment-bytes",

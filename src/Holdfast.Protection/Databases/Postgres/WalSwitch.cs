@@ -18,9 +18,10 @@ internal static class WalSwitch
         """;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan BacklogLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
-    /// <returns>A warning if commits stay in the open segment, or null.</returns>
+    /// <returns>A warning if commits may not have reached the spool, or null.</returns>
     public static async Task<string?> RunAsync(PostgresOptions server, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Limit, server.Time);
@@ -45,14 +46,22 @@ internal static class WalSwitch
 
     private static async Task SwitchAsync(PostgresOptions server, string data, CancellationToken cancellationToken)
     {
-        // While the archiver fails or is behind, further segments would only fill pg_wal.
-        if (
-            !File.Exists(Path.Combine(data, PostmasterFile.Name))
-            || CopyMarker.SourceOf(data) == server.Name
-            || ArchiveHealth.WaitingIn(data).Any()
-            || !HasOpenCommit(data)
-        )
+        if (CopyMarker.SourceOf(data) == server.Name)
             return;
+
+        // While the archiver fails or is behind, further segments would only fill pg_wal.
+        var started = server.Time.GetTimestamp();
+        while (ArchiveHealth.WaitingIn(data).Any())
+        {
+            RequireRunning(data);
+            if (server.Time.GetElapsedTime(started) >= BacklogLimit)
+                throw new IOException("the server's archiver is failing or behind");
+            await Task.Delay(Poll, server.Time, cancellationToken);
+        }
+
+        if (!HasOpenCommit(data))
+            return;
+        RequireRunning(data);
 
         await using var session = await new PostgresEngine(server).OpenAsync(cancellationToken);
         var segment = await session.AskAsync(Statement, cancellationToken);
@@ -60,6 +69,12 @@ internal static class WalSwitch
             throw new IOException("the server is in recovery, or archive_mode is off");
         while (File.Exists(StatusOf(data, segment, "ready")))
             await Task.Delay(Poll, server.Time, cancellationToken);
+    }
+
+    private static void RequireRunning(string data)
+    {
+        if (!File.Exists(Path.Combine(data, PostmasterFile.Name)))
+            throw new IOException("the server stopped before it archived them");
     }
 
     private static bool HasOpenCommit(string data)

@@ -41,28 +41,43 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
             );
         }
 
-        return await RunAttemptAsync(job.Vault, job.Settings, assignment, talk, SaveAsync, stop);
+        WalBackupResult? wal = null;
+        var result = await RunAttemptAsync(job.Vault, job.Settings, assignment, talk, SaveAsync, stop);
+        if (job.Settings.Type != "log" || !result.Completed)
+            return result;
+        if (wal is { HasListed: true })
+            await WalJobMerge.RunAsync(job, assignment, talk, time, stop);
+        return WithSecuredTime(result, wal);
 
         Task<WorkerMessage.Result> SaveAsync(WorkerVault opened, IReadOnlyList<Snapshot> all, BackupHooks hooks) =>
-            hooks.RunAsync(() => BackUpAsync(job, assignment, opened, all, talk), IsSuccess, opened.Working);
+            hooks.RunAsync(() => BackUpAsync(opened, all), IsSuccess, opened.Working);
+
+        async Task<WorkerMessage.Result> BackUpAsync(WorkerVault opened, IReadOnlyList<Snapshot> snapshots)
+        {
+            var begun = time.GetTimestamp();
+            if (job.Settings.Type != "log")
+            {
+                var type = TypeOf(job, assignment.Due, snapshots, talk);
+                return ResultOf(job.Name, await SaveBaseAsync(job, assignment, type, opened, talk), begun, talk);
+            }
+
+            wal = await SaveLogAsync(job, assignment, opened, talk);
+            return WalResultOf(job, wal, begun, talk);
+        }
     }
 
-    private async Task<WorkerMessage.Result> BackUpAsync(
-        DatabaseJob job,
-        WorkerAssignment assignment,
-        WorkerVault opened,
-        IReadOnlyList<Snapshot> snapshots,
-        WorkerTalk talk
-    )
+    /// <param name="wal">Null if an earlier attempt wrote the snapshot. Its segment switch may have failed.</param>
+    private static WorkerMessage.Result WithSecuredTime(WorkerMessage.Result ended, WalBackupResult? wal)
     {
-        var begun = time.GetTimestamp();
-        if (job.Settings.Type != "log")
-        {
-            var type = TypeOf(job, assignment.Due, snapshots, talk);
-            return ResultOf(job.Name, await SaveBaseAsync(job, assignment, type, opened, talk), begun, talk);
-        }
+        if (wal is { Warning: null })
+            return ended;
+        var figures = ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty;
+        var until = wal?.SecuredUntil?.ToUnixTimeMilliseconds() ?? 0;
+        return ended with { Figures = figures.Add(DatabaseJob.SecuredUntilFigure, until) };
+    }
 
-        var saved = await SaveLogAsync(job, assignment, opened, talk);
+    private WorkerMessage.Result WalResultOf(DatabaseJob job, WalBackupResult saved, long begun, WorkerTalk talk)
+    {
         var ended = ResultOf(job.Name, saved.Stored, begun, talk);
         if (saved.Warning is { } warning)
         {

@@ -59,7 +59,7 @@ internal sealed class MemberWalBackup(VaultRepository vault, PostgresLogBackup l
         }
 
         var bytes = wal.SegmentBytes;
-        return new(stored, ClosedWalGap.FindAll(Own()), warning)
+        return new WalBackupResult(stored, ClosedWalGap.FindAll(Own()), warning).With(chain) with
         {
             Reached = plan is { Gap: null, Last: { } last } ? (control.SystemId, last.Name(bytes)) : null,
             EarlierGap = plan.EarlierGap is var (from, to) ? (from.Name(bytes), to.Name(bytes)) : null,
