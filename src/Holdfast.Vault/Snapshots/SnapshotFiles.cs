@@ -66,7 +66,8 @@ public static class SnapshotFiles
     {
         if (await TryLoadAsync(vault, choice.Name, cancellationToken) is { } exact) return exact;
         var damaged = new ConcurrentQueue<(VaultFile File, HoldfastException Error)>();
-        var all = await ListAsync(vault, (file, error) => damaged.Enqueue((file, error)), cancellationToken);
+        var reader = new SnapshotReader(vault, (file, error) => damaged.Enqueue((file, error)));
+        var all = await reader.ListCandidatesAsync(choice, cancellationToken);
         var named = damaged.FirstOrDefault(one => choice.Names(one.File.Name)).Error;
         if (named is not null && !all.Any(snapshot => choice.Names(snapshot.Id))) throw named;
         foreach (var (file, error) in damaged) unreadable(file, error);

@@ -1,15 +1,11 @@
-using System.Globalization;
-
 namespace Holdfast.Vault.Snapshots;
 
 /// <summary>Queries on snapshots that are ordered by time. They parse little of a <see cref="SnapshotList"/>.</summary>
 public static class SnapshotQueries
 {
-    private const int PrefixDigits = 16;
-
     public static IReadOnlyList<Snapshot> OfHost(this IReadOnlyList<Snapshot> snapshots, string host) =>
         snapshots is SnapshotList list
-            ? list.Narrow(index => list.BlockAt(index).Source.Host == host)
+            ? list.OfHosts([host])
             : snapshots.Where(snapshot => snapshot.Hostname == host).ToList();
 
     public static IReadOnlyList<Snapshot> NotAfter(this IReadOnlyList<Snapshot> snapshots, DateTimeOffset time) =>
@@ -31,21 +27,14 @@ public static class SnapshotQueries
     )
     {
         if (!choice.IsLatest)
-            return list.WithPrefix(choice.Name[..Math.Min(choice.Name.Length, PrefixDigits)]);
-        var ofHosts =
-            filter.Hosts.Count == 0
-                ? list
-                : list.Narrow(index => filter.Hosts.Contains(list.BlockAt(index).Source.Host));
+            return list.WithPrefix(new(choice.Name));
+        var ofHosts = filter.Hosts.Count == 0 ? list : list.OfHosts(filter.Hosts);
         var eligible = ofHosts.NewestFirst().Where(one => SnapshotChoice.CanBeLatest(one, filter));
         return eligible.FirstOrDefault(one => one.Time <= filter.LatestUntil) is { } newest
             ? ofHosts.NewestFirst().TakeWhile(one => one.Time >= newest.Time)
             : eligible;
     }
 
-    private static SnapshotList WithPrefix(this SnapshotList list, string digits)
-    {
-        var isHex = ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, null, out var prefix);
-        var shift = 4 * (PrefixDigits - digits.Length);
-        return list.Narrow(index => isHex && list.HeaderAt(index).Id.Prefix >> shift == prefix);
-    }
+    private static SnapshotList WithPrefix(this SnapshotList list, IdPrefix prefix) =>
+        list.Narrow(index => prefix.MayMatch(list.HeaderAt(index).Id));
 }

@@ -12,12 +12,28 @@ internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, Ho
 {
     private const int ReadAtOnce = 8;
 
-    public async Task<SnapshotList> ListAsync(CancellationToken token)
+    public async Task<SnapshotList> ListAsync(CancellationToken token) =>
+        await ReadAllAsync(await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token), token);
+
+    /// <summary>Lists at least the snapshots that a choice can mean. For a short ID, the file names tell.</summary>
+    public async Task<IReadOnlyList<Snapshot>> ListCandidatesAsync(SnapshotChoice choice, CancellationToken token)
     {
         var listed = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
-        if (vault.SnapshotCache is { } cache && cache.Serves(listed.Count))
-            return new(await cache.ReadAsync(listed, ids => ReadAsync(ids, record => record, token)));
-        return new(await ReadAsync(listed, record => new SnapshotBlock(record), token));
+        if (choice.IsLatest || listed.Count < SnapshotCache.MinSnapshots)
+            return await ReadAllAsync(listed, token);
+
+        var prefix = new IdPrefix(choice.Name);
+        List<BlobId> named = [];
+        foreach (var id in listed)
+        {
+            if (prefix.MayMatch(id))
+                named.Add(id);
+        }
+
+        // The cache may still have a snapshot whose file is damaged.
+        return named is [var only] && await SnapshotFiles.TryLoadAsync(vault, only.ToString(), token) is { } found
+            ? new[] { found }
+            : await ReadAllAsync(listed, token);
     }
 
     /// <inheritdoc cref="SnapshotFiles.ListVerifiedAsync"/>
@@ -35,6 +51,13 @@ internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, Ho
         foreach (var record in await ReadAsync(unverified, record => record, token))
             unverified.Remove(record.Header.Id);
         return unverified.Count == 0 ? list : list.Narrow(index => !unverified.Contains(list.HeaderAt(index).Id));
+    }
+
+    private async Task<SnapshotList> ReadAllAsync(HashSet<BlobId> listed, CancellationToken token)
+    {
+        if (vault.SnapshotCache is { } cache && cache.Serves(listed.Count))
+            return new(await cache.ReadAsync(listed, ids => ReadAsync(ids, record => record, token)));
+        return new(await ReadAsync(listed, record => new SnapshotBlock(record), token));
     }
 
     private async Task<List<T>> ReadAsync<T>(

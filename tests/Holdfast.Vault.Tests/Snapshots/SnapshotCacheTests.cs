@@ -112,6 +112,22 @@ public sealed class SnapshotCacheTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_short_id_reads_one_file_and_an_unsorted_list_selects_by_host()
+    {
+        await using var vault = await OpenAsync();
+        var id = _stored[7].Id;
+
+        Assert.Equal((id, 1), ((await FindAsync(id[..8])).Id, _reads));
+        await Assert.ThrowsAsync<HoldfastException>(() => FindAsync(id[..1]));
+        await Assert.ThrowsAsync<HoldfastException>(() => FindAsync(id[..16] + "x"));
+        var own = (await SnapshotFiles.ListAsync(vault, null, default)).OfHost("host-1");
+        Assert.Equal(Expected.OfHost("host-1").Select(one => one.Id), own.Select(one => one.Id));
+
+        Task<Snapshot> FindAsync(string name) =>
+            SnapshotFiles.FindAsync(vault, new(name, ""), new(), (_, _) => { }, default);
+    }
+
+    [Fact]
     public async Task Retention_refuses_to_rely_on_a_newest_snapshot_that_was_damaged_after_it_was_cached()
     {
         await using var vault = await OpenAsync();
