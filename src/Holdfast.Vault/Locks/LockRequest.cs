@@ -12,6 +12,7 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     private readonly LockParty? _party = vault.Locking.Party;
     private readonly long _started = time.GetTimestamp();
     private bool _hasReported;
+    private bool _hasReportedOverdue;
 
     /// <summary>Gets the least time that it waits for shared locks, whatever the vault's policy says.</summary>
     public TimeSpan Patience { get; init; }
@@ -19,7 +20,10 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     private TimeSpan Elapsed => time.GetElapsedTime(_started);
 
     /// <exception cref="HoldfastException"><c>lock.held</c>, <c>lock.unreadable</c>, <c>lock.required</c>.</exception>
-    public async Task<VaultLock> TakeAsync(CancellationToken token)
+    public async Task<VaultLock> TakeAsync(CancellationToken token) => (await TakeAsync(onOverdue: null, token))!;
+
+    /// <param name="onOverdue">If given, an overdue lock is reported to it, and the result is null.</param>
+    public async Task<VaultLock?> TakeAsync(Action<string>? onOverdue, CancellationToken token)
     {
         HoldBackSchedule schedule = new();
         VaultLock? waiting = null;
@@ -30,6 +34,12 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
                 var (held, blockers) = await TryTakeAsync(token);
                 if (held is not null)
                     return held;
+                if (onOverdue is not null && blockers.TrueForAll(IsOverdue))
+                {
+                    onOverdue(HeldError(blockers[0]).Message);
+                    return null;
+                }
+
                 var left = RequireTimeLeft(blockers);
                 if (kind == LockKind.Brief && schedule.ShouldHoldBack(blockers, Elapsed))
                     waiting ??= await VaultLock.WriteAsync(vault, LockKind.Waiting, time, token);
@@ -83,6 +93,8 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
 
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 
+    private bool IsOverdue(LockRecord other) => LockRules.IsOverdue(other, time.GetUtcNow());
+
     private TimeSpan RequireTimeLeft(List<LockRecord> blockers)
     {
         var blocker = blockers.MinBy(other => LockRules.LeastWait(kind, other.Kind, Patience))!;
@@ -90,9 +102,10 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
         var (limit, elapsed) = (least > vault.Locking.RetryFor ? least : vault.Locking.RetryFor, Elapsed);
         if (elapsed >= limit)
             throw HeldError(blocker);
-        if (!_hasReported && (least == TimeSpan.Zero || elapsed >= SilentWait))
+        var isOverdue = IsOverdue(blocker);
+        if (isOverdue ? !_hasReportedOverdue : !_hasReported && (least == TimeSpan.Zero || elapsed >= SilentWait))
         {
-            _hasReported = true;
+            (_hasReported, _hasReportedOverdue) = (true, isOverdue);
             vault.Locking.OnWait?.Invoke(HeldError(blocker), limit);
         }
 
@@ -150,11 +163,18 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
             other.Exclusive ? " exclusively"
             : other.Kind == LockKind.Prune ? " for a prune"
             : "";
+
+        // A waiting process shows only the message.
+        var advice = IsOverdue(other)
+            ? " This lock normally lasts seconds, and expires at "
+                + $"{(other.Time + LockRules.StaleAfter).UtcDateTime:HH:mm:ss}Z. "
+                + "If that host is down, remove it now with 'holdfast vault unlock --remove-all'."
+            : "";
         return new(
             ErrorKind.Conflict,
             "lock.held",
             $"The vault {vault.Backend.Location} is locked{how} by process {other.Pid} on {other.Hostname} "
-                + $"(user {other.Username}), last refreshed at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.",
+                + $"(user {other.Username}), last refreshed at {other.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z.{advice}",
             "Wait for it to finish. If it is no longer running: holdfast vault unlock"
         );
     }

@@ -18,6 +18,12 @@ internal static class LockRules
     /// <summary>The least time that a change of snapshots waits for running jobs.</summary>
     public static readonly TimeSpan BriefPatience = TimeSpan.FromSeconds(15);
 
+    /// <summary>A brief lock of this age probably belongs to a host that died. That is no proof, so it stays.</summary>
+    public static readonly TimeSpan OverdueAfter = TimeSpan.FromMinutes(1);
+
+    public static bool IsOverdue(LockRecord other, DateTimeOffset now) =>
+        other.Kind == LockKind.Brief && now - other.Time >= OverdueAfter;
+
     /// <summary>Whether one keeps the other out. Snapshots may change during a prune: its commit rechecks.</summary>
     public static bool Conflict(LockKind wanted, LockRecord other) => other.Pin is null && (wanted, other.Kind) switch
     {

@@ -50,6 +50,11 @@ public sealed class VaultLock : IAsyncDisposable
     public static Task<VaultLock> ShareAsync(VaultRepository vault, TimeProvider time, CancellationToken token) =>
         new LockRequest(vault, LockKind.Shared, time).TakeAsync(token);
 
+    /// <summary>Takes a shared lock, or reports an overdue brief lock and returns null.</summary>
+    public static Task<VaultLock?> ShareUnlessOverdueAsync(
+        VaultRepository vault, Action<string> onOverdue, TimeProvider time, CancellationToken token) =>
+        new LockRequest(vault, LockKind.Shared, time).TakeAsync(onOverdue, token);
+
     /// <summary>Takes a lock that nobody shares, to remove or rewrite.</summary>
     /// <exception cref="HoldfastException"><c>lock.held</c> says by whom.</exception>
     public static Task<VaultLock> ExcludeAsync(VaultRepository vault, TimeProvider time, CancellationToken token) =>

@@ -53,6 +53,13 @@ internal sealed class OpenedVault(IVaultBackend backend, VaultRepository reposit
         return await LoadedAsync(cancellationToken);
     }
 
+    /// <summary>As <see cref="LockedAsync"/>, with <see cref="ReadLock.TakeUnlessOverdueAsync"/>.</summary>
+    public async Task<VaultRepository> ReadableAsync(CancellationToken cancellationToken)
+    {
+        _held = await ReadLock.TakeUnlessOverdueAsync(Repository, warn, time, cancellationToken);
+        return await LoadedAsync(cancellationToken);
+    }
+
     /// <summary>Lists the snapshots, and warns of each one that cannot be read.</summary>
     public Task<IReadOnlyList<Snapshot>> SnapshotsAsync(CancellationToken cancellationToken) => SnapshotFiles.ListAsync(Repository, VaultWarnings.LeftOut(warn), cancellationToken);
 

@@ -29,7 +29,7 @@ internal static class DatabaseDumpCommand
             {
                 var wanted = point.Target(run);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var repository = await vault.LockedAsync(cancellationToken);
+                var repository = await vault.ReadableAsync(cancellationToken);
                 var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var file = Path.GetFullPath(run.Get(output));
                 var restored = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).DumpAsync(chain, wanted, point.Base(run),

@@ -59,7 +59,8 @@ internal static class DatabaseRestoreCommand
                 }
 
                 await using var vault = await access.OpenAsync(run, cancellationToken);
-                var (request, unreadable) = await RequestAsync(await vault.LockedAsync(cancellationToken), cancellationToken);
+                var (request, unreadable) =
+                    await RequestAsync(await vault.ReadableAsync(cancellationToken), cancellationToken);
                 var restored = await engine.Of(run, request.Chain[0].Facts).RestoreAsync(request, cancellationToken);
                 run.Report.WarnAll(restored.Warnings);
                 run.Report.Result(DatabaseTexts.Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,

@@ -30,7 +30,7 @@ internal static class DumpCommand
             {
                 var insideImage = inside.Read(run);
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(cancellationToken);
+                var vault = await opened.ReadableAsync(cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
                 RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);

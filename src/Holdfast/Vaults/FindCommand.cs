@@ -23,7 +23,8 @@ internal static class FindCommand
             .Does(async (run, cancellationToken) =>
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
+                var browser = new SnapshotBrowser(
+                    await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
                 var all = await opened.SnapshotsAsync(cancellationToken);
                 var matched = false;
                 foreach (var snapshot in filter.Choose(run, all, run.Get(snapshots)))

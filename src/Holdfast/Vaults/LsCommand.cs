@@ -23,7 +23,8 @@ internal static class LsCommand
             {
                 var image = inside.Read(run);
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
+                var browser = new SnapshotBrowser(
+                    await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
                 var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), filter.Read(run), run.Get(directory), run.Get(recursive), image, cancellationToken);
                 await foreach (var found in nodes)
                 {

@@ -65,7 +65,7 @@ internal static class TreeRestoreCommand
                 }
 
                 await using var opened = await access.OpenAsync(run, cancellationToken);
-                var vault = await opened.LockedAsync(cancellationToken);
+                var vault = await opened.ReadableAsync(cancellationToken);
                 var display = new RunDisplay(run);
                 var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
                 run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));

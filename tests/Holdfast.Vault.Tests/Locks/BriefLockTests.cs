@@ -1,5 +1,7 @@
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Tests.Backends;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
@@ -29,6 +31,35 @@ public class BriefLockTests
 
         Assert.Equal(6, looks);
     }
+
+    [Fact]
+    public async Task Only_a_reader_passes_an_overdue_lock_and_a_writer_is_told_what_to_do()
+    {
+        await using var other = await TestVault.InitAsync(new MemoryBackend());
+        var name = await LockFiles.SaveAsync(other, Job(1).As(LockKind.Brief), default);
+        TaskCompletionSource<string> told = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var password = new VaultPassword("secret");
+        VaultOptions options = new() { Locking = new() { OnWait = (held, _) => told.SetResult(held.Message) } };
+        await using var vault = await VaultRepository.OpenAsync(other.Backend, password, options, default);
+        _clock.Advance(LockRules.OverdueAfter);
+
+        List<string> warnings = [];
+        Assert.Null(await VaultLock.ShareUnlessOverdueAsync(vault, warnings.Add, _clock, default));
+        var writer = VaultLock.ShareAsync(vault, _clock, default);
+
+        Assert.Contains(
+            "vault unlock --remove-all",
+            await told.Task.WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System)
+        );
+        Assert.Single(warnings);
+        Assert.False(writer.IsCompleted);
+        await LockFiles.RemoveAsync(other, name, default);
+        await (await writer).DisposeAsync();
+    }
+
+    [Theory, InlineData("Brief", 59), InlineData("Exclusive", 600)]
+    public void A_recent_lock_and_that_of_a_repair_are_not_overdue(string kind, int seconds) =>
+        Assert.False(LockRules.IsOverdue(Job(1).As(Enum.Parse<LockKind>(kind)), Some.Noon.AddSeconds(seconds)));
 
     [Fact]
     public async Task A_waiting_prune_holds_back_neither_a_running_job_nor_anybody_after_it_was_killed()
