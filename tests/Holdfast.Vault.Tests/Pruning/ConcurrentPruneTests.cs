@@ -143,6 +143,77 @@ public sealed class ConcurrentPruneTests : IAsyncLifetime
         await AssertNextPruneFinishesAsync();
     }
 
+    [Theory, InlineData("Prune"), InlineData("Brief")]
+    public async Task A_prune_that_loses_a_lock_during_the_recheck_removes_no_index_file(string lost)
+    {
+        var before = await FilesAsync(Backend, VaultFileKind.Index);
+        await FailsAsync(async call =>
+        {
+            if (call.Is(List, VaultFileKind.Snapshot) && !await CanLockAsync(LockKind.Shared))
+                await RemoveLockAsync(Enum.Parse<LockKind>(lost));
+        });
+
+        Assert.Empty(before.Except(await FilesAsync(Backend, VaultFileKind.Index)));
+    }
+
+    [Fact]
+    public async Task A_prune_that_loses_its_lock_after_the_commit_deletes_no_pack()
+    {
+        var hasRemoved = false;
+        var error = await FailsAsync(async call =>
+        {
+            hasRemoved |= call.Is(Remove, VaultFileKind.Index);
+            if (hasRemoved && call.Is(List, VaultFileKind.Snapshot) && await CanLockAsync(LockKind.Shared))
+                await RemoveLockAsync(LockKind.Prune);
+        });
+
+        Assert.Equal("lock.lost", error);
+    }
+
+    [Fact]
+    public async Task A_backup_that_ends_just_before_the_commit_is_indexed_after_every_turn()
+    {
+        var (locks, errors) = (0, 0);
+        await _other.LoadIndexAsync(default);
+        await PruneAsync(async call =>
+        {
+            if (call.Is(Save, VaultFileKind.Lock) && ++locks == 2)
+                await BackUpAsync(_other, Some.Noon, Piece(1));
+            if (call.Is(Remove, VaultFileKind.Lock))
+                errors += (await CheckAsync()).Problems.Count(problem => problem.Kind == ProblemKind.Error);
+        });
+
+        Assert.Equal(0, errors);
+    }
+
+    [Fact]
+    public async Task A_pack_that_an_interrupted_backup_indexed_after_the_plan_is_kept()
+    {
+        var (index, content) = await SaveUnindexedPackAsync();
+        await PruneAsync(call =>
+            call.Is(Save, VaultFileKind.Pack) ? Backend.SaveAsync(index, content, default) : Task.CompletedTask
+        );
+
+        await AssertNextPruneFinishesAsync();
+    }
+
+    [Fact]
+    public async Task The_partial_file_of_a_running_backup_is_not_a_leftover()
+    {
+        using var directory = new TempDirectory();
+        await using var vault = await InitAsync(new DirectoryBackend(directory.Path));
+        var partial = Path.Join(directory.Path, "index", $"{default(BlobId)}-tmp-0123456789ab");
+        await File.WriteAllTextAsync(partial, "half");
+        File.SetLastWriteTimeUtc(partial, Some.Noon.UtcDateTime.AddMinutes(-1));
+
+        await using (await VaultLock.ShareAsync(vault, _clock, default))
+            await new Pruner(vault, _clock).PruneAsync(new(), default);
+        Assert.True(File.Exists(partial));
+
+        await new Pruner(vault, _clock).PruneAsync(new(), default);
+        Assert.False(File.Exists(partial));
+    }
+
     [Fact]
     public async Task A_prune_whose_new_index_file_vanishes_deletes_no_pack()
     {
@@ -266,18 +337,31 @@ public sealed class ConcurrentPruneTests : IAsyncLifetime
     {
         if ((await new LockRequest(_other, LockKind.Shared, _clock).TryTakeAsync(default)).Held is not { } held)
             return null;
-        await _other.LoadIndexAsync(default);
-        await _other.SaveAsync(BlobKind.Data, Piece(70), default);
-        await _other.FlushAsync(default);
-        var index = new VaultFile(VaultFileKind.Index, _other.Index.Files.Last().Name);
-        var content = await Backend.LoadAsync(index, default);
-        await Backend.RemoveAsync(index, default);
+        var (index, content) = await SaveUnindexedPackAsync();
         return async () =>
         {
             await Backend.SaveAsync(index, content, default);
             await BackUpAsync(_other, Some.Noon, Piece(1), Piece(3), Piece(70), Piece(99));
             await held.DisposeAsync();
         };
+    }
+
+    /// <returns>The index file that it still lacks.</returns>
+    private async Task<(VaultFile Index, byte[] Content)> SaveUnindexedPackAsync()
+    {
+        await _other.LoadIndexAsync(default);
+        await _other.SaveAsync(BlobKind.Data, Piece(70), default);
+        await _other.FlushAsync(default);
+        var index = new VaultFile(VaultFileKind.Index, _other.Index.Files.Last().Name);
+        var content = await Backend.LoadAsync(index, default);
+        await Backend.RemoveAsync(index, default);
+        return (index, content);
+    }
+
+    private async Task RemoveLockAsync(LockKind kind)
+    {
+        foreach (var (name, _) in (await LockFiles.ListAsync(_other, default)).Where(file => file.Record.Kind == kind))
+            await LockFiles.RemoveAsync(_other, name, default);
     }
 
     private async Task<bool> CanLockAsync(LockKind kind)
