@@ -31,6 +31,9 @@ internal sealed partial class JobLoop
         Cluster = _desk.Feed.Current?.View.Settings?.Id,
         Predecessors = _desk.Feed.Current?.View.Settings?.Predecessors,
         PrunedBy = _desk.Feed.Current is { } now ? PruneDelegation.FindLaterJob(now.View, Job, row) : null,
+        DataIds = _desk.Feed.Current is { } present ? CurrentData.IdsOf(present.View) : null,
+        HasBackupJob = _desk.Feed.Current is { View.Roles: var roles }
+            && PruneScope.HasBackupJob(resource, roles.Values.Select(role => role.Value)),
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

@@ -88,6 +88,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After, view))]);
+        warnings.AddRange(changed.SelectMany(role => PruneScope.Warnings(role.After, after.Values)));
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],

@@ -27,7 +27,11 @@ public sealed record SharedVolumeInfo(
 /// <param name="Target">The folder on which it is mounted where it is attached.</param>
 /// <param name="Owner">The node that it is attached to; null when it is to none.</param>
 /// <param name="Maintenance">Whether its role is in maintenance, its own or the cluster's.</param>
-public sealed record SharedVolumeSummary(string Id, string Role, string Target, string? Owner, bool Maintenance = false);
+public sealed record SharedVolumeSummary(string Id, string Role, string Target, string? Owner, bool Maintenance = false)
+{
+    /// <summary>Gets the UUID of its file system, as the cluster recorded it; null if it has not.</summary>
+    public string? Uuid { get; init; }
+}
 
 /// <summary>Where a shared volume is, seen from a node.</summary>
 public enum SharedVolumePlace

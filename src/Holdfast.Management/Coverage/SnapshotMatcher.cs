@@ -51,7 +51,16 @@ internal static class SnapshotMatcher
 
         foreach (var data in item.Paths)
         {
+            // A recovery keeps the file system's UUID, also on another device.
             if (
+                data.Disk is { Uuid: { } uuid, Id: var id }
+                && content.Facts.FileSystems?.GetValueOrDefault(id) is { } read
+            )
+            {
+                if (read != uuid)
+                    return $"is of file system {read}, but {id} now has {uuid}";
+            }
+            else if (
                 data is { Disk: { } disk, Device: { } device }
                 && content.Facts.Devices?.GetValueOrDefault(disk.Id) is { } former
                 && former != device

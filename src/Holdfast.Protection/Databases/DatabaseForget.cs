@@ -15,7 +15,9 @@ public static class DatabaseForget
     {
         var databases = DatabaseCatalog.Of(snapshots);
         var logs = databases.Where(entry => !entry.IsBase).ToDictionary(entry => entry.Snapshot.Id);
-        var plan = ForgetPlanner.ByRules([.. snapshots.Where(snapshot => !logs.ContainsKey(snapshot.Id))], filter, grouping, rules, now, delay);
+        var others = snapshots.Where(snapshot => !logs.ContainsKey(snapshot.Id)).ToList();
+        var plan = ForgetPlanner.ByRules(
+            others, filter, grouping, rules, now, delay, new DataLineage(databases).Identify);
         if (logs.Count == 0) return plan;
 
         var window = plan.Groups.SelectMany(group => RecoveryWindow.BasesOf(group, databases, rules, now));

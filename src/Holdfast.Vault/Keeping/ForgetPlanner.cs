@@ -13,11 +13,19 @@ public static class ForgetPlanner
     /// <param name="rules">The rules; without any nothing is forgotten.</param>
     /// <param name="now">The time.</param>
     /// <param name="delay">How long what is forgotten stays in the trash; zero for not at all.</param>
+    /// <param name="identify">Returns the names and IDs of a snapshot's data; null for its file systems.</param>
     /// <exception cref="HoldfastException"><c>forget.removes-all</c>: the rules keep nothing of a group.</exception>
-    public static ForgetPlan ByRules(IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter, SnapshotGrouping grouping, KeepRules rules, DateTimeOffset now, TimeSpan delay)
+    public static ForgetPlan ByRules(
+        IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter, SnapshotGrouping grouping, KeepRules rules,
+        DateTimeOffset now, TimeSpan delay, Func<Snapshot, IEnumerable<(string Name, string Id)>>? identify = null)
     {
         var subject = snapshots.Where(snapshot => snapshot.DeleteAfter() is null && filter.Matches(snapshot));
-        List<ForgetGroup> groups = [.. grouping.Group(subject).Select(group => new ForgetGroup(group.Key, KeepPlanner.Decide(group.Snapshots, rules, now)))];
+        List<ForgetGroup> groups =
+        [
+            .. from named in grouping.Group(subject)
+            from chain in DataChains.Split(named, identify ?? DataChains.FileSystemsOf)
+            select new ForgetGroup(chain.Key, KeepPlanner.Decide(chain.Snapshots, rules, now)),
+        ];
         foreach (var group in groups) RequireMatch(group, rules);
         var own = snapshots.Where(snapshot => filter.Owner?.IsOfOtherCluster(snapshot) != true);
         var unkept = groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep);
@@ -44,8 +52,17 @@ public static class ForgetPlanner
     /// <summary>The form in which it comes back.</summary>
     public static Snapshot FromTrash(Snapshot snapshot) => TagChange.Rewritten(snapshot) with { Tags = [.. ReservedTags.WithoutTrash(snapshot.Tags)] };
 
-    /// <summary>Warnings about tag rules that match no snapshot of a plan that forgets some: probably typos.</summary>
-    public static IEnumerable<string> Warnings(ForgetPlan plan, KeepRules rules)
+    /// <summary>Warnings about probable typos in tag rules, and about snapshots that no longer expire.</summary>
+    public static IEnumerable<string> Warnings(ForgetPlan plan, KeepRules rules) =>
+        TagWarnings(plan, rules).Concat(ReplacedDataWarnings(plan));
+
+    private static IEnumerable<string> ReplacedDataWarnings(ForgetPlan plan) =>
+        from chains in plan.Groups.Where(one => one.Key.Data is not null).GroupBy(one => one.Key with { Data = null })
+        from replaced in chains.Skip(1)
+        select $"The group ({replaced.Key}) is of a database or file system that was replaced. Newer backups do not "
+            + "expire its snapshots. Forget them by ID when you no longer need them.";
+
+    private static IEnumerable<string> TagWarnings(ForgetPlan plan, KeepRules rules)
     {
         var decisions = plan.Groups.SelectMany(group => group.Decisions).ToList();
         if (decisions.All(decision => decision.Keep))

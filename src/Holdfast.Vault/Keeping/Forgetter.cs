@@ -20,6 +20,9 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     /// <summary>Gets whether the decision can be made although a snapshot file is damaged.</summary>
     public bool ToleratesDamage { get; init; }
 
+    /// <summary>Gets the callback for the first decision of a run, before anything is removed.</summary>
+    public Action<SnapshotInventory>? OnPlanned { get; init; }
+
     /// <summary>Gets the callback for each snapshot that was removed, and whether it went to the trash.</summary>
     public Action<Snapshot, bool>? OnRemoved { get; init; }
 
@@ -41,6 +44,7 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     {
         vault.Locking.RequireEnabled();
         var plan = await PlanAsync(token);
+        OnPlanned?.Invoke(Inventory);
         try
         {
             while (RemovalsOf(plan).Any(IsPending))

@@ -82,6 +82,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the device of each shared volume that it holds, as the role declared it then.</summary>
     public IReadOnlyList<(string Volume, string Device)> Devices { get; init; } = [];
 
+    /// <summary>Gets the file system UUID of each role's disk that it has data from.</summary>
+    public IReadOnlyList<(string Volume, string Uuid)> FileSystems { get; init; } = [];
+
     /// <summary>Gets what it holds beside them.</summary>
     public SnapshotRest Rest { get; init; }
 
@@ -118,7 +121,7 @@ public sealed record SnapshotFacts
         var rest = SnapshotRest.Unknown;
         List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], unknown = [];
         List<(string, SnapshotConsistency)> directories = [];
-        List<(string, string)> devices = [];
+        List<(string, string)> devices = [], fileSystems = [];
         Dictionary<string, List<string>> coverage = [];
         foreach (var entry in excludes.Where(IsFact))
         {
@@ -139,6 +142,7 @@ public sealed record SnapshotFacts
                 case "rest" when RestOf(value) is { } known: rest = known; break;
                 case "volume" when value.Length > 0: volumes.Add(value); break;
                 case "device" when value.Split('=', 2) is [var volume, var device]: devices.Add((volume, device)); break;
+                case "file-system" when value.Split('=', 2) is [var id, var uuid]: fileSystems.Add((id, uuid)); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
@@ -158,6 +162,7 @@ public sealed record SnapshotFacts
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
+            FileSystems = fileSystems,
         };
     }
 
@@ -175,6 +180,7 @@ public sealed record SnapshotFacts
         if (Node is { } node) yield return Fact("node", node);
         foreach (var volume in Volumes) yield return Fact("volume", volume);
         foreach (var (volume, device) in Devices) yield return Fact("device", $"{volume}={device}");
+        foreach (var (volume, uuid) in FileSystems) yield return Fact("file-system", $"{volume}={uuid}");
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);

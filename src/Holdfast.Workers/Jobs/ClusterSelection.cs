@@ -19,7 +19,7 @@ internal static class ClusterSelection
         };
 
         // A cluster without backups in the vault, such as an appliance, maintains it for others.
-        return job.Properties.ContainsKey("policy") || all.Any(IsOwnBackup) ? selector : null;
+        return job.Properties.ContainsKey("policy") || job.HasBackupJob || all.Any(IsOwnBackup) ? selector : null;
 
         bool IsOwnBackup(Snapshot one) =>
             one.Facts is { Cluster: not null, IsSafetyCopy: false } && !selector.IsOfOtherCluster(one);

@@ -57,6 +57,9 @@ internal static class VaultLines
             Devices = snapshot.Facts.Devices is [_, ..] devices
                 ? devices.DistinctBy(one => one.Volume).ToDictionary()
                 : null,
+            FileSystems = snapshot.Facts.FileSystems is [_, ..] fileSystems
+                ? fileSystems.DistinctBy(one => one.Volume).ToDictionary()
+                : null,
             Excludes = snapshot.Excludes.Union(snapshot.Facts.Coverage?.Excludes ?? []).ToList() is { Count: > 0 } all
                 ? all
                 : null,

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs.Volumes;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -52,6 +53,18 @@ public sealed class SharedVolumesTests
 
         Assert.Equal((SharedVolumePlace.Offline, null, "because"), (volume.Status, volume.Owner, volume.Fault));
         Assert.Empty(SharedVolumes.AttachedTo(ViewOf(A, OnlineState.Failed, Disk), A));
+    }
+
+    [Fact]
+    public void Workers_and_coverage_get_the_recorded_file_system()
+    {
+        var view = ViewOf(A, OnlineState.Online, Disk);
+        var role = view.Roles.Values.Single().Value;
+        var record = DataRecords.Expect(role.Name, role.Resources[0], DataKind.FileSystem, "also-accepted", "AB");
+        view = view with { Data = view.Data.Add(record.Unit(), new(record, 1)) };
+
+        Assert.Equal("ab", Assert.Single(SharedVolumes.Places(view, Now)).Uuid);
+        Assert.Equal("ab", Agent.Jobs.CurrentData.IdsOf(view)["orders/data"]);
     }
 
     [Fact]

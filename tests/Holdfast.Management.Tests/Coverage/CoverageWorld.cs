@@ -144,7 +144,7 @@ internal sealed class CoverageWorld
     public void Disk(string role, string name, string target, string device = "UUID=1")
     {
         Resource(role, name, "disk", $"device={device}", $"target={target}");
-        _disks.Add(new($"{role}/{name}", role, target, "a"));
+        _disks.Add(new($"{role}/{name}", role, target, "a") { Uuid = "1" });
     }
 
     /// <param name="place">A node, or a role to follow.</param>

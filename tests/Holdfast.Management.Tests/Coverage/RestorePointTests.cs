@@ -161,6 +161,17 @@ public sealed class RestorePointTests
         Assert.EndsWith("a pack is missing", Assert.Single(_world.Evaluate().Warnings));
     }
 
+    [Theory, InlineData("/dev/former", "1", true), InlineData("UUID=1", "2", false)]
+    public void A_snapshot_counts_for_its_file_system_on_any_device(string device, string uuid, bool counts)
+    {
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        _world.Snapshot(new() { Devices = OfDisk(device), FileSystems = OfDisk(uuid) });
+
+        Assert.Equal(counts, _world[Disk].Protected);
+
+        static Dictionary<string, string> OfDisk(string value) => new() { ["shop/data"] = value };
+    }
+
     [Theory]
     [InlineData("UUID=1", true)]
     [InlineData("UUID=2", false)]

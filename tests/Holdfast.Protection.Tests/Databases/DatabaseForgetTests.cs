@@ -84,7 +84,9 @@ public sealed class DatabaseForgetTests
         Assert.Equal(2, ChainOf(upgraded, "7").Count);
         Assert.Empty(Forgotten(upgraded, new KeepRules { Last = 2 }));
         Assert.Equal(["old", "old-log"], Forgotten(upgraded, new KeepRules { Last = 1 }));
-        Assert.Equal(["old"], Forgotten([.. old, Successor()], new KeepRules { Last = 1 }));
+        Assert.Empty(Forgotten([.. old, Successor()], new KeepRules { Last = 1 })); // Another database.
+        var back = Of("back", "/data", 3, "orders", DatabaseBackupType.Full, KeyValuePair.Create("replaces", "8"));
+        Assert.Equal(["new", "old"], Forgotten([.. upgraded, back], new KeepRules { Last = 1 }));
         Assert.Equal("database.ambiguous", Assert.Throws<HoldfastException>(() => ChainOf([.. old, Successor()])).Code);
         Assert.Equal("database.ambiguous", Assert.Throws<HoldfastException>(() => ChainOf([.. upgraded, Log("rolled-back", 5, 5, hour: 3)])).Code);
 

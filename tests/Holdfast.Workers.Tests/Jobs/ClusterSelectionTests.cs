@@ -45,6 +45,35 @@ public class ClusterSelectionTests
         Assert.Equal("o", Assert.Single(plan.Purge).Facts.Cluster);
     }
 
+    [Fact]
+    public void A_cluster_whose_first_backup_is_still_to_come_covers_no_other() =>
+        Assert.NotNull(ClusterSelection.ForRemoval(JobWith("host") with { HasBackupJob = true }, [SnapshotOf('x', 0)]));
+
+    /// <summary>Daily snapshots of the present file system (a), another (b), or an unknown one (-).</summary>
+    [Theory, InlineData("aab", 1), InlineData("-b", null), InlineData("--", 1)]
+    public void Verification_skips_a_file_system_that_was_replaced(string days, int? verified)
+    {
+        var all = days.Select(
+                (id, day) =>
+                    SnapshotOf('o', day) with
+                    {
+                        Facts = new() { Cluster = "o", FileSystems = [.. SnapshotData.FileSystemsOf(JobOn(id), [])] },
+                    }
+            )
+            .ToList();
+        SnapshotFilter filter = new() { Owner = ClusterSelection.ForReading(JobOn('a'), all) };
+
+        Assert.Equal(verified, (SnapshotData.FindNewest(JobOn('a'), all, filter)?.Time - Start)?.Days);
+
+        static WorkerAssignment JobOn(char id) =>
+            JobWith("policy") with
+            {
+                Attached = [new("shop/data", "/srv", "/dev/sdb")],
+                Disks = [new("shop", "/srv", null)],
+                DataIds = id == '-' ? null : new Dictionary<string, string> { ["shop/data"] = $"{id}" },
+            };
+    }
+
     private static Snapshot SnapshotOf(char cluster, int day) =>
         new()
         {

@@ -168,6 +168,35 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
         await folder.ResticAsync("check", "--read-data");
     }
 
+    [Fact, Slow]
+    public async Task Prune_and_verification_jobs_select_by_cluster_and_file_system()
+    {
+        await using var vault = new OwnVault();
+        await vault.InitializeAsync();
+        var source = await SourceAsync("selected", "1");
+        List<string?> made = [];
+        foreach (var (cluster, uuid) in new[] { ("own", "a"), ("own", "a"), ("own", "b"), ("other", "a") })
+        {
+            var backup = Job(cluster, uuid, "paths", PropertyValue.Of([source]));
+            made.Add((await RunAsync("backup", backup, name => new WorkerAnswer(name, Granted: true))).Snapshot);
+        }
+
+        var proof = await RunAsync("proof", Job("own", "a", "scratch", PropertyValue.Of(vault.Folder.In("scratch"))));
+        await RunAsync("prune", Job("own", "a", "keep", PropertyValue.Of([KeyValuePair.Create("last", "1")])));
+
+        Assert.Equal(made[1], proof.Proved);
+        var left = Directory.GetFiles(Path.Combine(vault.Folder.Vault, "snapshots")).Select(Path.GetFileName);
+        Assert.Equal(made[1..].Order(), left.Order());
+
+        WorkerAssignment Job(string cluster, string uuid, string key, PropertyValue value) =>
+            new JobOfTest("selected", vault.Folder.Properties((key, value))).Begin("a", 1).Assignment with
+            {
+                Cluster = cluster,
+                Attached = [new("shop/data", source, "/dev/shop")],
+                DataIds = new Dictionary<string, string> { ["shop/data"] = uuid },
+            };
+    }
+
     [Fact]
     public async Task A_prune_job_leaves_a_vault_alone_that_has_no_snapshot()
     {

@@ -27,7 +27,12 @@ internal static class SharedVolumes
     [
         .. from role in view.Roles.Values.Select(role => role.Value)
            from disk in DisksOf(role)
-           select new SharedVolumeSummary(disk.Id, role.Name.Value, disk.Target, OwnerOf(view, role, disk)?.Value, IsInMaintenance(view, role, now)),
+           select new SharedVolumeSummary(
+               disk.Id, role.Name.Value, disk.Target, OwnerOf(view, role, disk)?.Value,
+               IsInMaintenance(view, role, now))
+           {
+               Uuid = CurrentData.UuidOf(view, role.Name, disk.Resource),
+           },
     ];
 
     /// <summary>Those that are attached to a node.</summary>

@@ -33,6 +33,12 @@ public sealed record WorkerAssignment
     /// <summary>Gets the clusters that this one was restored from; null for none.</summary>
     public IReadOnlyList<ClusterPredecessor>? Predecessors { get; init; }
 
+    /// <summary>Gets the IDs of the cluster's data: disks by <c>ROLE/RESOURCE</c>, databases by backup name.</summary>
+    public IReadOnlyDictionary<string, string>? DataIds { get; init; }
+
+    /// <summary>Gets whether the cluster has a job that backs up to the vault of this prune job.</summary>
+    public bool HasBackupJob { get; init; }
+
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 

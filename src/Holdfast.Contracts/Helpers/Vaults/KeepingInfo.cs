@@ -37,6 +37,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the declared device of each shared volume that it holds, by <c>ROLE/RESOURCE</c>; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Devices { get; init; }
 
+    /// <summary>Gets the file system UUID of each role's disk that it has data from; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? FileSystems { get; init; }
+
     /// <summary>Gets its exclude patterns; null if it has none.</summary>
     public IReadOnlyList<string>? Excludes { get; init; }
 }

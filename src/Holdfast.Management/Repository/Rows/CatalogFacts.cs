@@ -51,6 +51,9 @@ public sealed record CatalogFacts
     /// <inheritdoc cref="SnapshotLine.Devices"/>
     public IReadOnlyDictionary<string, string>? Devices { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.FileSystems"/>
+    public IReadOnlyDictionary<string, string>? FileSystems { get; init; }
+
     /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
     public static CatalogFacts? Of(SnapshotLine line) =>
         line.Consistency is null
@@ -70,6 +73,7 @@ public sealed record CatalogFacts
                 Excludes = line.Excludes ?? [],
                 PathConsistency = line.PathConsistency,
                 Devices = line.Devices,
+                FileSystems = line.FileSystems,
             };
 
     /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>

@@ -56,12 +56,13 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 Hosts = job.Host is { } host ? [host] : [],
                 TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [],
             };
-            var newest = all.LastOrDefault(filter.Matches)
+            var newest = SnapshotData.FindNewest(assignment, all, filter)
                 ?? throw new HoldfastException(
                     ErrorKind.NotFound,
                     "proof.nothing",
                     "The vault has no snapshot to verify.",
-                    "Run a backup first, or check the job's host and tags. Snapshots of other clusters do not count."
+                    "Run a backup first, or check the job's host and tags. Snapshots of other clusters do not count, "
+                        + "nor do those of a database or file system that was replaced."
                 );
             talk.Log(
                 $"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"

@@ -16,6 +16,9 @@ namespace Holdfast.Workers.Jobs;
 /// </summary>
 internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob.Kind)
 {
+    private const string CoversAllClusters =
+        "the rules apply to all clusters, because this cluster has no backup in the vault";
+
     protected override void Validate(PruneJob job, JobOptionsReader reader)
     {
         foreach (var (rule, text) in job.Keep)
@@ -40,6 +43,11 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.None, talk, time, stop);
         var forgetter = new Forgetter(opened.Repository, Decide, time)
         {
+            OnPlanned = found =>
+            {
+                if (ClusterSelection.CoversOtherClusters(assignment, found.Readable))
+                    Warn(CoversAllClusters);
+            },
             OnRemoved = (snapshot, isInTrash) => talk.Log(Describe(snapshot, isInTrash)),
         };
         var plan = await forgetter.RunAsync(stop);
@@ -52,7 +60,7 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             Warn(warning);
         var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(FilterFor(all).Matches));
         if (ClusterSelection.CoversOtherClusters(assignment, all))
-            summary += " (the rules apply to all clusters, because this cluster has no backup in the vault)";
+            summary += $" ({CoversAllClusters})";
         var figures = ImmutableSortedDictionary<string, long>
             .Empty.Add("snapshots", all.Count)
             .Add("forgotten", plan.Forget.Count)
