@@ -117,11 +117,20 @@ public sealed class ConcurrentPruneTests : IAsyncLifetime
     public async Task What_a_backup_recorded_after_its_lock_was_taken_away_is_not_removed()
     {
         await _other.LoadIndexAsync(default);
-        await PruneAsync(call =>
-            call.Is(Remove, VaultFileKind.Index) ? BackUpAsync(_other, Some.Noon, Piece(1)) : Task.CompletedTask
-        );
+        var removals = 0;
+
+        // This commit takes one turn, so only the recheck after it can see the backup.
+        await using var vault = await OpenAsync(new FaultyBackend(Backend, Act));
+        await new Pruner(vault, _clock).PruneAsync(new PruneOptions().WithMaxUnused("0"), default);
 
         await AssertNextPruneFinishesAsync();
+
+        Fault Act(BackendCall call)
+        {
+            if (call.Is(Remove, VaultFileKind.Index) && Interlocked.Increment(ref removals) == 1)
+                Task.Run(() => BackUpAsync(_other, Some.Noon, Piece(1))).GetAwaiter().GetResult();
+            return Fault.None;
+        }
     }
 
     [Theory]
