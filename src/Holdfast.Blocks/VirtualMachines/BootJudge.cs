@@ -27,8 +27,8 @@ public sealed record BootVerdict(bool Booted, string Reason);
 
 /// <summary>
 /// Decides whether a guest has booted (docs/adr/0069). A pass needs positive evidence: the expected text on the
-/// serial port or, if none is set, a shutdown with disk writes after the power button was pressed. Known error
-/// messages only make a failure faster and explain it.
+/// serial port or, if none is set, a shutdown with disk writes after the power button was pressed, which a second boot
+/// must confirm. Known error messages only make a failure faster and explain it.
 /// </summary>
 public sealed partial class BootJudge(string? expectedText, TimeSpan timeout)
 {
@@ -37,6 +37,9 @@ public sealed partial class BootJudge(string? expectedText, TimeSpan timeout)
 
     /// <summary>Longer than any text that is searched for, which may arrive in pieces.</summary>
     private const int OverlapLength = 4096;
+
+    /// <summary>The second boot may be this much slower than the first.</summary>
+    private const double ControlFactor = 1.5;
 
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MinPressInterval = TimeSpan.FromSeconds(20);
@@ -65,6 +68,15 @@ public sealed partial class BootJudge(string? expectedText, TimeSpan timeout)
     /// <summary>Gets whether the caller must press the power button before the next observation.</summary>
     public bool WantsPowerButton { get; private set; }
 
+    private bool IsControl { get; init; }
+
+    /// <summary>
+    /// After a pass, returns the judge of a second boot in which the button is not pressed; null if none is needed.
+    /// A guest that powers itself off in mid-boot looks like one that obeys the button, except that it does so again.
+    /// </summary>
+    public BootJudge? CreateControl() =>
+        expectedText is null ? new(null, (_last.Elapsed * ControlFactor) + IdleTime) { IsControl = true } : null;
+
     /// <summary>Returns null while the result is open.</summary>
     public BootVerdict? Observe(BootObservation now)
     {
@@ -77,7 +89,7 @@ public sealed partial class BootJudge(string? expectedText, TimeSpan timeout)
         _last = now;
 
         var verdict = Judge(now);
-        WantsPowerButton = verdict is null && expectedText is null && IsPressDue(now);
+        WantsPowerButton = verdict is null && expectedText is null && !IsControl && IsPressDue(now);
         if (WantsPowerButton)
         {
             _lastPress = now.Elapsed;
@@ -108,6 +120,13 @@ public sealed partial class BootJudge(string? expectedText, TimeSpan timeout)
             return new(false, "the guest restarts in a loop");
         if (expectedText is not null && serial.Contains(expectedText, StringComparison.Ordinal))
             return new(true, "the guest printed the expected text on its serial port");
+        if (IsControl)
+        {
+            return now.IsPoweredOff ? new(false, "the guest powers itself off, even without the power button")
+                : now.Elapsed < timeout ? null
+                : new(true, "the guest kept running without the power button");
+        }
+
         if (now.IsPoweredOff)
         {
             return now.WrittenBytes > _writtenAtFirstPress

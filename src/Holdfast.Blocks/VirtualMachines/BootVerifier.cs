@@ -42,6 +42,23 @@ public sealed class BootVerifier(VaultRepository vault, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
+        var judge = new BootJudge(request.ExpectedText, request.Timeout);
+        var first = await BootAsync(request, judge, started, cancellationToken);
+        if (!first.Verdict.Booted || judge.CreateControl() is not { } control)
+            return first;
+
+        // The first boot has already reported the hardware and any warnings.
+        var second = await BootAsync(request with { Warn = null }, control, _ => { }, cancellationToken);
+        return second.Verdict.Booted ? first : second;
+    }
+
+    private async Task<BootResult> BootAsync(
+        BootRequest request,
+        BootJudge judge,
+        Action<VirtualMachine> started,
+        CancellationToken cancellationToken
+    )
+    {
         ConcurrentQueue<string> diskErrors = [];
         var problems = new ProblemLog(time, diskErrors.Enqueue);
         var source = new PinnedBlobSource(vault, problems);
@@ -80,7 +97,7 @@ public sealed class BootVerifier(VaultRepository vault, TimeProvider time)
             };
             await using var vm = await VirtualMachine.StartAsync(definition, disks[0], time, cancellationToken);
             started(vm);
-            var result = await WatchAsync(vm, new(request.ExpectedText, request.Timeout), cancellationToken);
+            var result = await WatchAsync(vm, judge, cancellationToken);
             if (disks.Find(disk => disk.Failure.IsCompleted) is { } dead)
                 throw await dead.Failure;
             return Qualify(result, problems, diskErrors);

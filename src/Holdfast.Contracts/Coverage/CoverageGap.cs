@@ -1,6 +1,8 @@
 namespace Holdfast.Contracts.Coverage;
 
-/// <param name="Kind">no-restore-point, rpo-missed, volume-missing or no-off-node-copy.</param>
+/// <param name="Kind">
+/// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed or verification-failed.
+/// </param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
 /// <param name="Job">The job that the command runs, if any.</param>
@@ -20,6 +22,8 @@ public sealed record CoverageGap(
     public const string RpoMissed = "rpo-missed";
     public const string VolumeMissing = "volume-missing";
     public const string NoOffNodeCopy = "no-off-node-copy";
+    public const string CheckFailed = "check-failed";
+    public const string VerificationFailed = "verification-failed";
 }
 
 public sealed record GapAcceptance(string Reason, string By, DateTimeOffset At);

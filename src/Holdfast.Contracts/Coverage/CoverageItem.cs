@@ -11,6 +11,9 @@ public sealed record CoverageItem(string Kind, string Name)
     /// <summary>Gets whether it has no gap. An accepted gap is still a gap.</summary>
     public bool Protected => Gaps.Count == 0;
 
+    /// <summary>Gets whether it is protected only by the last known state of a vault that is slow to answer.</summary>
+    public bool Unconfirmed => Protected && !Copies.Any(copy => copy is { Stale: false, OffNode: true, UnconfirmedUntil: null });
+
     public required IReadOnlyList<CoverageGap> Gaps { get; init; }
 
     public string? Node { get; init; }
@@ -45,6 +48,7 @@ public sealed record CoverageItem(string Kind, string Name)
 
     public bool? Immutable => AnyCopy(copy => copy.Immutable);
 
+    // A stale copy must not lend its properties to a recent one.
     private bool? AnyCopy(Func<CoverageCopy, bool?> property) =>
-        Copies.Select(property).Aggregate((bool?)false, (any, value) => any | value);
+        Copies.Where(copy => !copy.Stale || Copies.All(other => other.Stale)).Select(property).Aggregate((bool?)false, (any, value) => any | value);
 }

@@ -135,7 +135,10 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     // From the history while the database answers, else from the runs that the ledger keeps: protection is judged without the database too.
     private async Task<ImmutableArray<TakenSnapshot>?> SnapshotsAsync(PolicyJob job, JobDetail detail, CancellationToken cancellationToken)
     {
-        var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null }).Select(run => new TakenSnapshot(run.Started!.Value, run.Ended!.Value, Bytes(run.Figures), run.Status == RunStatus.Incomplete)).ToList();
+        var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null })
+            .Select(run => new TakenSnapshot(DataTime.Of(run.Started!.Value, run.Figures), run.Ended!.Value,
+                Bytes(run.Figures), run.Status == RunStatus.Incomplete))
+            .Where(run => run.Taken > DateTimeOffset.UnixEpoch).ToList();
         try
         {
             var page = await repository.Operations.ListAsync(new OperationsQuery(Job: job.Name, State: "completed") { Limit = ListQuery.MostRows }, cancellationToken);

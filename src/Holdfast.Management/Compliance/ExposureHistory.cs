@@ -18,8 +18,10 @@ internal sealed class ExposureHistory(RepositoryDatabase repository)
     public static IEnumerable<TakenSnapshot> SnapshotsOf(Page<OperationRow> page) =>
         from row in page.Items
         where row is { Started: not null, Ended: not null }
+        let taken = DataTime.Of(row.Started!.Value, row.Figures)
+        where taken > DateTimeOffset.UnixEpoch
         select new TakenSnapshot(
-            row.Started!.Value,
+            taken,
             row.Ended!.Value,
             ComplianceWatch.Bytes(row.Figures),
             row.Status == RunStatus.Incomplete

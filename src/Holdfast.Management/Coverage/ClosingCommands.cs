@@ -19,6 +19,18 @@ internal sealed class ClosingCommands(
             : BackUp(gap, item, data, jobs);
     }
 
+    /// <param name="jobs">The vault's check jobs, which also heal it if they can.</param>
+    public static Remedy Check(VaultState vault, IEnumerable<VaultJobFacts> jobs) =>
+        jobs.Where(job => job.IsEnabled).MaxBy(job => job.FailedCheck is not null) is { } check
+            ? Run(check)
+            : new($"holdfast vault check --vault {Quote(vault.Name)}");
+
+    public static Remedy Verify(string vault, TestRestore failed) =>
+        failed.Job is { IsEnabled: true } job ? Run(job)
+        : failed.Content.Facts.DatabaseBackup is not null
+            ? new($"holdfast database verify {Quote(failed.Content.Host)} --vault {Quote(vault)}")
+        : new($"holdfast vm verify latest --host {Quote(failed.Content.Host)} --vault {Quote(vault)}");
+
     private Remedy BackUp(
         string gap,
         DataItem item,
@@ -34,7 +46,7 @@ internal sealed class ClosingCommands(
             orderby isOffNode descending
             select known
         ).ToList();
-        var enabled = jobs.Where(job => job.Info?.Status != JobStatus.Disabled).ToList();
+        var enabled = jobs.Where(job => job.IsEnabled).ToList();
 
         foreach (var (vault, _, _) in candidates)
         {

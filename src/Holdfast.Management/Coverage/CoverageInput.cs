@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Repository.Rows;
 
@@ -16,6 +17,8 @@ internal sealed record CoverageInput(
     public bool IsPrivileged { get; init; } = true;
 
     public IReadOnlyList<Policy> Policies { get; init; } = [];
+
+    public CalendarBook Calendars { get; init; } = CalendarBook.Empty;
 
     public IReadOnlyList<Acceptance> Acceptances { get; init; } = [];
 

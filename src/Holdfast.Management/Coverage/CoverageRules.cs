@@ -1,11 +1,12 @@
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Coverage;
 
-/// <summary>Finds each item's usable restore points and its gaps (ADR 101). Pure.</summary>
+/// <summary>Finds each item's usable restore points and its gaps (ADR 101 and 147). Pure.</summary>
 internal sealed class CoverageRules
 {
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
@@ -16,7 +17,10 @@ internal sealed class CoverageRules
     private readonly ClosingCommands _commands;
     private readonly List<(VaultJobFacts Job, SnapshotContent Declared)> _backups;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _walJobs;
-    private readonly ILookup<string, VaultJobFacts> _failedChecks;
+    private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _testJobs;
+    private readonly ILookup<string, VaultJobFacts> _copyJobs;
+    private readonly ILookup<string, VaultJobFacts> _checkJobs;
+    private readonly ILookup<string, (string Finder, string Finding)> _damage;
     private readonly List<Source> _sources;
 
     private CoverageRules(CoverageInput input)
@@ -26,7 +30,19 @@ internal sealed class CoverageRules
         _locator = new(input.Topology);
         _backups = [.. input.Jobs.Where(job => job.IsBackup).Select(job => (job, job.Declared(input.Topology)))];
         _walJobs = input.Jobs.Where(job => job.IsWal).ToLookup(job => (job.Vault, job.Options.SnapshotHost()));
-        _failedChecks = input.Jobs.Where(job => job.FailedCheck is not null).ToLookup(job => job.Vault);
+        _testJobs = input.Jobs.Where(job => job.Options is ProofJob).ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
+        _copyJobs = input.Jobs.Where(job => job.Options is CopyJob).ToLookup(job => job.Vault);
+        _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
+
+        // A full or read-only vault cannot record its damage, so the jobs' results count too.
+        _damage = input.Jobs.Where(job => job.FailedCheck is not null)
+            .Select(job => (job.Vault, Damage: ($"job {job.Name}", job.FailedCheck!.Reason)))
+            .Concat(
+                from vault in input.Vaults
+                where vault.Damage is not null
+                select (Vault: VaultState.Normalize(vault.Location), Damage: ("a check", vault.Damage!.Summary))
+            )
+            .ToLookup(found => found.Vault, found => found.Damage);
 
         Dictionary<(string, string?), StoragePlace> places = [];
         _sources =
@@ -40,7 +56,7 @@ internal sealed class CoverageRules
             input.IsPrivileged
         );
 
-        bool IsUsable(VaultState vault) => vault.Problem is null && FailedCheckOf(vault) is null;
+        bool IsUsable(VaultState vault) => vault.Problem is null && !DamageOf(vault).Any();
 
         // Several nodes may each have their own vault under one path.
         StoragePlace PlaceOf(VaultState vault, string? writer)
@@ -57,6 +73,7 @@ internal sealed class CoverageRules
 
     public static CoverageReport Evaluate(CoverageInput input)
     {
+        input = input with { Vaults = [.. input.Vaults.Select(vault => vault.At(input.Now))] };
         var rules = new CoverageRules(input);
         return new(
             [.. new ItemInventory(input.Topology, input.Jobs).List().Select(rules.Evaluate)],
@@ -65,10 +82,12 @@ internal sealed class CoverageRules
                 where vault.Problem is not null
                 select $"The content of vault {vault.Name} is unknown, so its snapshots do not count: {vault.Problem}",
                 .. from vault in input.Vaults
-                let check = rules.FailedCheckOf(vault)
-                where check is not null
-                select $"The snapshots of vault {vault.Name} do not count until you repair it and job {check.Name} passes. "
-                    + $"Its last result: {check.FailedCheck!.Reason}",
+                where vault is { Problem: null, SlowSince: not null }
+                select CopyRules.SlowWarning($"Vault {vault.Name}", vault.SlowSince!.Value),
+                .. from vault in input.Vaults
+                from damage in rules.DamageOf(vault).Take(1)
+                select $"The snapshots of vault {vault.Name} do not count until you repair it and {damage.Finder} "
+                    + $"passes. Its last result: {damage.Finding}",
             ]
         )
         {
@@ -82,14 +101,17 @@ internal sealed class CoverageRules
         var jobs = JobsOf(item, sources);
         var data = item.Paths.Select(path => _locator.OfPath(path, item.Nodes is [var node] ? node : null)).ToList();
 
-        List<CoverageCopy> copies = [];
-        SnapshotProof? verification = null;
+        List<(VaultState Vault, CoverageCopy Copy)> copies = [];
+        List<(VaultState Vault, TestRestore Test)> tests = [];
         foreach (var source in sources.Where(source => Objection(source, item) is null))
         {
             var usable = source.Series.Snapshots.Where(snapshot => Objection(source, snapshot) is null).ToList();
             if (usable.MaxBy(snapshot => snapshot.Time) is { } newest)
-                copies.Add(CopyOf(source, newest, item, data));
-            verification = usable.Select(snapshot => snapshot.Proof).Append(verification).MaxBy(proof => proof?.At);
+                copies.Add((source.Vault, CopyOf(source, newest, item, data)));
+            var location = VaultState.Normalize(source.Vault.Location);
+            var testers = _testJobs[(location, source.Series.Content.Host)].Concat(_testJobs[(location, null)]);
+            if (TestRestore.Deciding(TestRestore.Of(source.Series.Content, usable, testers)) is { } test)
+                tests.Add((source.Vault, test));
         }
 
         var policies = jobs.Select(job => job.Policy).OfType<string>().Distinct().ToList();
@@ -102,17 +124,26 @@ internal sealed class CoverageRules
             Policies = policies,
             Jobs = [.. jobs.Select(job => job.Name)],
             RpoSeconds = rpo?.TotalSeconds,
-            LastVerification = verification,
-            Copies = [.. copies.OrderByDescending(copy => copy.Time).DistinctBy(copy => copy.Vault)],
+            LastVerification = tests.Select(one => one.Test.Result).MaxBy(proof => proof.At),
+            Copies =
+            [
+                .. from one in copies.OrderByDescending(one => one.Copy.Time).DistinctBy(one => one.Copy.Vault)
+                select CopyRules.WithRpo(one.Copy, rpo ?? ImpliedRpoOf(one.Vault, one.Copy.Time, jobs), _input.Now),
+            ],
         };
         var acceptance = _input.Acceptances.FirstOrDefault(known => known.Item == item.Id);
-        var working = jobs.FindAll(job => !_failedChecks.Contains(job.Vault) && !CopiesLive(job, item, sources));
+        var working = jobs.FindAll(job => !_damage.Contains(job.Vault) && !CopiesLive(job, item, sources));
+        working.AddRange(CopyJobsOf(result));
+        var gaps = GapsOf(result, item, sources)
+            .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
+            .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
+            .Concat(result.Copies.Count == 0 ? [] : FailedTests(tests).Take(1));
         return result with
         {
             Gaps =
             [
-                .. from gap in GapsOf(result, item, sources, rpo)
-                let remedy = _commands.For(gap.Kind, item, data, working)
+                .. from gap in gaps
+                let remedy = gap.Remedy
                 select new CoverageGap(
                     gap.Kind,
                     gap.Reason,
@@ -126,14 +157,62 @@ internal sealed class CoverageRules
         };
     }
 
+    /// <summary>Each vault has its own: an hourly local backup does not make the nightly off-site one late.</summary>
+    private TimeSpan? ImpliedRpoOf(VaultState vault, DateTimeOffset point, List<VaultJobFacts> jobs)
+    {
+        var location = VaultState.Normalize(vault.Location);
+        if (After(point, jobs.FindAll(job => job.Vault == location)) is { } direct)
+            return direct;
+
+        var backup = After(point, jobs) ?? ImpliedRpo.Unscheduled;
+        return backup + (After(point + backup, [.. _copyJobs[location]]) ?? TimeSpan.Zero);
+
+        // A suspended schedule applies only if no other has taken over.
+        TimeSpan? After(DateTimeOffset time, List<VaultJobFacts> all) =>
+            ImpliedRpo.After(time, all.Where(job => job.IsEnabled).Select(job => job.Spec), _input.Calendars)
+            ?? ImpliedRpo.After(time, all.Select(job => job.Spec), _input.Calendars);
+    }
+
+    /// <summary>The jobs that would copy a recent restore point of the item to another vault.</summary>
+    private IEnumerable<VaultJobFacts> CopyJobsOf(CoverageItem item) =>
+        from copy in item.Copies
+        where !copy.Stale && item.OffNode != true
+        join vault in _input.Vaults on copy.Vault equals vault.Name
+        from job in _copyJobs.SelectMany(same => same)
+        where job.Options is CopyJob { Snapshots.Count: 0 } options
+            && VaultState.Normalize(options.Source.Location) == VaultState.Normalize(vault.Location)
+        select job;
+
+    private IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedChecks(List<Source> sources) =>
+        from source in sources
+        from damage in DamageOf(source.Vault)
+        select (
+            CoverageGap.CheckFailed,
+            $"Its snapshots in vault {source.Vault.Name} do not count, because {damage.Finder} found damage there.",
+            ClosingCommands.Check(source.Vault, _checkJobs[VaultState.Normalize(source.Vault.Location)])
+        );
+
+    private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedTests(
+        List<(VaultState Vault, TestRestore Test)> tests
+    ) =>
+        from one in tests
+        group one.Test by one.Vault.Name into vault
+        let test = TestRestore.Deciding(vault)!
+        where test.HasFailed
+        select (
+            CoverageGap.VerificationFailed,
+            $"Its test restore from vault {vault.Key} failed at {Words.Time(test.Result.At)}. "
+                + "Fix the cause, back up, and verify again.",
+            ClosingCommands.Verify(vault.Key, test)
+        );
+
     private IEnumerable<(string Kind, string Reason)> GapsOf(
         CoverageItem result,
         DataItem item,
-        List<Source> sources,
-        TimeSpan? rpo
+        List<Source> sources
     )
     {
-        if (result.RestorePoint is not { } newest)
+        if (result.RestorePoint is null)
         {
             yield return (CoverageGap.NoRestorePoint, WhyNoRestorePoint(item, sources));
             yield break;
@@ -146,18 +225,8 @@ internal sealed class CoverageRules
             select (source.Series.Content, snapshot);
         if (item.Kind == ItemKinds.Machine && MissingVolumeGap.Find(backups) is { } missing)
             yield return (CoverageGap.VolumeMissing, missing);
-        if (_input.Now - newest > rpo)
-            yield return (
-                CoverageGap.RpoMissed,
-                $"The newest usable restore point is {Words.Span(_input.Now - newest)} old; the RPO is {Words.Span(rpo.Value)}."
-            );
-        if (result.OffNode != true)
-            yield return (
-                CoverageGap.NoOffNodeCopy,
-                result.Copies.FirstOrDefault(copy => copy.OffNode is null) is { } unknown
-                    ? $"No copy is known to be off the data's node: it is unknown where vault {unknown.Vault} is stored."
-                    : $"Every copy is on the same node or disk as the data (vault {string.Join(", ", result.Copies.Select(copy => copy.Vault))})."
-            );
+        foreach (var gap in CopyRules.GapsOf(result, _input.Now))
+            yield return gap;
     }
 
     private string WhyNoRestorePoint(DataItem item, List<Source> sources)
@@ -176,7 +245,7 @@ internal sealed class CoverageRules
         source.Series.Content.Facts switch
         {
             _ when source.Vault.Problem is not null => "cannot be confirmed, because the vault could not be listed",
-            _ when FailedCheckOf(source.Vault) is { } check => $"is in a vault that job {check.Name} found damaged",
+            _ when DamageOf(source.Vault).FirstOrDefault().Finder is { } finder => $"is in a vault that {finder} found damaged",
             { SafetyCopy: true } => "is a safety copy",
             { Repaired: true } => "lost data and was repaired",
             { Incomplete: true } => "is incomplete",
@@ -184,9 +253,9 @@ internal sealed class CoverageRules
                 ?? SnapshotMatcher.ConsistencyProblem(source.Series.Content, item),
         };
 
-    // New snapshots are affected too, because they refer to the lost data until the index is repaired.
-    private VaultJobFacts? FailedCheckOf(VaultState vault) =>
-        _failedChecks[VaultState.Normalize(vault.Location)].FirstOrDefault();
+    // Any snapshot may refer to the lost data, until a check shows that none does.
+    private IEnumerable<(string Finder, string Finding)> DamageOf(VaultState vault) =>
+        _damage[VaultState.Normalize(vault.Location)];
 
     private string? Objection(Source source, SeriesSnapshot snapshot) =>
         snapshot.IsInTrash ? "is in the trash"
@@ -222,7 +291,10 @@ internal sealed class CoverageRules
             place.IsOffStorage(data),
             OffSite: offNode == false ? false : null,
             place.Immutable
-        );
+        )
+        {
+            UnconfirmedUntil = source.Vault.SlowSince + CopyRules.GracePeriod,
+        };
     }
 
     /// <summary>The jobs that name the item's data, and those whose snapshots turned out to hold it.</summary>

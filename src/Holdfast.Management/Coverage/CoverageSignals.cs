@@ -64,6 +64,8 @@ internal static class CoverageSignals
             CoverageGap.NoRestorePoint => "has no usable restore point",
             CoverageGap.RpoMissed => "has no restore point within its RPO",
             CoverageGap.VolumeMissing => "lacks a volume in its newest backup",
-            _ => "has no copy off its node",
+            CoverageGap.CheckFailed => "has backups in a damaged vault",
+            CoverageGap.VerificationFailed => "failed its test restore",
+            _ => "has no recent copy off its node",
         };
 }

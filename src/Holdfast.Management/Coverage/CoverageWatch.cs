@@ -1,9 +1,11 @@
+using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Compliance;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
@@ -34,7 +36,6 @@ internal sealed partial class CoverageWatch(
     private const int SmallCatalog = 5000;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan ListingWait = TimeSpan.FromSeconds(15);
 
     private readonly SeriesCache _series = new(repository, time);
 
@@ -101,6 +102,7 @@ internal sealed partial class CoverageWatch(
         var topology = await topologies.ReadAsync(inBackground, cancellationToken);
         var jobs = await JobsAsync(topology, cancellationToken);
         var machines = await fleet.GetAsync(inBackground, cancellationToken);
+        var calendars = await CalendarsAsync(cancellationToken);
         var sources = VaultSource.Of(vaults.All, jobs);
         await WaitForListingsAsync(
             sources.Where(source =>
@@ -142,6 +144,7 @@ internal sealed partial class CoverageWatch(
             {
                 IsPrivileged = Environment.IsPrivilegedProcess,
                 Policies = policies.All,
+                Calendars = calendars,
                 Acceptances = acceptances.All,
                 Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),
             };
@@ -157,7 +160,7 @@ internal sealed partial class CoverageWatch(
             where
                 item.Gaps.Any(gap =>
                     gap.Accepted is null
-                    && (gap.Kind != CoverageGap.NoOffNodeCopy || item.Jobs.Count > item.Copies.Count)
+                    && (gap.Kind != CoverageGap.NoOffNodeCopy || item.Jobs.Count > item.Copies.Count(copy => !copy.Stale))
                 )
             from job in item.Jobs
             select job
@@ -174,13 +177,21 @@ internal sealed partial class CoverageWatch(
         try
         {
             await Task.WhenAll(sources.Select(source => lister.ListAsync(source, _stopping)))
-                .WaitAsync(ListingWait, time, cancellationToken);
+                .WaitAsync(VaultLister.Patience, time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            // The listing continues. The report shows when each vault was listed.
+            // The listing continues. The report shows the vault as unconfirmed.
         }
     }
+
+    private async Task<CalendarBook> CalendarsAsync(CancellationToken cancellationToken) =>
+        new(
+            (await agent.CallAsync(JobApi.ListCalendars, cancellationToken)).ToDictionary(
+                calendar => calendar.Name,
+                calendar => new NamedCalendar { Name = calendar.Name, Days = [.. calendar.Days], Except = [.. calendar.Except] }
+            )
+        );
 
     private async Task<List<VaultJobFacts>> JobsAsync(ClusterTopology topology, CancellationToken cancellationToken)
     {
@@ -191,7 +202,6 @@ internal sealed partial class CoverageWatch(
         foreach (var job in VaultJobFacts.Of(topology))
         {
             var info = infos.GetValueOrDefault(job.Name);
-            var completed = job.IsWal ? await LastRunAsync(info, run => run.State == JobState.Completed) : null;
             var verdict =
                 job.Options is CheckJob
                     ? await LastRunAsync(info, run => run.Figures.ContainsKey(CheckJob.ErrorsFigure))
@@ -200,13 +210,23 @@ internal sealed partial class CoverageWatch(
                 job with
                 {
                     Info = info,
-                    WalSaved = completed?.Started,
+                    WalSaved = job.IsWal ? await WalSavedAsync(info) : null,
+                    LastTest = job.Options is ProofJob ? await LastRunAsync(info, run => run.State is JobState.Completed or JobState.Failed) : null,
                     FailedCheck = verdict?.Figures[CheckJob.ErrorsFigure] > 0 ? verdict : null,
                 }
             );
         }
 
         return jobs;
+
+        // A run that was behind may know less than an earlier one did.
+        async Task<DateTimeOffset?> WalSavedAsync(JobInfo? job) =>
+            job?.Last is not { } last ? null
+            : SavedBy(last) is { } saved && saved == last.Started ? saved
+            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.Max(SavedBy);
+
+        static DateTimeOffset? SavedBy(RunInfo run) =>
+            run is { State: JobState.Completed, Started: { } started } ? DataTime.Of(started, run.Figures) : null;
 
         async Task<RunInfo?> LastRunAsync(JobInfo? job, Func<RunInfo, bool> matches) =>
             job?.Last is not { } last ? null

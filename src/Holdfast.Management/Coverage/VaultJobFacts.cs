@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Repository.Rows;
@@ -21,13 +22,20 @@ internal sealed record VaultJobFacts(
 {
     public JobInfo? Info { get; init; }
 
-    /// <summary>Gets when the last completed run of a WAL job began.</summary>
+    public JobSpec? Spec { get; init; }
+
+    /// <summary>Gets the last run of a verification job that completed or failed.</summary>
+    public RunInfo? LastTest { get; init; }
+
+    /// <summary>Gets the time up to which a WAL job has saved every commit.</summary>
     public DateTimeOffset? WalSaved { get; init; }
 
     /// <summary>Gets the last run of a check job that reached a verdict, if it found errors.</summary>
     public RunInfo? FailedCheck { get; init; }
 
     public string Vault => VaultState.Normalize(Options.Vault.Location);
+
+    public bool IsEnabled => Info?.Status != JobStatus.Disabled;
 
     public bool IsWal => Options is DatabaseJob { Settings.Type: "log" };
 
@@ -47,7 +55,10 @@ internal sealed record VaultJobFacts(
             (options as DatabaseJob)?.Role ?? FollowedBy(role),
             resource.Text("policy"),
             resource.Text("thing")
-        );
+        )
+        {
+            Spec = JobReading.Read(role.Name, resource, out _),
+        };
 
     /// <summary>What a snapshot of it would hold.</summary>
     public SnapshotContent Declared(ClusterTopology topology) =>

@@ -13,25 +13,36 @@ namespace Holdfast.Management.Coverage;
 /// </summary>
 internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, RepositoryDatabase repository, TimeProvider time)
 {
+    /// <summary>A listing that takes longer is slow, and no report waits for it.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
     private const int MaxParallel = 4;
 
     // Listing a busy vault takes at most a twentieth of the time.
     private const int RestFactor = 20;
+    private static readonly TimeSpan TimerSlack = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, Listing> _listings = new();
+
+    // When the oldest listing without an answer was requested.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _unanswered = new();
     private readonly Dictionary<string, Task> _running = [];
     private static readonly SemaphoreSlim Slots = new(MaxParallel);
 
     public VaultState StateOf(VaultSource source)
     {
         var last = _listings.GetValueOrDefault(source.Location);
+        DateTimeOffset? overdue = _unanswered.TryGetValue(source.Location, out var asked) && time.GetUtcNow() - asked >= Patience - TimerSlack ? asked : null;
+        var failure = last is not null && IsOnlySlow(source) ? null : Unreachable(source);
         return new(source.Location, source.RegisteredName)
         {
             Listed = last?.Listed,
             ListedOn = last?.Nodes ?? [],
-            Problem = Unreachable(source) ?? (last is null ? "It has not been listed yet." : last.Problem),
+            Damage = last?.Damage,
+            SlowSince = source.Access.Select(probes.SlowSince).Append(overdue).Min(),
+            Problem = failure ?? (last is null ? "It has not been listed yet." : last.Problem),
         };
     }
 
@@ -51,7 +62,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         )
             return true;
         var age = time.GetElapsedTime(last.Started);
-        return age > (last.Problem is null ? Interval : RetryInterval)
+        return age > (last.Problem is null && !_unanswered.ContainsKey(source.Location) ? Interval : RetryInterval)
             || (IsBehind(source) && age > last.Took * RestFactor);
     }
 
@@ -60,7 +71,11 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
     {
         if (Unreachable(source) is not null)
         {
-            _listings.TryRemove(source.Location, out _); // It may come back with other content.
+            // It may come back with other content, so it is listed again then.
+            if (IsOnlySlow(source) && source.Access.Min(probes.SlowSince) is { } since)
+                _unanswered.TryAdd(source.Location, since);
+            else
+                _listings.TryRemove(source.Location, out _);
             return Task.CompletedTask;
         }
 
@@ -77,6 +92,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             await Task.Yield();
             if (_listings.GetValueOrDefault(source.Location)?.Started > asked)
                 return;
+            _unanswered.TryAdd(source.Location, time.GetUtcNow());
             await Slots.WaitAsync(cancellationToken);
             try
             {
@@ -98,12 +114,16 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
     private string? Unreachable(VaultSource source) =>
         source.Access.Select(probes.StatusOf).FirstOrDefault(probe => probe.Status == VaultStatus.Unreachable).Reason;
 
+    private bool IsOnlySlow(VaultSource source) =>
+        source.Access.All(access => probes.StatusOf(access).Status != VaultStatus.Unreachable || probes.SlowSince(access) is not null);
+
     private async Task RefreshAsync(VaultSource source, CancellationToken cancellationToken)
     {
         var (started, now) = (time.GetTimestamp(), time.GetUtcNow());
         var working = started;
         List<string> nodes = [];
         string? problem = null;
+        VaultDamageInfo? damage = null;
         try
         {
             await repository.Snapshots.RefreshAsync(source.Location, ListOnEachNodeAsync, now, cancellationToken);
@@ -112,6 +132,10 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         {
             _listings.TryRemove(source.Location, out _); // It is listed again once the database is back.
             return;
+        }
+        catch (HoldfastException slow) when (slow.Code == "look.timeout" && _listings.ContainsKey(source.Location))
+        {
+            return; // The last listing stands, and the request stays unanswered.
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -124,8 +148,10 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             time.GetElapsedTime(working),
             problem is null ? now : null,
             nodes,
-            problem
+            problem,
+            damage
         );
+        _unanswered.TryRemove(source.Location, out _);
 
         async IAsyncEnumerable<CatalogDelta> ListOnEachNodeAsync(IReadOnlyList<CatalogRange> known)
         {
@@ -138,6 +164,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
                 {
                     if (page.Entries.Any(entry => entry.Facts is null))
                         problem = "The node that lists it runs an earlier release.";
+                    damage ??= page.Damage;
                     yield return page;
                 }
 
@@ -152,6 +179,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         TimeSpan Took,
         DateTimeOffset? Listed,
         IReadOnlyList<string> Nodes,
-        string? Problem
+        string? Problem,
+        VaultDamageInfo? Damage
     );
 }

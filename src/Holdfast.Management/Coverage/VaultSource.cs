@@ -6,7 +6,7 @@ namespace Holdfast.Management.Coverage;
 
 /// <summary>A vault that may hold restore points, and how to list it.</summary>
 /// <param name="Access">One entry for each node that has to list it.</param>
-/// <param name="Runs">The last run of each job that changes its snapshots, as <c>JOB:RUN</c>.</param>
+/// <param name="Runs">The last run of each job that changes or checks it, as <c>JOB:RUN</c>.</param>
 internal sealed record VaultSource(
     string Location,
     string? RegisteredName,
@@ -22,7 +22,7 @@ internal sealed record VaultSource(
     {
         // WAL jobs run every few seconds, and count by their runs.
         var writers = jobs.Where(job =>
-                job.Info?.Last is not null && (job.IsBackup || job.Options is CopyJob or PruneJob or RepairJob)
+                job.Info?.Last is not null && (job.IsBackup || job.Options is CopyJob or PruneJob or RepairJob or CheckJob)
             )
             .ToLookup(job => job.Vault);
         var named = registered.ToLookup(vault => VaultState.Normalize(vault.Location));
@@ -36,9 +36,9 @@ internal sealed record VaultSource(
                 RunsIn(same.Key)
             ),
             .. from same in writers
-            where !named.Contains(same.Key)
-            let access = same.Select(AccessOf).DistinctBy(vault => NodeKey(same.Key, vault))
-            select new VaultSource(same.First().Options.Vault.Location, null, [.. access], RunsIn(same.Key)),
+            where !named.Contains(same.Key) && same.Any(job => job.Options is not CheckJob)
+            let access = same.Where(job => job.Options is not CheckJob).Select(AccessOf).DistinctBy(vault => NodeKey(same.Key, vault))
+            select new VaultSource(access.First().Location, null, [.. access], RunsIn(same.Key)),
         ];
 
         List<string> RunsIn(string vault) => [.. writers[vault].Select(job => $"{job.Name}:{job.Info!.Last!.Id}")];

@@ -1,4 +1,6 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Compliance;
 
 namespace Holdfast.Management.Coverage;
 
@@ -16,6 +18,18 @@ internal sealed record VaultState(string Location, string? RegisteredName)
 
     /// <summary>Gets why its catalog cannot be trusted; null if it can.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Gets since when it has been slow to answer; null while it answers.</summary>
+    public DateTimeOffset? SlowSince { get; init; }
+
+    /// <summary>Gets the damage that a check has recorded in it, whoever ran that check.</summary>
+    public VaultDamageInfo? Damage { get; init; }
+
+    /// <summary>Stops trusting its catalog once it has been slow for too long.</summary>
+    public VaultState At(DateTimeOffset now) =>
+        Problem is null && now - SlowSince > CopyRules.GracePeriod
+            ? this with { Problem = $"It has not answered since {Words.Time(SlowSince.Value)}." }
+            : this;
 
     public static string Normalize(string location) => location.Length > 1 ? location.TrimEnd('/') : location;
 }

@@ -1,10 +1,7 @@
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Fleet;
-using Holdfast.Contracts.History;
-using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
-using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
 
 namespace Holdfast.Management.Fleet;
@@ -20,10 +17,17 @@ internal static class FleetCoverage
     public static CoverageReport Extend(CoverageReport report, FleetView fleet, CoverageInput input)
     {
         var accepted = input.Acceptances.ToLookup(acceptance => acceptance.Item);
-        var items = fleet.Error is { } error
+        var slow = input.Now - fleet.LastKnown?.At <= CopyRules.GracePeriod ? fleet.LastKnown : null;
+        var copies = new FleetCopies(input, slow?.At + CopyRules.GracePeriod);
+        var known = slow?.View ?? fleet;
+        var items = known.Error is { } error
             ? [Unknown(error)]
-            : fleet.Expected.Select(machine => ItemOf(machine, input.Policies, input.Now));
-        return report with { Items = [.. report.Items, .. items.Select(WithAcceptance)] };
+            : known.Expected.Select(machine => ItemOf(machine, copies, input));
+        return report with
+        {
+            Items = [.. report.Items, .. items.Select(WithAcceptance)],
+            Warnings = slow is null ? report.Warnings : [.. report.Warnings, CopyRules.SlowWarning("The fleet server", slow.At)],
+        };
 
         CoverageItem WithAcceptance(CoverageItem item) =>
             item with
@@ -43,14 +47,17 @@ internal static class FleetCoverage
     public static bool MayHide(CoverageReport report, string item) =>
         item.StartsWith($"{Kind}:", StringComparison.Ordinal) && report.Items.Any(IsUnknown);
 
-    /// <summary>One signal for all machines without a backup. A missed RPO has the fleet's own alert.</summary>
+    /// <summary>One signal for all machines without a recent backup. A stated RPO has the fleet's own alert.</summary>
     public static IEnumerable<AlertSignal> Signals(CoverageReport report, IReadOnlySet<string> open)
     {
         const string Subject = $"{CoverageSignals.Prefix}fleet";
         var isUnknown = report.Items.Any(IsUnknown);
         var names = (
             from item in report.Items
-            where item is { Kind: Kind, Gaps: [{ Kind: CoverageGap.NoRestorePoint, Accepted: null }] }
+            where item.Kind == Kind
+            from gap in item.Gaps
+            where gap.Accepted is null
+            where gap.Kind == CoverageGap.NoRestorePoint || (gap.Kind == CoverageGap.RpoMissed && item.Copies[0].RpoSeconds != item.RpoSeconds)
             select item.Name
         ).ToList();
         if (isUnknown ? open.Contains(Subject) : names.Count > 0)
@@ -58,7 +65,7 @@ internal static class FleetCoverage
             {
                 Trigger = AlertTrigger.CoverageGap,
                 Subject = Subject,
-                Sentence = "Some fleet machines have no usable restore point.",
+                Sentence = "Some fleet machines have no recent, usable restore point.",
                 Because = isUnknown ? "The fleet server does not answer." : $"This affects {MachineNames.Of(names)}.",
                 Hint = "Run 'holdfast coverage' for the commands that close the gaps.",
             };
@@ -82,39 +89,41 @@ internal static class FleetCoverage
             Copies = [],
         };
 
-    private static CoverageItem ItemOf(FleetMachine machine, IReadOnlyList<Policy> policies, DateTimeOffset now)
+    private static CoverageItem ItemOf(FleetMachine machine, FleetCopies copies, CoverageInput input)
     {
         var names = machine.Jobs.Select(job => job.Policy).Distinct().ToList();
-
-        // A machine is restored from all of its jobs, so the oldest backup counts.
-        var oldest = machine.Jobs.MinBy(job => job.LastBackup ?? DateTimeOffset.MinValue);
-        return new(Kind, machine.Name)
+        var item = new CoverageItem(Kind, machine.Name)
         {
-            Gaps = GapOf(machine, oldest, now) is { } gap ? [gap] : [],
+            Gaps = [],
             Policies = names,
             Jobs = [.. machine.Jobs.Select(job => job.Job)],
-            RpoSeconds = policies.Where(policy => names.Contains(policy.Name)).Min(policy => policy.Rpo)?.TotalSeconds,
-            Copies = oldest?.LastBackup is { } time
-                ?
-                [
-                    new(
-                        $"fleet:{machine.Name}",
-                        oldest.LastRun is { State: FleetRunState.Completed, Snapshot: { } snapshot } ? snapshot : "",
-                        time,
-                        SnapshotRow.UnknownConsistency,
-                        Listed: null,
-                        OffNode: true,
-                        OffStorage: null,
-                        OffSite: null,
-                        Immutable: null
-                    ),
-                ]
-                : [],
+            RpoSeconds = input.Policies.Where(policy => names.Contains(policy.Name)).Min(policy => policy.Rpo)?.TotalSeconds,
+            Copies = copies.Of(machine),
         };
+        return item with { Gaps = [.. GapsOf(machine, item, input.Now)] };
     }
 
-    private static CoverageGap? GapOf(FleetMachine machine, FleetJobStatus? oldest, DateTimeOffset now)
+    private static IEnumerable<CoverageGap> GapsOf(FleetMachine machine, CoverageItem item, DateTimeOffset now)
     {
+        if (machine.State == FleetMachineState.Damaged || item.Copies.Count == 0)
+        {
+            yield return NoRestorePoint(machine);
+            yield break;
+        }
+
+        foreach (var (kind, reason) in CopyRules.GapsOf(item, now))
+            yield return new(kind, reason, $"holdfast fleet backup {machine.Name}");
+        if (machine.CheckFailed || machine.Jobs.Any(job => job.Copies?.Any(copy => copy.CheckFailed) == true))
+            yield return new(
+                CoverageGap.CheckFailed,
+                $"A check found {(machine.CheckFailed ? "its vault" : "an off-site copy of its vault")} damaged.",
+                $"holdfast fleet check {machine.Name}"
+            );
+    }
+
+    private static CoverageGap NoRestorePoint(FleetMachine machine)
+    {
+        var oldest = machine.Jobs.MinBy(job => job.LastBackup ?? DateTimeOffset.MinValue);
         var run = $"holdfast fleet backup {machine.Name}";
         if (machine.State == FleetMachineState.Damaged)
             return new(CoverageGap.NoRestorePoint, "Its record is damaged.", $"holdfast fleet show {machine.Name}");
@@ -122,11 +131,9 @@ internal static class FleetCoverage
             return new(CoverageGap.NoRestorePoint, "It has not enrolled yet.", $"holdfast fleet show {machine.Name}");
         if (oldest is null)
             return new(CoverageGap.NoRestorePoint, "No policy matches it.", PolicyCommand(machine));
-        if (oldest.LastBackup is null)
-            return new(CoverageGap.NoRestorePoint, $"Job {oldest.Job} has no complete backup of it.", run);
-        return machine.Jobs.FirstOrDefault(job => job.RpoMet == false) is { LastBackup: { } last } late
-            ? new(CoverageGap.RpoMissed, $"The last backup of job {late.Job} is {Words.Span(now - last)} old.", run)
-            : null;
+        return machine.CheckFailed
+            ? new(CoverageGap.NoRestorePoint, "A check found its vault damaged.", run)
+            : new(CoverageGap.NoRestorePoint, $"Job {oldest.Job} has no complete backup of it.", run);
     }
 
     // Only the validated name reaches the command. The system that the machine claims merely selects a constant.
@@ -140,6 +147,6 @@ internal static class FleetCoverage
         };
         var name = ProtectionPolicy.ShortName(machine.Name, $"{Kind}:{machine.Name}");
         return $"printf %s '{{kind: Policy, name: {name}, fleet: [{{machines: {machine.Name}, paths: [{path}]}}], "
-            + "schedule: every 24h}' | holdfast apply -f -";
+            + "schedule: every 24h, rpo: 3d, retention: {keep: {within: 30d}}}' | holdfast apply -f -";
     }
 }

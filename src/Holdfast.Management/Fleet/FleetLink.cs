@@ -21,6 +21,7 @@ internal sealed class FleetLink(
 
     // One update at a time, so that an older list cannot overtake a newer one.
     private readonly SemaphoreSlim _updating = new(1);
+    private volatile FleetAnswer? _last;
 
     public async Task<FleetView> ReadAsync(CancellationToken cancellationToken)
     {
@@ -29,8 +30,13 @@ internal sealed class FleetLink(
         if (!cluster.Roles.Any(role => role.Resources.Any(resource => resource.Type == FleetServerLink.ResourceType)))
             return FleetView.None;
 
-        var (status, error) = await TryAsync(stop => agent.CallAsync(FleetApi.Get, stop), cancellationToken);
-        return status is null ? FleetView.Unknown(error!) : new(status.Server, status.Machines);
+        var (status, error, timedOut) = await TryAsync(stop => agent.CallAsync(FleetApi.Get, stop), cancellationToken);
+        if (timedOut)
+            return FleetView.Unknown(error!) with { LastKnown = _last };
+
+        var view = status is null ? FleetView.Unknown(error!) : new(status.Server, status.Machines);
+        _last = status is null ? null : new(view, time.GetUtcNow());
+        return view;
     }
 
     /// <summary>Reads the status, and first sends the jobs if the server has others.</summary>
@@ -47,7 +53,7 @@ internal sealed class FleetLink(
                 return view;
             if (
                 await TryAsync(stop => agent.CallAsync(FleetApi.PutJobs, jobs, stop), cancellationToken) is
-                (_, { } error)
+                (_, { } error, _)
             )
                 return view with { JobsError = error };
         }
@@ -67,7 +73,7 @@ internal sealed class FleetLink(
             vaults.ForPolicies
         );
 
-    private async Task<(T? Result, string? Error)> TryAsync<T>(
+    private async Task<(T? Result, string? Error, bool TimedOut)> TryAsync<T>(
         Func<CancellationToken, Task<T>> call,
         CancellationToken cancellationToken
     )
@@ -77,16 +83,16 @@ internal sealed class FleetLink(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return (await call(linked.Token), null);
+            return (await call(linked.Token), null, false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, $"The fleet server did not answer within {Durations.Format(Timeout)}.");
+            return (null, $"The fleet server did not answer within {Durations.Format(Timeout)}.", true);
         }
         catch (Exception error)
             when (error is HoldfastException or HttpRequestException or IOException or JsonException)
         {
-            return (null, error.Message);
+            return (null, error.Message, false);
         }
     }
 }

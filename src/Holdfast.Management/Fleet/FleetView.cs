@@ -15,6 +15,9 @@ internal sealed record FleetView(FleetServerInfo? Server, IReadOnlyList<FleetMac
     /// <summary>Gets why the server does not have the jobs of the current policies.</summary>
     public string? JobsError { get; init; }
 
+    /// <summary>Gets the last answer, and when it came, if every request since then has timed out.</summary>
+    public FleetAnswer? LastKnown { get; init; }
+
     /// <summary>Gets the machines that are expected to have backups.</summary>
     public IEnumerable<FleetMachine> Expected => Machines.Where(machine => machine.State != FleetMachineState.Revoked);
 

@@ -29,7 +29,7 @@ internal static class CatalogListing
 
             var page = LookOutput.Read(ListingHelpers.ListCatalogPage, output);
             var entries = page.Decompress().Select(line => EntryOf(line, CatalogFacts.CurrentRevision));
-            yield return new(page.Unchanged, [.. entries]);
+            yield return new(page.Unchanged, [.. entries]) { Damage = page.Damage };
             after = page.Next;
         } while (after is not null);
     }

@@ -30,6 +30,9 @@ internal sealed class VaultWatch(
     public (VaultStatus Status, string? Reason) StatusOf(VaultRecord vault) =>
         _results.TryGetValue(new(vault), out var result) ? (result.Status, result.Reason) : (VaultStatus.Unknown, null);
 
+    /// <summary>Since when every probe has timed out; null if the vault answers, or has failed with an error.</summary>
+    public DateTimeOffset? SlowSince(VaultRecord vault) => _results.GetValueOrDefault(new(vault))?.SlowSince;
+
     /// <summary>The unreachable vaults among some names, each with the reason.</summary>
     public IReadOnlyList<(string Vault, string Reason)> Unreachable(IEnumerable<string> names) =>
         [
@@ -156,7 +159,10 @@ internal sealed class VaultWatch(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new(started, VaultStatus.Unreachable, $"It did not answer within {Durations.Format(TimeLimit)}.");
+            return new(started, VaultStatus.Unreachable, $"It did not answer within {Durations.Format(TimeLimit)}.")
+            {
+                SlowSince = StatusOf(vault).Status == VaultStatus.Unreachable ? SlowSince(vault) : time.GetUtcNow() - TimeLimit,
+            };
         }
     }
 
@@ -166,5 +172,8 @@ internal sealed class VaultWatch(
             : this(vault.Location, vault.Node) { }
     }
 
-    private sealed record Result(long Started, VaultStatus Status, string? Reason = null, bool IsOutdated = false);
+    private sealed record Result(long Started, VaultStatus Status, string? Reason = null, bool IsOutdated = false)
+    {
+        public DateTimeOffset? SlowSince { get; init; }
+    }
 }

@@ -40,7 +40,7 @@ internal static class CoverageText
                 Answer(item.OffStorage),
                 Answer(item.OffSite),
                 Answer(item.Immutable),
-                item.Protected ? "protected"
+                item.Unconfirmed ? "unconfirmed" : item.Protected ? "protected"
                     : item.Gaps.All(gap => gap.Accepted is not null) ? "accepted"
                     : "gap"
             );

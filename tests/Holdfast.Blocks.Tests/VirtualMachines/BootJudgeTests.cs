@@ -82,11 +82,30 @@ public sealed class BootJudgeTests
         );
     }
 
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(30, false)] // The second boot is slower.
+    [InlineData(int.MaxValue, true)]
+    public void A_shutdown_counts_only_if_the_guest_stays_on_without_the_button(int offAgainAt, bool booted)
+    {
+        var judge = new BootJudge(null, Timeout);
+        Assert.True(Watch(judge, second => Guest(second, offAt: 20)).Verdict.Booted);
+
+        var (verdict, presses) = Watch(judge.CreateControl()!, second => Guest(second, offAgainAt));
+
+        Assert.Equal(booted, verdict.Booted);
+        Assert.Empty(presses);
+
+        static BootObservation Guest(int second, int offAt) =>
+            At(second) with { WrittenBytes = second < offAt ? 512 : 1024, IsPoweredOff = second >= offAt };
+    }
+
     private static BootObservation At(int second) => new(TimeSpan.FromSeconds(second));
 
-    private static (BootVerdict Verdict, List<int> Presses) Run(string? expected, Func<int, BootObservation> guest)
+    private static (BootVerdict Verdict, List<int> Presses) Run(string? expected, Func<int, BootObservation> guest) => Watch(new(expected, Timeout), guest);
+
+    private static (BootVerdict Verdict, List<int> Presses) Watch(BootJudge judge, Func<int, BootObservation> guest)
     {
-        var judge = new BootJudge(expected, Timeout);
         List<int> presses = [];
         for (var second = 1; ; second++)
         {

@@ -8,6 +8,7 @@ internal static class TinyGuests
     public const string Hang = "1: sti; hlt; jmp 1b";
     public const string Reset = "mov dx, 0xcf9; mov al, 6; out dx, al";
     public const string Panic = "mov dx, 0x505; mov al, 1; out dx, al";
+    public const string WaitTenSeconds = "sti; mov ah, 0x86; mov cx, 0x98; mov dx, 0x9680; int 0x15";
     public const string WriteDisk = "mov word ptr [0x8000], 0x1234; mov ax, 0x4300; call disk";
 
     // SeaBIOS puts the ACPI registers PM1_STS, PM1_EN and PM1_CNT at 0x600, 0x602 and 0x604.

@@ -17,6 +17,10 @@ public sealed class VmVerifyTests : IAsyncLifetime
             { PrintOnScreen("grub rescue> "), "GRUB stopped at its rescue prompt" },
             { Reset, "the guest restarts in a loop" },
             { Panic, "the kernel panicked" },
+            {
+                $"{WriteDisk}; {WaitTenSeconds}; {WriteDisk}; {PowerOff}",
+                "the guest powers itself off, even without the power button"
+            },
         };
 
     public async Task InitializeAsync() => _workspace = await Workspace.CreateAsync();
@@ -28,6 +32,7 @@ public sealed class VmVerifyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_guest_that_shuts_down_on_the_power_button_passes_and_leaves_only_its_screenshot()
     {
         await _workspace.BackUpBiosGuestAsync(

@@ -59,6 +59,15 @@ public static class JobSignals
                 signals.Add(post with { Subject = subject, Related = [post.Subject, .. post.Related] });
             }
 
+            if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed) is { } check
+                && check.Figures.GetValueOrDefault(CheckJob.HealedFigure) > 0)
+            {
+                var healed = Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} healed damage in its vault.",
+                    check.Reason, "Find out why the storage lost data. This alert closes after the next clean check.");
+                var subject = $"healed:{job.Name}";
+                signals.Add(healed with { Subject = subject, Related = [healed.Subject, .. healed.Related] });
+            }
+
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {
