@@ -19,7 +19,4 @@ public static class CoverageApi
 
     public static Contract<ProtectItemRequest, ProtectItemResult> Protect =>
         new(Group, "POST /coverage/protect", Configures, [], "Creates a daily backup policy for an item.");
-
-    public static Contract<VerificationResult, Done> RecordVerification =>
-        new(Group, "POST /coverage/verifications", Configures, [], "Records a test restore that no job ran.");
 }

@@ -8,5 +8,4 @@ namespace Holdfast.Contracts.Coverage;
 [JsonSerializable(typeof(WithdrawAcceptanceRequest))]
 [JsonSerializable(typeof(ProtectItemRequest))]
 [JsonSerializable(typeof(ProtectItemResult))]
-[JsonSerializable(typeof(VerificationResult))]
 public sealed partial class CoverageJson : JsonSerializerContext;

@@ -10,10 +10,6 @@ public sealed record WithdrawAcceptanceRequest(string Item);
 /// <param name="Vault">A registered vault.</param>
 public sealed record ProtectItemRequest(string Item, string Vault);
 
-/// <param name="Vault">The vault's location, or its registered name.</param>
-/// <param name="Snapshot">The snapshot's full ID. If its tags were changed, the ID that it had first.</param>
-public sealed record VerificationResult(string Vault, string Snapshot, bool Passed);
-
 /// <param name="Jobs">The policy's backup jobs. They have not been started.</param>
 public sealed record ProtectItemResult(
     string Message,

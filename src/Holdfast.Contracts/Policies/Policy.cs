@@ -39,7 +39,7 @@ public sealed record Policy
     /// <summary>Gets which snapshots are kept. The default keeps all.</summary>
     public PolicyRetention Retention { get; init => field = value ?? new(); } = new();
 
-    /// <summary>Gets how snapshots are verified. The default is not at all.</summary>
+    /// <summary>Gets how snapshots are verified. The default is a daily check of each vault.</summary>
     public PolicyVerification Verification { get; init => field = value ?? new(); } = new();
 
     /// <summary>Gets how much work may be lost, in time (the recovery point objective): the newest snapshot is never to be older. 1 minute to 1 year; null asks for nothing.</summary>

@@ -5,14 +5,20 @@ namespace Holdfast.Contracts.Policies;
 /// <summary>How a policy's snapshots are verified.</summary>
 public sealed record PolicyVerification
 {
-    /// <summary>Gets when its vaults are checked; null for never.</summary>
+    public const string OnDemand = "on-demand";
+    public const string ReadNone = "none";
+
+    /// <summary>Gets when its vaults are checked; null for daily. <c>off</c> is stored as <c>on-demand</c>.</summary>
     public string? CheckWhen
     {
         get;
-        init => field = StoredSpelling.Schedule(value);
+        init => field = value == "off" ? OnDemand : StoredSpelling.Schedule(value);
     }
 
-    /// <summary>Gets how much of the data a check reads: <c>10%</c>, <c>50G</c> or <c>1/7</c>; null reads nothing and compares only what is listed.</summary>
+    /// <summary>
+    /// Gets how much of the data a check reads: <c>10%</c>, <c>50G</c>, <c>1/7</c> or <c>none</c>. Null reads all of it
+    /// once in 30 days, except where reading costs money.
+    /// </summary>
     public string? CheckRead
     {
         get;

@@ -1,8 +1,14 @@
+using Holdfast.Configuration;
+using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.People;
 using Holdfast.Management.Policies;
+using Holdfast.Management.Repository;
+using Holdfast.Management.Repository.Rows;
+using Holdfast.Management.Settings;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Api;
@@ -14,6 +20,8 @@ internal sealed class CoverageOperations(
     AcceptanceStore acceptances,
     PolicyDesk policies,
     VaultDesk vaults,
+    SettingsDesk settings,
+    RepositoryDatabase repository,
     TimeProvider time
 )
 {
@@ -116,7 +124,7 @@ internal sealed class CoverageOperations(
                 "'holdfast coverage' shows a command that creates one."
             );
 
-        var vault = vaults.Require(request.Vault).Name;
+        var vault = vaults.Require(request.Vault).ForPolicies;
         var topology = await topologies.ReadAsync(inBackground: false, cancellationToken);
         var item = Require(
             new ItemInventory(topology, [.. VaultJobFacts.Of(topology)]).List(),
@@ -135,14 +143,51 @@ internal sealed class CoverageOperations(
                 "Apply it again without 'suspended: true'."
             );
 
+        var obstacle = present is null ? await RetentionObstacleAsync(wanted, vault, topology, cancellationToken) : null;
+        if (obstacle is not null)
+            wanted = wanted with { Retention = new() };
+        var retention = obstacle is null
+            ? $"It deletes snapshots after {ProtectionPolicy.KeepWithin}."
+            : $"It keeps all snapshots, because {obstacle}.";
+
         var applied = await policies.PutAsync(wanted.Name, present ?? wanted, by, cancellationToken);
         return new(
             present is null
-                ? $"Created policy {wanted.Name}: it backs up {item.Id} to vault {vault} every 24 hours, and keeps all snapshots."
+                ? $"Created policy {wanted.Name}: it backs up {item.Id} to vault {vault.Name} every 24 hours, "
+ + $"with an RPO of {Durations.Format(wanted.Rpo!.Value)} and a daily check. {retention}"
                 : $"Policy {wanted.Name} exists already.",
             wanted.Name,
             [.. applied.Jobs.Where(job => job.Purpose == "backup").Select(job => job.Name)],
             [.. applied.Warnings.Select(PolicyText.AsWritten)]
+        );
+    }
+
+    private async Task<string?> RetentionObstacleAsync(Policy policy, PolicyVault vault, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<SnapshotSeries> series;
+        try
+        {
+            await vaults.RefreshAsync(vault.Name, cancellationToken);
+            series = await repository.Snapshots.ListSeriesAsync(cancellationToken);
+        }
+        catch (HoldfastException error)
+        {
+            return $"the vault's present snapshots cannot be listed: {error.Message.TrimEnd('.')}";
+        }
+
+        var location = VaultState.Normalize(vault.Location);
+        var resolved = await topologies.ResolveAsync(topology, [new(vault.Location, vault.Name)], cancellationToken);
+        DestructiveAct[] acts = [DestructiveActs.RetentionLower, DestructiveActs.SnapshotForget, DestructiveActs.VaultPrune];
+        return ProtectionPolicy.RetentionObstacle(
+            from job in policies.Compile(policy).Jobs
+            where job.Purpose == "prune"
+            select job.Role.Resources[0].Text("host"),
+            [
+                .. series.Where(one => one.Vault == vault.Location).Select(one => one.Content.Host),
+                .. VaultJobFacts.Of(topology).Where(job => job.Vault == location).Select(job => job.Options.SnapshotHost()),
+            ],
+            new StorageLocator(resolved).OfVault(vault.Location, vault.Node),
+            acts.Any(settings.Current.SecondPerson.Names)
         );
     }
 }

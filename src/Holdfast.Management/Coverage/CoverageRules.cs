@@ -110,7 +110,7 @@ internal sealed class CoverageRules
                 copies.Add((source.Vault, CopyOf(source, newest, item, data)));
             var location = VaultState.Normalize(source.Vault.Location);
             var testers = _testJobs[(location, source.Series.Content.Host)].Concat(_testJobs[(location, null)]);
-            if (TestRestore.Deciding(TestRestore.Of(source.Series.Content, usable, testers)) is { } test)
+            if (TestRestore.Deciding(TestRestore.Of(source.Vault, source.Series.Content, usable, testers)) is { } test)
                 tests.Add((source.Vault, test));
         }
 

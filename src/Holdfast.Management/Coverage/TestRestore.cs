@@ -7,20 +7,28 @@ namespace Holdfast.Management.Coverage;
 
 /// <summary>The outcome of a test restore, whoever ran it.</summary>
 /// <param name="Job">The job that verifies such snapshots, if there is one.</param>
-internal sealed record TestRestore(SnapshotContent Content, DateTimeOffset SnapshotTime, SnapshotProof Result, VaultJobFacts? Job)
+internal sealed record TestRestore(SnapshotContent Content, DateTimeOffset SnapshotTime, SnapshotProof Result, VaultJobFacts? Job, bool IsManual = false)
 {
     public bool HasFailed => Result.State == "failed";
 
-    /// <summary>The last test of the newest tested snapshot. A test of an older one says nothing about it.</summary>
+    /// <summary>
+    /// The last test of the newest tested snapshot. A manual failure stands until the same command passes, because a
+    /// job may test less: it need not boot an image.
+    /// </summary>
     public static TestRestore? Deciding(IEnumerable<TestRestore> tests) =>
-        tests.MaxBy(test => (test.SnapshotTime, test.Result.At));
+        tests.MaxBy(test => (test.IsManual, test.SnapshotTime, test.Result.At));
 
     /// <param name="snapshots">The snapshots of one series.</param>
     /// <param name="jobs">The verification jobs that may select it.</param>
-    public static IEnumerable<TestRestore> Of(SnapshotContent content, List<SeriesSnapshot> snapshots, IEnumerable<VaultJobFacts> jobs)
+    public static IEnumerable<TestRestore> Of(VaultState vault, SnapshotContent content, List<SeriesSnapshot> snapshots, IEnumerable<VaultJobFacts> jobs)
     {
-        foreach (var snapshot in snapshots.Where(snapshot => snapshot.Proof is not null))
-            yield return new(content, snapshot.Time, snapshot.Proof!, jobs.FirstOrDefault());
+        foreach (var snapshot in snapshots)
+        {
+            if (snapshot.Proof is { } proof)
+                yield return new(content, snapshot.Time, proof, jobs.FirstOrDefault());
+            if (vault.FailedTests is { } failed && failed.TryGetValue(snapshot.Id, out var at))
+                yield return new(content, snapshot.Time, new("failed", at), Job: null, IsManual: true);
+        }
 
         // The series lacks a result if its snapshot is WAL or was pruned, or if the run failed before a verdict.
         foreach (var job in jobs)

@@ -41,6 +41,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             Listed = last?.Listed,
             ListedOn = last?.Nodes ?? [],
             Damage = last?.Damage,
+ FailedTests = last?.FailedTests,
             SlowSince = source.Access.Select(probes.SlowSince).Append(overdue).Min(),
             Problem = failure ?? (last is null ? "It has not been listed yet." : last.Problem),
         };
@@ -124,6 +125,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         List<string> nodes = [];
         string? problem = null;
         VaultDamageInfo? damage = null;
+        Dictionary<string, DateTimeOffset> failedTests = [];
         try
         {
             await repository.Snapshots.RefreshAsync(source.Location, ListOnEachNodeAsync, now, cancellationToken);
@@ -149,7 +151,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             problem is null ? now : null,
             nodes,
             problem,
-            damage
+            damage, failedTests
         );
         _unanswered.TryRemove(source.Location, out _);
 
@@ -165,6 +167,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
                     if (page.Entries.Any(entry => entry.Facts is null))
                         problem = "The node that lists it runs an earlier release.";
                     damage ??= page.Damage;
+ foreach (var (snapshot, at) in page.FailedTests?.AsEnumerable() ?? []) failedTests[snapshot] = at;
                     yield return page;
                 }
 
@@ -180,6 +183,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         DateTimeOffset? Listed,
         IReadOnlyList<string> Nodes,
         string? Problem,
-        VaultDamageInfo? Damage
+        VaultDamageInfo? Damage,
+ IReadOnlyDictionary<string, DateTimeOffset> FailedTests
     );
 }

@@ -25,6 +25,9 @@ internal sealed record VaultState(string Location, string? RegisteredName)
     /// <summary>Gets the damage that a check has recorded in it, whoever ran that check.</summary>
     public VaultDamageInfo? Damage { get; init; }
 
+    /// <summary>Gets when the test restores that it has on record failed, by snapshot ID.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset>? FailedTests { get; init; }
+
     /// <summary>Stops trusting its catalog once it has been slow for too long.</summary>
     public VaultState At(DateTimeOffset now) =>
         Problem is null && now - SlowSince > CopyRules.GracePeriod

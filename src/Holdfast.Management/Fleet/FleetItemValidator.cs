@@ -143,7 +143,6 @@ internal static partial class FleetItemValidator
             ("consistency", policy.Consistency is not null),
             ("rtoSeconds", policy.Rto is not null),
             ("retention.keep.tag", policy.Retention.Keep.ContainsKey("tag")),
-            ("verification.checkRead", verification.CheckRead is not null),
             ("verification.proofWhen", verification.ProofWhen is not null),
             ("verification.scratch", verification.Scratch is not null),
             ("verification.sample", verification.Sample is not null),

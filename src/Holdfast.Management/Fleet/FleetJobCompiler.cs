@@ -93,6 +93,7 @@ internal static class FleetJobCompiler
                 join vault in vaults on name equals vault.Name
                 select new JobVault(vault.Location, vault.PasswordFile),
             ],
-            item.AllowEmpty == true
+            item.AllowEmpty == true,
+            CheckRead: policy.Verification.CheckRead
         );
 }

@@ -69,7 +69,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var format = new FormatGuard(agent);
         var probes = new VaultWatch(agent, vaults, _follower, format, time);
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
-        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, schema);
+        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format, schema);
         var compliance = new ComplianceWatch(agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
@@ -130,7 +130,8 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, new(agent, vaults, _follower, time), time).Operations(),
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
             .. new PolicyOperations(policies, new PolicyStatusService(agent, policies, probes, _fleet), compliance).All(),
-            .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, time).All(),
+            .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository,
+                time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new ReportOperations(reportBuilder, reportStore, mailer, format, time).All(),

@@ -24,7 +24,7 @@ internal static class JobFields
             ("keep" or "delay", _) => $"retention.{field}",
             ("read", _) => "verification.checkRead",
             ("scratch" or "sample", _) => $"verification.{field}",
-            ("vault" or "password-file", _) => "vaults",
+            ("vault" or "password-file" or "heal-from" or "heal-password-files", _) => "vaults",
             ("user", _) => "user",
             ("paths" or "path" or "exclude" or "database" or "role" or "engine" or "data" or "spool" or "superuser" or "socket", _) => "things",
             _ => ScheduleWords.All.Any(rule => rule.Name == key) ? $"schedule.{ScheduleWords.InJson(key)}{rest}" : field,

@@ -24,10 +24,10 @@ internal static class PolicyAdvice
                 yield return new("rpoSeconds", $"is {Durations.Format(rpo)}, but backups are up to {Durations.Format(pause)} apart and take time to run, so the RPO will be missed. Back up more often.");
         }
 
-        if (policy.Rpo is null) yield return new("rpoSeconds", "is not set, so no alert is raised when backups are too old.");
+        if (policy.Rpo is null)
+            yield return new("rpoSeconds", "is not set, so coverage uses the RPO that the schedule implies.");
         if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not set, so the RTO cannot be estimated from test restores.");
         if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not set, so every snapshot is kept until the vault is full.");
-        if (policy.Vaults.Length == 1 && !policy.Things.IsEmpty && policy.Verification.CheckWhen is null) yield return new("verification.checkWhen", "is not set, so damage to the only vault would go undetected.");
     }
 
     /// <summary>The longest time between two due runs; null when it cannot be told.</summary>

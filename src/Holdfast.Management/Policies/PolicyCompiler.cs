@@ -17,14 +17,25 @@ public static class PolicyCompiler
     /// <param name="policy">The policy.</param>
     /// <param name="vaults">Every vault that can be named.</param>
     /// <param name="inventory">What there is to protect. What a machine that is down told before belongs to it.</param>
-    public static CompiledPolicy Compile(Policy policy, IReadOnlyCollection<PolicyVault> vaults, PolicyInventory inventory, IDeclarationSchema schema)
+    /// <param name="canHeal">False until every node can run the check jobs of this release.</param>
+    public static CompiledPolicy Compile(
+        Policy policy, IReadOnlyCollection<PolicyVault> vaults, PolicyInventory inventory, IDeclarationSchema schema,
+        bool canHeal = true)
     {
         var problems = PolicyValidator.Validate(policy).ToList();
         var warnings = new List<PolicyProblem>();
         foreach (var stranger in policy.Vaults.Where(name => !string.IsNullOrWhiteSpace(name) && vaults.All(vault => vault.Name != name)))
             problems.Add(new("vaults", $"vault '{stranger}' is not registered: {(vaults.Count == 0 ? $"holdfast vault set {stranger} location=… passwordFile=…" : NearestName.Sentence("vault", stranger, vaults.Select(vault => vault.Name)))}"));
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []);
-        if (policy.Things.IsEmpty) return new(policy.Name, [], [.. PolicyAdvice.Of(policy, [])], [], []);
+        // An access node that has left the cluster must not make the policy invalid.
+        var own = (
+            from name in policy.Vaults.Distinct()
+            let vault = vaults.First(vault => vault.Name == name)
+            let hasNode = inventory.Nodes.Any(node => node.RunsJobs && node.Name == vault.Node)
+            select hasNode ? vault : vault with { Node = null }).ToList();
+        var checks = new PolicyChecks(policy, own, canHeal);
+        if (policy.Things.IsEmpty)
+            return new(policy.Name, [], [.. PolicyAdvice.Of(policy, []), .. checks.Warnings()], [], []);
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, problems, warnings);
         things = RoleBackups.Group(things, inventory, warnings);
@@ -41,13 +52,16 @@ public static class PolicyCompiler
         warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => policy.Vaults.Contains(vault.Name)), inventory));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
-        foreach (var vault in policy.Vaults.Distinct().Select(name => vaults.First(vault => vault.Name == name)))
+        foreach (var vault in own)
         {
-            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
+            foreach (var (purpose, thing, text) in JobsOf(policy, things, vault, checks))
+                Add(new Draft(purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
         }
 
-        if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values));
-        return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values])
+        if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values).Concat(checks.Warnings()));
+        var isDefault = policy.Verification.CheckWhen is null;
+        var all = jobs.Values.Select(job => job with { IsDefaultCheck = isDefault && job.Purpose == "check" });
+        return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. all])
         {
             Untold = untold, OtherVaults = [.. vaults.Where(vault => !policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location).Except(vaults.Where(vault => policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location))],
         };
@@ -62,7 +76,8 @@ public static class PolicyCompiler
         CheckKeepOfDatabases(policy, things, problems);
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         var vault = new PolicyVault(policy.Vaults[0], "/vault", "/password");
-        foreach (var (purpose, thing, text) in JobsOf(policy, things, vault)) Add(new Draft(purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
+        foreach (var (purpose, thing, text) in JobsOf(policy, things, vault, new(policy, [vault], canHeal: true)))
+            Add(new Draft(purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
         problems.AddRange(jobs.Values.SelectMany(job => schema.CheckJob(job.Role).Select(problem => new PolicyProblem(JobFields.Of(job.Purpose, problem.Path), problem.Message))));
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
 
@@ -71,7 +86,8 @@ public static class PolicyCompiler
             thing.With ?? (thing.Kind is ThingKind.SharedVolume or ThingKind.Database ? "role" : null), ["/"], thing.Exclude, thing.Server);
     }
 
-    private static IEnumerable<(string Purpose, ProtectedThing? Thing, JobText Text)> JobsOf(Policy policy, ImmutableArray<ProtectedThing> things, PolicyVault vault)
+    private static IEnumerable<(string Purpose, ProtectedThing? Thing, JobText Text)> JobsOf(
+        Policy policy, ImmutableArray<ProtectedThing> things, PolicyVault vault, PolicyChecks checks)
     {
         foreach (var thing in things.Select(thing => thing.Group ?? thing).DistinctBy(thing => thing.Key))
         {
@@ -86,7 +102,9 @@ public static class PolicyCompiler
             if (policy.Verification.ProofWhen is not null) yield return ("proof", thing, Proof(policy, thing, vault, $"{backup}-proof", host));
         }
 
-        if (policy.Verification.CheckWhen is not null) yield return ("check", null, Check(policy, vault));
+        var name = PolicyNames.Of(policy.Name, "check", vault.Name, vault.Name, "check");
+        var placed = things.FirstOrDefault(thing => (thing.Node ?? thing.Role) is not null);
+        yield return ("check", null, checks.Complete(Begin(policy, null, vault, name, "check"), vault, placed));
     }
 
     private static JobText Files(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
@@ -120,14 +138,6 @@ public static class PolicyCompiler
         Begin(policy, thing, vault, name, "proof").AddPlace(null, policy.Schedule)
             .Add("schedule", policy.Verification.ProofWhen).Add("zone", policy.Schedule.Zone).Add("host", host).Add("scratch", policy.Verification.Scratch).Add("sample", policy.Verification.Sample)
             .Add(PolicyBoot.Keys(thing.Kind is ThingKind.Image or ThingKind.Machine ? policy.Verification : new()));
-
-    private static JobText Check(Policy policy, PolicyVault vault)
-    {
-        var name = PolicyNames.Of(policy.Name, "check", vault.Name, vault.Name, "check");
-        return Begin(policy, null, vault, name, "check").AddPlace(null, policy.Schedule)
-            .Add("schedule", policy.Verification.CheckWhen).Add("zone", policy.Schedule.Zone).Add("read", policy.Verification.CheckRead)
-            .Add("history", policy.Verification.CheckRead is null ? null : $"/var/lib/holdfast/{name}.read");
-    }
 
     private static JobText Begin(Policy policy, ProtectedThing? thing, PolicyVault? vault, string name, string run) =>
         new JobText(name, run).Add("policy", policy.Name).Add("thing", thing?.Key).Add("vault", vault?.Location).Add("password-file", vault?.PasswordFile)

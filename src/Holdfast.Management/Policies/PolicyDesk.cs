@@ -17,7 +17,8 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
-internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, FleetLink fleet, IDeclarationSchema schema)
+internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, FleetLink fleet,
+    Recoveries.FormatGuard format, IDeclarationSchema schema)
 {
     public const string Document = "policies";
     private readonly PolicyBook _book = new(schema);
@@ -40,7 +41,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<PolicyPreview> PreviewAsync(Policy policy, CancellationToken cancellationToken)
     {
         var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen, and the inventory is not empty for want of that.
-        return FleetPolicyReport.Annotate(PolicyPlan.Preview(Compile(policy), roles), policy, await FleetOfAsync([policy], cancellationToken));
+        var preview = PolicyPlan.Preview(await CompileForNodesAsync(policy, cancellationToken), roles);
+        return FleetPolicyReport.Annotate(preview, policy, await FleetOfAsync([policy], cancellationToken));
     }
 
     /// <summary>Takes a policy: checked whole, kept, and its jobs brought to what it says.</summary>
@@ -122,7 +124,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <returns>The new jobs.</returns>
     public async Task<ImmutableArray<string>> GrowAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
     {
-        var missing = PolicyPlan.ByItself(Compile(policy), roles);
+        var missing = PolicyPlan.ByItself(await CompileForNodesAsync(policy, cancellationToken), roles);
         if (!missing.IsEmpty) await ApplyAsync(string.Join("\n---\n", missing.Select(job => job.Declaration)), dryRun: false, caller: null, cancellationToken);
         return [.. missing.Select(job => job.Name)];
     }
@@ -139,6 +141,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public JobOrigin? OriginOf(string job) => Edition.Origins.GetValueOrDefault(job);
 
     private PolicyBook.Edition Edition => _book.Of(All, vaults.ForPolicies, machines.Inventory());
+
+    /// <summary>Compiles jobs that every node can run, also during a rolling upgrade.</summary>
+    private async Task<CompiledPolicy> CompileForNodesAsync(Policy policy, CancellationToken cancellationToken) =>
+        await format.HasAsync(CheckJob.HealingFormat, cancellationToken)
+            ? Compile(policy)
+            : PolicyCompiler.Compile(policy, Edition.Vaults, Edition.Inventory, schema, canHeal: false);
 
     private static ImmutableArray<Policy> Read(PolicyDocuments documents)
     {
@@ -165,7 +173,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var edition = Edition;
         var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(declared)] };
         var view = await FleetOfAsync(policies, cancellationToken);
-        var batch = new PolicyBatch(policies, [.. policies.Select(policy => FleetPolicyReport.Annotate(PolicyPlan.Preview(PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema), roles), policy, view))], documents.Others);
+        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
+        var previews = PolicyPlan.PreviewAll(
+            policies.Select(policy => PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema, canHeal)),
+            roles);
+        var annotated = previews.Zip(policies, (preview, policy) => FleetPolicyReport.Annotate(preview, policy, view));
+        var batch = new PolicyBatch(policies, [.. annotated], documents.Others);
         batch.ThrowIfInvalid(named: true);
         batch.RequireUnchanged(All);
         return batch;
@@ -206,6 +219,13 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
         if (batch.Policies.FirstOrDefault(policy => policy.Fleet is not null) is { } remote)
             Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, Contracts.Fleet.FleetServerLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
+        if (batch.Policies.FirstOrDefault(PolicyChecks.NeedsHealingFormat) is { } reading)
+        {
+            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+            Cluster.Upgrades.RecordFormat.RequireKey(
+                "verification.read", CheckJob.HealingFormat, current, $"Policy {reading.Name}");
+        }
+
         var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;

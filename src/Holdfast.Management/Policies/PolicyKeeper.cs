@@ -20,7 +20,7 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
             if (policies.All is not { IsEmpty: false } all) continue;
             try
             {
-                var roles = await policies.RolesAsync(cancellationToken);
+                var roles = (await policies.RolesAsync(cancellationToken)).ToList();
                 foreach (var policy in all) await TryGrowAsync(policy, roles, cancellationToken);
             }
             catch (HoldfastException notNow)
@@ -30,11 +30,16 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
         }
     }
 
-    private async Task TryGrowAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    private async Task TryGrowAsync(Policy policy, List<RoleSpec> roles, CancellationToken cancellationToken)
     {
         try
         {
-            if (await policies.GrowAsync(policy, roles, cancellationToken) is { IsEmpty: false } jobs) Log.Grown(logger, policy.Name, string.Join(", ", jobs));
+            if (await policies.GrowAsync(policy, roles, cancellationToken) is { IsEmpty: false } jobs)
+            {
+                Log.Grown(logger, policy.Name, string.Join(", ", jobs));
+                roles.AddRange(await policies.RolesAsync(jobs, cancellationToken)); // Others may share a new check.
+            }
+
             if (await policies.DeleteSurplusLogJobsAsync(policy, roles, cancellationToken) is { IsEmpty: false } deleted) Log.LogJobsDeleted(logger, policy.Name, string.Join(", ", deleted), policy.Vaults[0]);
         }
         catch (HoldfastException notNow)
@@ -45,7 +50,7 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
 
     private static partial class Log // Event ids 6320-6339: policies.
     {
-        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} created jobs for new items: {Jobs}")]
+        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} created missing jobs: {Jobs}")]
         public static partial void Grown(ILogger logger, string policy, string jobs);
 
         [LoggerMessage(6321, LogLevel.Warning, "Cannot reconcile policy {Policy}: {Reason}")]

@@ -30,6 +30,12 @@ public static class PolicyPlan
         foreach (var job in compiled.Jobs)
         {
             var present = byName.GetValueOrDefault(job.Name);
+            if (present is null && existing.FirstOrDefault(role => PolicyChecks.IsDoneBy(job, role)) is { } shared)
+            {
+                warnings.Add(new("", $"Job {shared.Name} of another policy already checks vault {job.Vault}."));
+                continue;
+            }
+
             if (present is not null && PolicyOf(present) != compiled.Policy)
                 problems.Add(new("name", $"would create job {job.Name}, but an unrelated role has that name; rename one of them."));
             var changes = SpecDiff.Between(present, Over(present, job.Role));
@@ -55,6 +61,23 @@ public static class PolicyPlan
         var retiring = jobs.Where(job => job.Action == "retire").Select(job => job.Name).ToHashSet();
         warnings.AddRange(ReplacedJobs.Of(compiled, existing).Where(replaced => retiring.Contains(replaced.Job)).Select(replaced => new PolicyProblem("things", replaced.Warning)));
         return new([.. problems], [.. warnings], string.Join('\n', diff), [.. jobs.OrderBy(job => job.Name, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Previews policies that are applied together. A later one shares the checks of an earlier one.</summary>
+    public static IEnumerable<PolicyPreview> PreviewAll(
+        IEnumerable<CompiledPolicy> policies, IEnumerable<RoleSpec> existing)
+    {
+        var roles = existing.ToList();
+        foreach (var compiled in policies)
+        {
+            var preview = Preview(compiled, roles);
+            roles.AddRange(
+                from job in compiled.Jobs
+                join change in preview.Jobs on job.Name equals change.Name
+                where job.IsDefaultCheck && change.Action == "create"
+                select job.Role);
+            yield return preview;
+        }
     }
 
     /// <summary>What deleting a policy changes: all of its jobs retire.</summary>

@@ -112,8 +112,10 @@ public static partial class PolicyValidator
 
     private static void CheckVerification(PolicyVerification verification, Action<string, string> wrong)
     {
-        if (verification is { CheckRead: not null, CheckWhen: null }) wrong("verification.checkWhen", "is required when an amount to read is set.");
-        if (verification.CheckRead is { } read && !Fraction().IsMatch(read) && !ByteSize.TryParse(read, out _)) wrong("verification.checkRead", $"is '{read}'; it must be a fraction such as 10% or 1/7, or a size such as 50G.");
+        if (verification.CheckRead is { } read and not PolicyVerification.ReadNone
+            && !Fraction().IsMatch(read) && !ByteSize.TryParse(read, out _))
+            wrong("verification.checkRead",
+                $"is '{read}'; it must be a fraction such as 10% or 1/7, a size such as 50G, or none.");
         if (verification is { ProofWhen: not null, Scratch: null }) wrong("verification.scratch", "is required: a directory with enough space for test restores.");
         if (verification.Scratch is { } scratch && !IsCleanPath(scratch)) wrong("verification.scratch", "must be an absolute path.");
         if (verification.Sample is { } sample && !ByteSize.TryParse(sample, out _)) wrong("verification.sample", $"is '{sample}'; it must be a size such as 500M.");

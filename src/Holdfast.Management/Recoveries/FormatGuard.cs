@@ -16,11 +16,16 @@ internal sealed class FormatGuard(AgentLink agent)
         int needed = RecoveryResources.SinceFormat
     )
     {
-        if (_known >= needed)
-            return;
-        var format = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
-        _known = format;
-        Require(subject, format, needed);
+        if (!await HasAsync(needed, cancellationToken))
+            Require(subject, _known, needed);
+    }
+
+    /// <exception cref="HoldfastException">The format cannot be read now.</exception>
+    public async Task<bool> HasAsync(int needed, CancellationToken cancellationToken)
+    {
+        if (_known < needed)
+            _known = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+        return _known >= needed;
     }
 
     /// <summary>False also if the format cannot be read now.</summary>

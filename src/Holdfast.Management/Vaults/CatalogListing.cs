@@ -29,7 +29,7 @@ internal static class CatalogListing
 
             var page = LookOutput.Read(ListingHelpers.ListCatalogPage, output);
             var entries = page.Decompress().Select(line => EntryOf(line, CatalogFacts.CurrentRevision));
-            yield return new(page.Unchanged, [.. entries]) { Damage = page.Damage };
+            yield return new(page.Unchanged, [.. entries]) { Damage = page.Damage, FailedTests = page.FailedTests };
             after = page.Next;
         } while (after is not null);
     }

@@ -41,7 +41,7 @@ internal sealed record VaultRecord(string Name, string Location, string Password
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SheetUnsaved { get; init; }
 
-    public PolicyVault ForPolicies => new(Name, Location, PasswordFile);
+    public PolicyVault ForPolicies => new(Name, Location, PasswordFile, Node);
 
     public JobVault ToJobVault() => new(Location, PasswordFile);
 

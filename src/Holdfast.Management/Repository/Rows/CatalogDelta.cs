@@ -9,4 +9,7 @@ public sealed record CatalogDelta(IReadOnlyList<int> Unchanged, IReadOnlyList<Ca
 {
     /// <summary>Gets the damage that a check has recorded in the vault.</summary>
     public VaultDamageInfo? Damage { get; init; }
+
+    /// <summary>Gets when the test restores that the vault has on record failed, by snapshot ID.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset>? FailedTests { get; init; }
 }

@@ -20,8 +20,8 @@ import { When } from '../parts/When';
 import { GapRemedy } from '../parts/GapRemedy';
 
 const touches = ['/coverage', '/overview', '/alerts'];
-const tones = { gap: 'bad', accepted: 'warn', protected: 'ok' } as const;
-const urgency = { gap: 0, accepted: 1, protected: 2 };
+const tones = { gap: 'bad', accepted: 'warn', unconfirmed: 'warn', protected: 'ok' } as const;
+const urgency = { gap: 0, unconfirmed: 1, accepted: 2, protected: 3 };
 const choices = [
   { name: 'status', label: 'Status', of: statusOf },
   { name: 'kind', label: 'Kind', of: (item: CoverageItem) => item.kind },
@@ -60,7 +60,7 @@ export function Coverage() {
   return (
     <PageFrame
       title="Coverage"
-      lead="Everything that holds data. An item has a gap if it has no usable restore point, misses its RPO, or has no copy off its node."
+      lead="Everything that holds data. An item is protected if one copy is both recent and off its node, and no check or test restore has failed."
     >
       {data?.warnings.map((warning) => (
         <Alert key={warning} color="yellow" variant="outline">
@@ -166,6 +166,7 @@ function Policies({ of }: { of: CoverageItem }) {
 
 function Copies({ of }: { of: CoverageItem }) {
   if (of.copies.length === 0) return '0';
+  const stale = of.copies.filter((copy) => copy.stale).length;
   const places = {
     'Off node': of.offNode,
     'Off storage': of.offStorage,
@@ -175,6 +176,7 @@ function Copies({ of }: { of: CoverageItem }) {
   return (
     <div title={of.copies.map((copy) => `${copy.vault}: ${moment(copy.time)}`).join('\n')}>
       {of.copies.length}
+      {stale > 0 && ` (${stale} too old)`}
       {Object.entries(places).map(([name, value]) => (
         <Text key={name} size="xs" c="dimmed">
           {name}: {value === null ? 'unknown' : value ? 'yes' : 'no'}

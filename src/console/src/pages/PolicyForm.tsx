@@ -74,7 +74,11 @@ export function PolicyForm({ policy, onChange, problems, fixedName, readOnly }: 
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}
           {hours('RTO (hours)', 'rtoSeconds', 'Compared with measured restore and failover times.')}
-          {when('Vault check schedule', 'verification.checkWhen', verification?.checkWhen, { placeholder: '0 6 * * 0' })}
+          {when('Vault check schedule', 'verification.checkWhen', verification?.checkWhen, { placeholder: 'daily' })}
+          {text('Data read by each check', 'verification.checkRead', verification?.checkRead, {
+            placeholder: '10%, 50G or none',
+            description: 'By default, all data is read once in 30 days, except on S3 and through rclone.',
+          })}
           {when('Restore verification schedule', 'verification.proofWhen', verification?.proofWhen, { placeholder: '0 8 * * 0' })}
           <FolderInput label="Scratch directory for verification" placeholder="/srv/scratch" node={listOf(schedule.required)[0]} user={user} value={verification?.scratch ?? ''} onChange={value => set('verification.scratch', value)} error={wrong('verification.scratch')} />
           {channels.length > 0 && <MultiSelect label="Alert channels" description="Leave empty to use the channels of the alert rules." data={channels} value={policy.alertChannels ?? []} onChange={value => set('alertChannels', value)} />}

@@ -11,7 +11,7 @@ export const emptyPolicy: Policy = {
 export function suggestedPolicy(name: string, account: string | undefined, vaults: Pick<Vault, 'name' | 'location' | 'node'>[]): Policy {
   const vault = vaults.length === 1 ? vaults[0] : undefined;
   const node = vault?.location.startsWith('/') ? vault.node : undefined;
-  const policy = { ...emptyPolicy, name, user: account, vaults: vault ? [vault.name] : [], verification: { checkWhen: '0 6 * * 0' } };
+  const policy = { ...emptyPolicy, name, user: account, vaults: vault ? [vault.name] : [] };
   // A directory is on one machine, so every job that opens it must run there.
   return node ? { ...policy, things: [{ kind: 'tree', name: '', node }], schedule: { ...policy.schedule, required: [node] } } : policy;
 }

@@ -1,4 +1,4 @@
-import { Button, Text } from '@mantine/core';
+import { Button, Code, Text } from '@mantine/core';
 import { useState } from 'react';
 import { executed } from '../api/acts';
 import { path } from '../api/client';
@@ -12,6 +12,10 @@ import { tell } from './toasts';
 import { told } from './told';
 
 const touches = ['/coverage', '/overview', '/policies', '/jobs'];
+const retryLabels: Partial<Record<string, string>> = {
+  'check-failed': 'Check again',
+  'verification-failed': 'Verify again',
+};
 
 /** The next step that closes a coverage gap. */
 export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem['gaps'][number] }) {
@@ -20,6 +24,8 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
   if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;
+  const retry = retryLabels[gap.kind];
+  if (retry && !job) return <Code>{gap.command}</Code>;
   if (!job) return <Link to="/vaults">Add a vault outside the nodes</Link>;
   return (
     <Act
@@ -30,7 +36,7 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
       then={() => go(path`/jobs/${job}`)}
       done={`Requested a run of job ${job}.`}
     >
-      Back up now
+      {retry ?? 'Back up now'}
     </Act>
   );
 }
@@ -58,7 +64,7 @@ function Protect({ item, vault }: { item: string; vault: string }) {
           onClose={() => setAsking(false)}
         >
           <Text size="sm">
-            A new policy backs it up to vault {vault} every 24 hours and keeps all snapshots. The gap stays open until
+            A new policy backs it up to vault {vault} every 24 hours, checks the vault daily, and keeps snapshots for 30 days. The gap stays open until
             the first backup completes.
           </Text>
         </ConfirmDialog>

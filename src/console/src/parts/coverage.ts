@@ -1,4 +1,6 @@
 import type { CoverageItem } from '../api/management';
 
-export const statusOf = (item: CoverageItem): 'gap' | 'accepted' | 'protected' =>
-  item.protected ? 'protected' : item.gaps.every((gap) => gap.accepted) ? 'accepted' : 'gap';
+export function statusOf(item: CoverageItem): 'gap' | 'accepted' | 'unconfirmed' | 'protected' {
+  if (item.protected) return item.unconfirmed ? 'unconfirmed' : 'protected';
+  return item.gaps.every((gap) => gap.accepted) ? 'accepted' : 'gap';
+}
