@@ -44,7 +44,10 @@ internal sealed record Contents(string Machine, string Job, string Papers, strin
         var snapshots = await api.GetAsync("snapshots");
         return new(machine, job, papers, vault, Items(snapshots).First(row => row.GetProperty("vault").GetString() == vault).GetProperty("id").GetString()!);
 
-        static string? JobOf(JsonElement jobs) => jobs.EnumerateArray().Select(job => job.GetProperty("name").GetString()!).FirstOrDefault(name => name.StartsWith("library", StringComparison.Ordinal));
+        static string? JobOf(JsonElement jobs) => jobs.EnumerateArray()
+            .Where(job => job.GetProperty("kind").ValueEquals("backup"))
+            .Select(job => job.GetProperty("name").GetString()!)
+            .FirstOrDefault(name => name.StartsWith("library", StringComparison.Ordinal));
     }
 
     private static IEnumerable<JsonElement> Items(JsonElement page) => (page.ValueKind == JsonValueKind.Array ? page : page.GetProperty("items")).EnumerateArray();

@@ -167,7 +167,7 @@ internal sealed class CoverageOperations(
         IReadOnlyList<SnapshotSeries> series;
         try
         {
-            await vaults.RefreshAsync(vault.Name, cancellationToken);
+            await vaults.CatalogueAsync(vault.Name, cancellationToken);
             series = await repository.Snapshots.ListSeriesAsync(cancellationToken);
         }
         catch (HoldfastException error)
@@ -187,7 +187,7 @@ internal sealed class CoverageOperations(
                 .. VaultJobFacts.Of(topology).Where(job => job.Vault == location).Select(job => job.Options.SnapshotHost()),
             ],
             new StorageLocator(resolved).OfVault(vault.Location, vault.Node),
-            acts.Any(settings.Current.SecondPerson.Names)
+            acts.Any(act => settings.Current.SecondPerson.Names(act.Name))
         );
     }
 }

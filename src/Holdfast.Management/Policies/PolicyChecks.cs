@@ -31,6 +31,7 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
         && other is { Deleting: false, Desired: DesiredState.Online, Resources: [var job] }
         && job.Text("policy") is { } owner && owner != PolicyPlan.PolicyOf(check.Role)
         && WorkOf(job).SequenceEqual(WorkOf(check.Role.Resources[0]))
+        && other.Affinity.SequenceEqual(check.Role.Affinity)
         // Each node may have its own vault under one path.
         && (VaultPlace.IsOnServer(job.Text("vault")!) || other.PossibleOwners.SequenceEqual(check.Role.PossibleOwners));
 

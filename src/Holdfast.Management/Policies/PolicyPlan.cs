@@ -88,7 +88,10 @@ public static class PolicyPlan
     /// changes because a machine that is away told less.
     /// </summary>
     public static ImmutableArray<PolicyJobChange> ByItself(CompiledPolicy compiled, IReadOnlyCollection<RoleSpec> existing) =>
-        Preview(compiled, existing) is { Problems.IsEmpty: true } preview ? [.. preview.Jobs.Where(job => job.Action == "create" && !IsUntold(compiled, job.Thing))] : [];
+        Preview(compiled, existing) is { Problems.IsEmpty: true } preview
+            // A check may need to run where an item is, so it waits until one is known.
+            && !compiled.Things.IsEmpty
+            ? [.. preview.Jobs.Where(job => job.Action == "create" && !IsUntold(compiled, job.Thing))] : [];
 
     /// <summary>
     /// The policy's log jobs that compete with the one it wants for a database. The first release made one per vault; each empties the spool, so every vault gets WAL with gaps.

@@ -132,7 +132,7 @@ internal static class ConfigurationReference
             | `user` | The account that the jobs run as. | `nobody` |
             | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
             | `verification` | See [verification](#verification). | none |
-            | `rpo` | Recovery point objective: the maximum age of the newest snapshot. | none |
+            | `rpo` | Recovery point objective: the maximum age of the newest snapshot. | implied by the schedule |
             | `rto` | Recovery time objective. | none |
             | `consistency` | The minimum consistency of its backups: `live`, `crash` or `application`. | `live` |
             | `alert-channels` | Channels for this policy's alerts. | those of the alert rules |
@@ -173,8 +173,8 @@ internal static class ConfigurationReference
             ### Verification
 
             {Header}
-            | `check` | Schedule of vault checks. | never |
-            | `read` | Data that a check reads: `10%`, `50G` or `1/7`. | metadata only |
+            | `check` | Schedule of vault checks, or `off`. | daily |
+            | `read` | Data that a check reads: `10%`, `50G`, `1/7` or `none`. | all in 30 days; `none` on S3, rclone |
             | `verify` (or `proof`) | Schedule of test restores. | never |
             | `scratch` | Directory for test restores. | required with `verify` |
             | `sample` | Amount to restore, such as `500M`. | everything |

@@ -91,8 +91,9 @@ public sealed class ApplianceTests(NodeAndAppliance lab) : IClassFixture<NodeAnd
         Assert.Contains("one-time password", printed, StringComparison.Ordinal);
         Assert.DoesNotContain("one-time password", again, StringComparison.Ordinal);
 
-        await lab.UntilAsync(async () => (await lab.Cluster.SeeAsync(node, "jobs")).GetArrayLength() > 0, "the job");
-        var job = Assert.Single((await lab.Cluster.QueryAsync(node, "job", "list")).EnumerateArray()).Text("name");
+        await lab.UntilAsync(async () => (await lab.Cluster.SeeAsync(node, "jobs")).GetArrayLength() > 1, "the jobs");
+        var jobs = (await lab.Cluster.QueryAsync(node, "job", "list")).EnumerateArray();
+        var job = Assert.Single(jobs, each => each.Text("kind") == "backup").Text("name");
         await lab.Cluster.CommandAsync(node, "job", "run", job, "--wait");
         var forget = await lab.Cluster.TryCommandAsync(node, "vault", "forget", "latest", "--vault", "appliance");
         await lab.Cluster.CommandAsync(appliance, "job", "run", "office-retention", "--wait");

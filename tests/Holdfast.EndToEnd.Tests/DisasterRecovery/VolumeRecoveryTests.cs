@@ -467,7 +467,7 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             schedule: on-demand
             """
         );
-        await lab.UntilAsync(async () => (await JobsAsync("gold-")).Count == 2, "the policy has its jobs");
+        await lab.UntilAsync(async () => (await JobsAsync("gold-")).Count == 3, "the policy has its jobs");
         foreach (var job in await JobsAsync("gold-"))
             await Cluster.CommandAsync(lab["a"], "job", "run", job, "--wait");
         await Cluster.CommandAsync(lab["a"], "policy", "delete", "gold", "--yes");

@@ -124,7 +124,7 @@ public sealed class GapTests
 
         var policies = new ItemInventory(_world.Topology, _world.Jobs)
             .List()
-            .Select(item => ProtectionPolicy.For(item, "far", asRoot: true))
+            .Select(item => ProtectionPolicy.For(item, PolicySamples.Far, asRoot: true))
             .ToList();
 
         Assert.Equal(10, policies.Count);
@@ -136,8 +136,22 @@ public sealed class GapTests
             {
                 Assert.Empty(compiled.Problems);
                 Assert.Single(compiled.Jobs, job => job.Purpose == "backup");
+                Assert.Single(compiled.Jobs, job => job.Purpose == "prune");
+                Assert.Single(compiled.Jobs, job => job.Purpose == "check");
             }
         );
+    }
+
+    [Theory]
+    [InlineData("sales", false, false, true)]
+    [InlineData("orders", false, false, false)]
+    [InlineData("sales", true, false, false)]
+    [InlineData("sales", false, true, false)]
+    public void Protect_sets_retention_only_if_it_may_delete_and_would_delete_only_its_own_snapshots(string presentHost, bool isAppendOnly, bool needsApproval, bool hasRetention)
+    {
+        var obstacle = ProtectionPolicy.RetentionObstacle(["orders"], [presentHost], new() { Immutable = isAppendOnly }, needsApproval);
+
+        Assert.Equal(hasRetention, obstacle is null);
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class RestorePointTests
 
         Assert.Equal([("/data/vault", near), ("far", far)], item.Copies.Select(copy => (copy.Vault, copy.Snapshot)));
         Assert.Equal(Now.AddHours(-2), item.RestorePoint);
-        Assert.Equal(("crash", "failed", true), (item.Consistency, item.LastVerification?.State, item.Protected));
+        Assert.Equal(("crash", "failed", false), (item.Consistency, item.LastVerification?.State, item.Protected));
     }
 
     [Theory]

@@ -140,7 +140,7 @@ public sealed class FleetWatchTests
             Machine("well", Job),
             Machine("unmatched"),
             Machine("half", Job, Job with { LastBackup = null }),
-            Machine("late", Job with { RpoMet = false })
+            Machine("late", Job with { RpoMet = false, LastBackup = Now.AddHours(-3) })
         );
 
         var report = Coverage(fleet);
@@ -179,6 +179,47 @@ public sealed class FleetWatchTests
         Assert.EndsWith("holdfast_fleet_server_up 0\n", text.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(13, true)]
+    [InlineData(14, false)]
+    public void A_suspended_policy_protects_a_machine_for_the_rpo_that_its_schedule_implies(int hours, bool counts)
+    {
+        var job = Job with { RpoMet = null, LastBackup = Now.AddHours(-hours) };
+
+        var report = Coverage(View(Machine("pc", job)), "suspended: true");
+
+        Assert.Equal(counts, report.Items[0].Protected);
+        Assert.Equal(counts, !FleetCoverage.Signals(report, new HashSet<string>()).Any());
+    }
+
+    [Fact]
+    public void A_failed_check_is_a_gap_even_beside_a_sound_copy()
+    {
+        var copy = new FleetCopyStatus("/far", Job.LastBackup, Now, Now, false, null);
+        var fleet = View(
+            Machine("alone", Job) with { CheckFailed = true },
+            Machine("copied", Job with { Copies = [copy] }) with { CheckFailed = true },
+            Machine("bad-copy", Job with { Copies = [copy with { CheckFailed = true }] })
+        );
+
+        Assert.Equal(
+            [(CoverageGap.NoRestorePoint, 0), (CoverageGap.CheckFailed, 1), (CoverageGap.CheckFailed, 1)],
+            Coverage(fleet).Items.Select(item => (item.Gaps.Single().Kind, item.Copies.Count))
+        );
+    }
+
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(31, false)]
+    public void A_slow_fleet_server_keeps_its_last_state_for_a_while(int minutes, bool counts)
+    {
+        var last = new FleetAnswer(View(Machine("pc", Job)), Now.AddMinutes(-minutes));
+
+        var item = Assert.Single(Coverage(FleetView.Unknown("slow") with { LastKnown = last }).Items);
+
+        Assert.Equal((counts, counts), (item.Protected, item.Unconfirmed));
+    }
+
     private static FleetMachine Silent(string name) => Machine(name, Job) with { State = FleetMachineState.Silent };
 
     private static List<AlertSignal> Signals(FleetView fleet, List<AlertSignal>? open = null) =>
@@ -188,6 +229,6 @@ public sealed class FleetWatchTests
                 .Where(one => one.Trigger != AlertTrigger.CertificateExpiring),
         ];
 
-    private static CoverageReport Coverage(FleetView fleet) =>
-        FleetCoverage.Extend(new([], []), fleet, new(new CoverageWorld().Topology, [], [], [], Now));
+    private static CoverageReport Coverage(FleetView fleet, string keys = "rpo: 2h") =>
+        FleetCoverage.Extend(new([], []), fleet, new(new CoverageWorld().Topology, [], [], [], Now) { Policies = [Read($"{Header}fleet: [{{ machines: '*', paths: [/home] }}]\n{keys}")] });
 }

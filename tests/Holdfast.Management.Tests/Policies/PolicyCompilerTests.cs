@@ -86,7 +86,7 @@ public sealed class PolicyCompilerTests
         Assert.Equal(
             [
                 "name", "retention.delay", "retention.keep.daily", "retention.keep.dayly", "retention.keep.within", "rpoSeconds", "rtoSeconds", "schedule.when", "things[0].name", "things[1].with", "things[2].node", "vaults",
-                "verification.checkWhen", "verification.sample", "verification.scratch",
+                "verification.sample", "verification.scratch",
             ],
             problems.Select(problem => problem.Field).Order(StringComparer.Ordinal));
         Assert.Contains("did you mean 'daily'", problems.Single(problem => problem.Field == "retention.keep.dayly").Message, StringComparison.Ordinal);

@@ -49,6 +49,13 @@ public sealed class CoverageServiceTests(DevService dev) : IClassFixture<DevServ
         await dev.RunAsync(0, ["job", "run", "check", "--wait"]);
         Assert.Equal("no-off-node-copy", (await GapAsync(data)).Text("kind"));
 
+        string[] byHand = ["vault", "check", "--vault", vault.Location, "--password-file", $"{vault.Folder}/key"];
+        File.Move(pack, Path.Join(vault.Folder, "pack"));
+        await dev.RunAsync(4, byHand);
+        Assert.EndsWith("a check found damaged.", (await GapAsync(data)).Text("reason"));
+        File.Move(Path.Join(vault.Folder, "pack"), pack);
+        await dev.RunAsync(0, byHand);
+
         await vault.RunAsync("forget", listed.Text("id")!, "--delay", "1d");
         Assert.EndsWith("is in the trash.", (await GapAsync(data)).Text("reason"));
     }

@@ -207,6 +207,7 @@ public sealed class FileProtectionTests(DevService dev)
         await dev.Admin.PostAsync("apply", policy);
         var job = (await dev.Admin.GetAsync("jobs"))
             .EnumerateArray()
+            .Where(each => Text(each, "kind") == "backup")
             .Select(each => Text(each, "name")!)
             .Single(each => each.StartsWith($"{name}-", StringComparison.Ordinal));
         return await EndOfAsync($"{job}:{Text(await dev.Admin.PostAsync($"jobs/{job}/run"), "run")}");

@@ -26,9 +26,11 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
         var first = await AppliedAsync($"{Job}---\n{Policy("/srv/one")}");
 
         Assert.Equal(("gold", "create"), (first.GetProperty("policies")[0].GetProperty("policy").GetString(), first.GetProperty("policies")[0].GetProperty("action").GetString()));
-        Assert.Equal(["gold-srv-one-", "sweep"], Roles(first).Select(role => role.StartsWith("gold-", StringComparison.Ordinal) ? role[..^8] : role).Order(StringComparer.Ordinal));
+        Assert.Matches(
+            @"^gold-office-\w+-check gold-srv-one-\w+ sweep$",
+            string.Join(' ', Roles(first).Order(StringComparer.Ordinal)));
         Assert.Equal(["gold"], await NamesAsync("policies"));
-        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 2);
+        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 3);
         var again = await AppliedAsync(Policy("/srv/one"));
         Assert.Equal("unchanged", again.GetProperty("policies")[0].GetProperty("action").GetString());
         Assert.Empty(Roles(again));
@@ -39,18 +41,20 @@ public sealed class PolicyApplyTests(DevService dev) : IAsyncLifetime
     {
         const string Web = "roles: { web: { resources: { service: { type: process, command: [/bin/sleep, infinity] } } } }\n";
         await AppliedAsync($"{Web}---\n{Policy("/srv/one", ", with: web")}");
-        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 1);
+        await Wait.UntilAsync(async () => (await NamesAsync("jobs")).Length == 2);
 
         // The job list comes from the agent. A plan uses the service's copy of the cluster's state, which follows it.
         await Wait.AssertAsync(async () =>
         {
             var planned = await AppliedAsync(Policy("/srv/two"), dryRun: true);
-            Assert.Equal(["create", "delete"], planned.GetProperty("changes").EnumerateArray().Select(change => change.GetProperty("action").GetString()!).Order(StringComparer.Ordinal));
+            Assert.Equal(["create", "delete", "update"], planned.GetProperty("changes").EnumerateArray()
+                .Select(change => change.GetProperty("action").GetString()!).Order(StringComparer.Ordinal));
         });
 
-        Assert.Single(await NamesAsync("jobs"));
+        Assert.Equal(2, (await NamesAsync("jobs")).Length);
         await AppliedAsync(Policy("/srv/two"));
-        await Wait.UntilAsync(async () => await NamesAsync("jobs") is [var only] && only.StartsWith("gold-srv-two", StringComparison.Ordinal));
+        await Wait.UntilAsync(async () =>
+            await NamesAsync("jobs") is [_, var backup] && backup.StartsWith("gold-srv-two", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -22,6 +22,7 @@ public sealed class ProtectionStatusTests(DevService dev)
         {
             var job = (await dev.Admin.GetAsync("jobs"))
                 .EnumerateArray()
+                .Where(known => known.Text("kind") == "backup")
                 .Select(known => known.Text("name")!)
                 .Single(name => name.StartsWith("watched-", StringComparison.Ordinal));
             await dev.RunAsync(0, ["job", "run", job, "--wait"]);

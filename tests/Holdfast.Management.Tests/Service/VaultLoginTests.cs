@@ -60,7 +60,9 @@ public sealed class VaultLoginTests(DevService dev) : IAsyncLifetime
             vaults: [guarded]
             schedule: on-demand
             """)) await dev.Admin.PostAsync("apply", declaration);
-        var job = (await dev.Admin.GetAsync("jobs")).EnumerateArray().Select(each => each.GetProperty("name").GetString()!).Single(name => name.StartsWith("guarded-", StringComparison.Ordinal));
+        var job = (await dev.Admin.GetAsync("jobs")).EnumerateArray().Where(each => each.Text("kind") == "backup")
+            .Select(each => each.GetProperty("name").GetString()!)
+            .Single(name => name.StartsWith("guarded-", StringComparison.Ordinal));
         await dev.Admin.PostAsync($"jobs/{job}/run");
         await EndOfAsync(job);
         await dev.Admin.PostAsync("vaults/guarded/catalogue");

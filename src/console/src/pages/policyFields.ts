@@ -20,6 +20,7 @@ const ofPolicy = labelsFrom({
   'schedule.required': 'Allowed nodes',
   'retention.keep': 'Retention',
   'verification.checkWhen': 'Vault check schedule',
+  'verification.checkRead': 'Data read by each check',
   'verification.proofWhen': 'Restore verification schedule',
   'verification.scratch': 'Scratch directory for verification',
   'verification.boot': 'Boot disk images',

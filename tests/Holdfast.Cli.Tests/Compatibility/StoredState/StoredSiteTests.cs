@@ -17,7 +17,7 @@ public sealed class StoredSiteTests(SiteSandbox site) : IClassFixture<SiteSandbo
         Assert.All(JsonNode.Parse(declarations)!["changes"]!.AsArray(), change =>
             Assert.Equal("unchanged", (string?)change!["action"])
         );
-        Assert.Empty(JsonNode.Parse(policies)!["changes"]!.AsArray());
+        ReportComparer.AssertJobsAreUnchanged(JsonNode.Parse(policies)!);
     }
 
     [Postgres15Fact]

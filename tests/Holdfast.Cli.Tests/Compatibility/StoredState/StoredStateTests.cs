@@ -49,7 +49,7 @@ public sealed partial class StoredStateTests : IDisposable
         Assert.All(Read("declarations.json")["changes"]!.AsArray(), change =>
             Assert.Equal("unchanged", (string?)change!["action"])
         );
-        Assert.Empty(Read("policies.json")["changes"]!.AsArray());
+        ReportComparer.AssertJobsAreUnchanged(Read("policies.json"));
         var snapshots = Read("snapshots.json").AsArray();
         Assert.Equal(3, snapshots.Count);
         Assert.Equal((string)snapshots[1]!["id"]!, (string?)snapshots[2]!["parent"]);
