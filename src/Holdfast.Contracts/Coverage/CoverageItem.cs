@@ -12,7 +12,8 @@ public sealed record CoverageItem(string Kind, string Name)
     public bool Protected => Gaps.Count == 0;
 
     /// <summary>Gets whether it is protected only by the last known state of a vault that is slow to answer.</summary>
-    public bool Unconfirmed => Protected && !Copies.Any(copy => copy is { Stale: false, OffNode: true, UnconfirmedUntil: null });
+    public bool Unconfirmed =>
+        Protected && !Copies.Any(copy => copy is { Stale: false, OffNode: true, UnconfirmedUntil: null });
 
     public required IReadOnlyList<CoverageGap> Gaps { get; init; }
 
@@ -50,5 +51,8 @@ public sealed record CoverageItem(string Kind, string Name)
 
     // A stale copy must not lend its properties to a recent one.
     private bool? AnyCopy(Func<CoverageCopy, bool?> property) =>
-        Copies.Where(copy => !copy.Stale || Copies.All(other => other.Stale)).Select(property).Aggregate((bool?)false, (any, value) => any | value);
+        Copies
+            .Where(copy => !copy.Stale || Copies.All(other => other.Stale))
+            .Select(property)
+            .Aggregate((bool?)false, (any, value) => any | value);
 }

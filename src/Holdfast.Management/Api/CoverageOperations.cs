@@ -1,4 +1,3 @@
-using Holdfast.Configuration;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Nodes;
@@ -143,7 +142,9 @@ internal sealed class CoverageOperations(
                 "Apply it again without 'suspended: true'."
             );
 
-        var obstacle = present is null ? await RetentionObstacleAsync(wanted, vault, topology, cancellationToken) : null;
+        var obstacle = present is null
+            ? await RetentionObstacleAsync(wanted, vault, topology, cancellationToken)
+            : null;
         if (obstacle is not null)
             wanted = wanted with { Retention = new() };
         var retention = obstacle is null
@@ -154,7 +155,7 @@ internal sealed class CoverageOperations(
         return new(
             present is null
                 ? $"Created policy {wanted.Name}: it backs up {item.Id} to vault {vault.Name} every 24 hours, "
- + $"with an RPO of {Durations.Format(wanted.Rpo!.Value)} and a daily check. {retention}"
+                    + $"with an RPO of {Durations.Format(wanted.Rpo!.Value)} and a daily check. {retention}"
                 : $"Policy {wanted.Name} exists already.",
             wanted.Name,
             [.. applied.Jobs.Where(job => job.Purpose == "backup").Select(job => job.Name)],
@@ -162,7 +163,12 @@ internal sealed class CoverageOperations(
         );
     }
 
-    private async Task<string?> RetentionObstacleAsync(Policy policy, PolicyVault vault, ClusterTopology topology, CancellationToken cancellationToken)
+    private async Task<string?> RetentionObstacleAsync(
+        Policy policy,
+        PolicyVault vault,
+        ClusterTopology topology,
+        CancellationToken cancellationToken
+    )
     {
         IReadOnlyList<SnapshotSeries> series;
         try
@@ -177,14 +183,22 @@ internal sealed class CoverageOperations(
 
         var location = VaultState.Normalize(vault.Location);
         var resolved = await topologies.ResolveAsync(topology, [new(vault.Location, vault.Name)], cancellationToken);
-        DestructiveAct[] acts = [DestructiveActs.RetentionLower, DestructiveActs.SnapshotForget, DestructiveActs.VaultPrune];
+        DestructiveAct[] acts =
+        [
+            DestructiveActs.RetentionLower,
+            DestructiveActs.SnapshotForget,
+            DestructiveActs.VaultPrune,
+        ];
         return ProtectionPolicy.RetentionObstacle(
             from job in policies.Compile(policy).Jobs
             where job.Purpose == "prune"
             select job.Role.Resources[0].Text("host"),
             [
                 .. series.Where(one => one.Vault == vault.Location).Select(one => one.Content.Host),
-                .. VaultJobFacts.Of(topology).Where(job => job.Vault == location).Select(job => job.Options.SnapshotHost()),
+                .. VaultJobFacts
+                    .Of(topology)
+                    .Where(job => job.Vault == location)
+                    .Select(job => job.Options.SnapshotHost()),
             ],
             new StorageLocator(resolved).OfVault(vault.Location, vault.Node),
             acts.Any(act => settings.Current.SecondPerson.Names(act.Name))

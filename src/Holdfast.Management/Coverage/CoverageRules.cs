@@ -30,12 +30,15 @@ internal sealed class CoverageRules
         _locator = new(input.Topology);
         _backups = [.. input.Jobs.Where(job => job.IsBackup).Select(job => (job, job.Declared(input.Topology)))];
         _walJobs = input.Jobs.Where(job => job.IsWal).ToLookup(job => (job.Vault, job.Options.SnapshotHost()));
-        _testJobs = input.Jobs.Where(job => job.Options is ProofJob).ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
+        _testJobs = input
+            .Jobs.Where(job => job.Options is ProofJob)
+            .ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
         _copyJobs = input.Jobs.Where(job => job.Options is CopyJob).ToLookup(job => job.Vault);
         _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
 
         // A full or read-only vault cannot record its damage, so the jobs' results count too.
-        _damage = input.Jobs.Where(job => job.FailedCheck is not null)
+        _damage = input
+            .Jobs.Where(job => job.FailedCheck is not null)
             .Select(job => (job.Vault, Damage: ($"job {job.Name}", job.FailedCheck!.Reason)))
             .Concat(
                 from vault in input.Vaults
@@ -179,11 +182,14 @@ internal sealed class CoverageRules
         where !copy.Stale && item.OffNode != true
         join vault in _input.Vaults on copy.Vault equals vault.Name
         from job in _copyJobs.SelectMany(same => same)
-        where job.Options is CopyJob { Snapshots.Count: 0 } options
+        where
+            job.Options is CopyJob { Snapshots.Count: 0 } options
             && VaultState.Normalize(options.Source.Location) == VaultState.Normalize(vault.Location)
         select job;
 
-    private IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedChecks(List<Source> sources) =>
+    private IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedChecks(
+        List<Source> sources
+    ) =>
         from source in sources
         from damage in DamageOf(source.Vault)
         select (
@@ -206,11 +212,7 @@ internal sealed class CoverageRules
             ClosingCommands.Verify(vault.Key, test)
         );
 
-    private IEnumerable<(string Kind, string Reason)> GapsOf(
-        CoverageItem result,
-        DataItem item,
-        List<Source> sources
-    )
+    private IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem result, DataItem item, List<Source> sources)
     {
         if (result.RestorePoint is null)
         {
@@ -245,7 +247,8 @@ internal sealed class CoverageRules
         source.Series.Content.Facts switch
         {
             _ when source.Vault.Problem is not null => "cannot be confirmed, because the vault could not be listed",
-            _ when DamageOf(source.Vault).FirstOrDefault().Finder is { } finder => $"is in a vault that {finder} found damaged",
+            _ when DamageOf(source.Vault).FirstOrDefault().Finder is { } finder =>
+                $"is in a vault that {finder} found damaged",
             { SafetyCopy: true } => "is a safety copy",
             { Repaired: true } => "lost data and was repaired",
             { Incomplete: true } => "is incomplete",

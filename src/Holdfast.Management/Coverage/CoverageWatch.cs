@@ -160,7 +160,10 @@ internal sealed partial class CoverageWatch(
             where
                 item.Gaps.Any(gap =>
                     gap.Accepted is null
-                    && (gap.Kind != CoverageGap.NoOffNodeCopy || item.Jobs.Count > item.Copies.Count(copy => !copy.Stale))
+                    && (
+                        gap.Kind != CoverageGap.NoOffNodeCopy
+                        || item.Jobs.Count > item.Copies.Count(copy => !copy.Stale)
+                    )
                 )
             from job in item.Jobs
             select job
@@ -189,7 +192,12 @@ internal sealed partial class CoverageWatch(
         new(
             (await agent.CallAsync(JobApi.ListCalendars, cancellationToken)).ToDictionary(
                 calendar => calendar.Name,
-                calendar => new NamedCalendar { Name = calendar.Name, Days = [.. calendar.Days], Except = [.. calendar.Except] }
+                calendar => new NamedCalendar
+                {
+                    Name = calendar.Name,
+                    Days = [.. calendar.Days],
+                    Except = [.. calendar.Except],
+                }
             )
         );
 
@@ -211,7 +219,10 @@ internal sealed partial class CoverageWatch(
                 {
                     Info = info,
                     WalSaved = job.IsWal ? await WalSavedAsync(info) : null,
-                    LastTest = job.Options is ProofJob ? await LastRunAsync(info, run => run.State is JobState.Completed or JobState.Failed) : null,
+                    LastTest =
+                        job.Options is ProofJob
+                            ? await LastRunAsync(info, run => run.State is JobState.Completed or JobState.Failed)
+                            : null,
                     FailedCheck = verdict?.Figures[CheckJob.ErrorsFigure] > 0 ? verdict : null,
                 }
             );

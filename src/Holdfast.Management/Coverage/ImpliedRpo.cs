@@ -16,7 +16,9 @@ internal static class ImpliedRpo
     /// <summary>The time until one of the jobs has missed two runs in a row; null if none of them is ever due.</summary>
     public static TimeSpan? After(DateTimeOffset point, IEnumerable<JobSpec?> jobs, CalendarBook calendars) =>
         // A snapshot can claim any date, and calendars cannot count back from the year 1.
-        point < DateTimeOffset.UnixEpoch ? null : jobs.OfType<JobSpec>().Min(job => After(point, job, calendars));
+        point < DateTimeOffset.UnixEpoch
+            ? null
+            : jobs.OfType<JobSpec>().Min(job => After(point, job, calendars));
 
     private static TimeSpan? After(DateTimeOffset point, JobSpec job, CalendarBook calendars)
     {

@@ -39,7 +39,12 @@ internal static class ProtectionPolicy
     /// <summary>Why the policy must be created without retention; null if it can have it.</summary>
     /// <param name="pruned">The hosts whose snapshots its retention would select.</param>
     /// <param name="present">The hosts that have snapshots in the vault, or a job that writes there.</param>
-    public static string? RetentionObstacle(IEnumerable<string?> pruned, IEnumerable<string?> present, StoragePlace vault, bool needsApproval) =>
+    public static string? RetentionObstacle(
+        IEnumerable<string?> pruned,
+        IEnumerable<string?> present,
+        StoragePlace vault,
+        bool needsApproval
+    ) =>
         needsApproval ? "setting retention needs a second person's approval"
         : vault.Immutable == true ? "the vault is append-only"
         : pruned.Intersect(present).Any() ? "retention would also delete backups that this policy did not make"

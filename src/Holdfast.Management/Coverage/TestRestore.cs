@@ -7,7 +7,13 @@ namespace Holdfast.Management.Coverage;
 
 /// <summary>The outcome of a test restore, whoever ran it.</summary>
 /// <param name="Job">The job that verifies such snapshots, if there is one.</param>
-internal sealed record TestRestore(SnapshotContent Content, DateTimeOffset SnapshotTime, SnapshotProof Result, VaultJobFacts? Job, bool IsManual = false)
+internal sealed record TestRestore(
+    SnapshotContent Content,
+    DateTimeOffset SnapshotTime,
+    SnapshotProof Result,
+    VaultJobFacts? Job,
+    bool IsManual = false
+)
 {
     public bool HasFailed => Result.State == "failed";
 
@@ -20,7 +26,12 @@ internal sealed record TestRestore(SnapshotContent Content, DateTimeOffset Snaps
 
     /// <param name="snapshots">The snapshots of one series.</param>
     /// <param name="jobs">The verification jobs that may select it.</param>
-    public static IEnumerable<TestRestore> Of(VaultState vault, SnapshotContent content, List<SeriesSnapshot> snapshots, IEnumerable<VaultJobFacts> jobs)
+    public static IEnumerable<TestRestore> Of(
+        VaultState vault,
+        SnapshotContent content,
+        List<SeriesSnapshot> snapshots,
+        IEnumerable<VaultJobFacts> jobs
+    )
     {
         foreach (var snapshot in snapshots)
         {
@@ -39,7 +50,12 @@ internal sealed record TestRestore(SnapshotContent Content, DateTimeOffset Snaps
             var hasVerdict = run.Figures.Count > 0;
             var tested = snapshots.Where(snapshot => snapshot.Time <= run.Started).MaxBy(snapshot => snapshot.Time);
             if (tested is not null || hasVerdict)
-                yield return new(content, tested?.Time ?? default, new(run.State == JobState.Failed ? "failed" : "completed", ended), job);
+                yield return new(
+                    content,
+                    tested?.Time ?? default,
+                    new(run.State == JobState.Failed ? "failed" : "completed", ended),
+                    job
+                );
         }
     }
 }

@@ -34,14 +34,17 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
     public VaultState StateOf(VaultSource source)
     {
         var last = _listings.GetValueOrDefault(source.Location);
-        DateTimeOffset? overdue = _unanswered.TryGetValue(source.Location, out var asked) && time.GetUtcNow() - asked >= Patience - TimerSlack ? asked : null;
+        DateTimeOffset? overdue =
+            _unanswered.TryGetValue(source.Location, out var asked) && time.GetUtcNow() - asked >= Patience - TimerSlack
+                ? asked
+                : null;
         var failure = last is not null && IsOnlySlow(source) ? null : Unreachable(source);
         return new(source.Location, source.RegisteredName)
         {
             Listed = last?.Listed,
             ListedOn = last?.Nodes ?? [],
             Damage = last?.Damage,
- FailedTests = last?.FailedTests,
+            FailedTests = last?.FailedTests,
             SlowSince = source.Access.Select(probes.SlowSince).Append(overdue).Min(),
             Problem = failure ?? (last is null ? "It has not been listed yet." : last.Problem),
         };
@@ -116,7 +119,9 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         source.Access.Select(probes.StatusOf).FirstOrDefault(probe => probe.Status == VaultStatus.Unreachable).Reason;
 
     private bool IsOnlySlow(VaultSource source) =>
-        source.Access.All(access => probes.StatusOf(access).Status != VaultStatus.Unreachable || probes.SlowSince(access) is not null);
+        source.Access.All(access =>
+            probes.StatusOf(access).Status != VaultStatus.Unreachable || probes.SlowSince(access) is not null
+        );
 
     private async Task RefreshAsync(VaultSource source, CancellationToken cancellationToken)
     {
@@ -151,7 +156,8 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             problem is null ? now : null,
             nodes,
             problem,
-            damage, failedTests
+            damage,
+            failedTests
         );
         _unanswered.TryRemove(source.Location, out _);
 
@@ -167,7 +173,8 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
                     if (page.Entries.Any(entry => entry.Facts is null))
                         problem = "The node that lists it runs an earlier release.";
                     damage ??= page.Damage;
- foreach (var (snapshot, at) in page.FailedTests?.AsEnumerable() ?? []) failedTests[snapshot] = at;
+                    foreach (var (snapshot, at) in page.FailedTests?.AsEnumerable() ?? [])
+                        failedTests[snapshot] = at;
                     yield return page;
                 }
 
@@ -184,6 +191,6 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         IReadOnlyList<string> Nodes,
         string? Problem,
         VaultDamageInfo? Damage,
- IReadOnlyDictionary<string, DateTimeOffset> FailedTests
+        IReadOnlyDictionary<string, DateTimeOffset> FailedTests
     );
 }

@@ -22,7 +22,8 @@ internal sealed record VaultSource(
     {
         // WAL jobs run every few seconds, and count by their runs.
         var writers = jobs.Where(job =>
-                job.Info?.Last is not null && (job.IsBackup || job.Options is CopyJob or PruneJob or RepairJob or CheckJob)
+                job.Info?.Last is not null
+                && (job.IsBackup || job.Options is CopyJob or PruneJob or RepairJob or CheckJob)
             )
             .ToLookup(job => job.Vault);
         var named = registered.ToLookup(vault => VaultState.Normalize(vault.Location));
@@ -37,7 +38,9 @@ internal sealed record VaultSource(
             ),
             .. from same in writers
             where !named.Contains(same.Key) && same.Any(job => job.Options is not CheckJob)
-            let access = same.Where(job => job.Options is not CheckJob).Select(AccessOf).DistinctBy(vault => NodeKey(same.Key, vault))
+            let access = same.Where(job => job.Options is not CheckJob)
+                .Select(AccessOf)
+                .DistinctBy(vault => NodeKey(same.Key, vault))
             select new VaultSource(access.First().Location, null, [.. access], RunsIn(same.Key)),
         ];
 

@@ -31,7 +31,10 @@ internal sealed record VaultState(string Location, string? RegisteredName)
     /// <summary>Stops trusting its catalog once it has been slow for too long.</summary>
     public VaultState At(DateTimeOffset now) =>
         Problem is null && now - SlowSince > CopyRules.GracePeriod
-            ? this with { Problem = $"It has not answered since {Words.Time(SlowSince.Value)}." }
+            ? this with
+            {
+                Problem = $"It has not answered since {Words.Time(SlowSince!.Value)}.",
+            }
             : this;
 
     public static string Normalize(string location) => location.Length > 1 ? location.TrimEnd('/') : location;

@@ -11,8 +11,8 @@ namespace Holdfast.Management.Fleet;
 /// <param name="unconfirmedUntil">Null while the fleet server answers.</param>
 internal sealed class FleetCopies(CoverageInput input, DateTimeOffset? unconfirmedUntil)
 {
-    private readonly Dictionary<string, (TimeSpan? Rpo, JobSpec? Schedule)> _policies = input.Policies
-        .Where(policy => policy.Fleet is not null)
+    private readonly Dictionary<string, (TimeSpan? Rpo, JobSpec? Schedule)> _policies = input
+        .Policies.Where(policy => policy.Fleet is not null)
         .ToDictionary(
             policy => policy.Name,
             policy => (policy.Rpo, FleetJobCompiler.ReadSchedule(FleetJobCompiler.KeysOf(policy.Schedule), out _))
@@ -36,7 +36,8 @@ internal sealed class FleetCopies(CoverageInput input, DateTimeOffset? unconfirm
             return null;
 
         var copy = In(vault?.Name ?? VaultPlace.Split(location).Place, machine, job =>
-            job.Copies?.FirstOrDefault(copy => copy.Location == location && !copy.CheckFailed)?.LastBackup);
+            job.Copies?.FirstOrDefault(copy => copy.Location == location && !copy.CheckFailed)?.LastBackup
+        );
 
         // The server does not report the ID that a snapshot has there.
         return copy is null ? null : copy with { Snapshot = "" };
@@ -46,7 +47,9 @@ internal sealed class FleetCopies(CoverageInput input, DateTimeOffset? unconfirm
     private CoverageCopy? In(string vault, FleetMachine machine, Func<FleetJobStatus, DateTimeOffset?> timeOf) =>
         machine.Jobs.Any(job => timeOf(job) is null)
             ? null
-            : machine.Jobs.Select(job => CopyOf(vault, job, timeOf(job)!.Value)).MinBy(copy => (!copy.Stale, copy.Time));
+            : machine
+                .Jobs.Select(job => CopyOf(vault, job, timeOf(job)!.Value))
+                .MinBy(copy => (!copy.Stale, copy.Time));
 
     private CoverageCopy CopyOf(string vault, FleetJobStatus job, DateTimeOffset time)
     {

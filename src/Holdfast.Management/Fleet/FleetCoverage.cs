@@ -26,7 +26,9 @@ internal static class FleetCoverage
         return report with
         {
             Items = [.. report.Items, .. items.Select(WithAcceptance)],
-            Warnings = slow is null ? report.Warnings : [.. report.Warnings, CopyRules.SlowWarning("The fleet server", slow.At)],
+            Warnings = slow is null
+                ? report.Warnings
+                : [.. report.Warnings, CopyRules.SlowWarning("The fleet server", slow.At)],
         };
 
         CoverageItem WithAcceptance(CoverageItem item) =>
@@ -57,7 +59,9 @@ internal static class FleetCoverage
             where item.Kind == Kind
             from gap in item.Gaps
             where gap.Accepted is null
-            where gap.Kind == CoverageGap.NoRestorePoint || (gap.Kind == CoverageGap.RpoMissed && item.Copies[0].RpoSeconds != item.RpoSeconds)
+            where
+                gap.Kind == CoverageGap.NoRestorePoint
+                || (gap.Kind == CoverageGap.RpoMissed && item.Copies[0].RpoSeconds != item.RpoSeconds)
             select item.Name
         ).ToList();
         if (isUnknown ? open.Contains(Subject) : names.Count > 0)
@@ -97,7 +101,10 @@ internal static class FleetCoverage
             Gaps = [],
             Policies = names,
             Jobs = [.. machine.Jobs.Select(job => job.Job)],
-            RpoSeconds = input.Policies.Where(policy => names.Contains(policy.Name)).Min(policy => policy.Rpo)?.TotalSeconds,
+            RpoSeconds = input
+                .Policies.Where(policy => names.Contains(policy.Name))
+                .Min(policy => policy.Rpo)
+                ?.TotalSeconds,
             Copies = copies.Of(machine),
         };
         return item with { Gaps = [.. GapsOf(machine, item, input.Now)] };

@@ -29,7 +29,8 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
     public static bool IsDoneBy(PolicyJob check, RoleSpec other) =>
         check.IsDefaultCheck
         && other is { Deleting: false, Desired: DesiredState.Online, Resources: [var job] }
-        && job.Text("policy") is { } owner && owner != PolicyPlan.PolicyOf(check.Role)
+        && job.Text("policy") is { } owner
+        && owner != PolicyPlan.PolicyOf(check.Role)
         && WorkOf(job).SequenceEqual(WorkOf(check.Role.Resources[0]))
         && other.Affinity.SequenceEqual(check.Role.Affinity)
         // Each node may have its own vault under one path.
@@ -47,7 +48,8 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
             job.AddPlace(findsPlace && !VaultPlace.IsOnServer(vault.Location) ? item : null, policy.Schedule);
 
         // The default prunes start before 05:00.
-        job.Add("schedule", when ?? $"{PolicyNames.Spread(vault.Location, 60)} 6 * * *").Add("zone", policy.Schedule.Zone);
+        job.Add("schedule", when ?? $"{PolicyNames.Spread(vault.Location, 60)} 6 * * *")
+            .Add("zone", policy.Schedule.Zone);
         if (read is not (null or PolicyVerification.ReadNone))
             job.Add("read", read).Add("history", $"/var/lib/holdfast/{job.Name}.read");
         if (!canHeal)

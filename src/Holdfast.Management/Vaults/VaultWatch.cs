@@ -161,7 +161,8 @@ internal sealed class VaultWatch(
         {
             return new(started, VaultStatus.Unreachable, $"It did not answer within {Durations.Format(TimeLimit)}.")
             {
-                SlowSince = StatusOf(vault).Status == VaultStatus.Unreachable ? SlowSince(vault) : time.GetUtcNow() - TimeLimit,
+                SlowSince =
+                    StatusOf(vault).Status == VaultStatus.Unreachable ? SlowSince(vault) : time.GetUtcNow() - TimeLimit,
             };
         }
     }

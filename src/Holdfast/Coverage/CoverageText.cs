@@ -40,7 +40,8 @@ internal static class CoverageText
                 Answer(item.OffStorage),
                 Answer(item.OffSite),
                 Answer(item.Immutable),
-                item.Unconfirmed ? "unconfirmed" : item.Protected ? "protected"
+                item.Unconfirmed ? "unconfirmed"
+                    : item.Protected ? "protected"
                     : item.Gaps.All(gap => gap.Accepted is not null) ? "accepted"
                     : "gap"
             );

@@ -97,12 +97,17 @@ public sealed class BootJudgeTests
         Assert.Empty(presses);
 
         static BootObservation Guest(int second, int offAt) =>
-            At(second) with { WrittenBytes = second < offAt ? 512 : 1024, IsPoweredOff = second >= offAt };
+            At(second) with
+            {
+                WrittenBytes = second < offAt ? 512 : 1024,
+                IsPoweredOff = second >= offAt,
+            };
     }
 
     private static BootObservation At(int second) => new(TimeSpan.FromSeconds(second));
 
-    private static (BootVerdict Verdict, List<int> Presses) Run(string? expected, Func<int, BootObservation> guest) => Watch(new(expected, Timeout), guest);
+    private static (BootVerdict Verdict, List<int> Presses) Run(string? expected, Func<int, BootObservation> guest) =>
+        Watch(new(expected, Timeout), guest);
 
     private static (BootVerdict Verdict, List<int> Presses) Watch(BootJudge judge, Func<int, BootObservation> guest)
     {

@@ -147,9 +147,19 @@ public sealed class GapTests
     [InlineData("orders", false, false, false)]
     [InlineData("sales", true, false, false)]
     [InlineData("sales", false, true, false)]
-    public void Protect_sets_retention_only_if_it_may_delete_and_would_delete_only_its_own_snapshots(string presentHost, bool isAppendOnly, bool needsApproval, bool hasRetention)
+    public void Protect_sets_retention_only_if_it_may_delete_and_would_delete_only_its_own_snapshots(
+        string presentHost,
+        bool isAppendOnly,
+        bool needsApproval,
+        bool hasRetention
+    )
     {
-        var obstacle = ProtectionPolicy.RetentionObstacle(["orders"], [presentHost], new() { Immutable = isAppendOnly }, needsApproval);
+        var obstacle = ProtectionPolicy.RetentionObstacle(
+            ["orders"],
+            [presentHost],
+            new() { Immutable = isAppendOnly },
+            needsApproval
+        );
 
         Assert.Equal(hasRetention, obstacle is null);
     }

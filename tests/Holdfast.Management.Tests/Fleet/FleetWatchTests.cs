@@ -197,8 +197,14 @@ public sealed class FleetWatchTests
     {
         var copy = new FleetCopyStatus("/far", Job.LastBackup, Now, Now, false, null);
         var fleet = View(
-            Machine("alone", Job) with { CheckFailed = true },
-            Machine("copied", Job with { Copies = [copy] }) with { CheckFailed = true },
+            Machine("alone", Job) with
+            {
+                CheckFailed = true,
+            },
+            Machine("copied", Job with { Copies = [copy] }) with
+            {
+                CheckFailed = true,
+            },
             Machine("bad-copy", Job with { Copies = [copy with { CheckFailed = true }] })
         );
 
@@ -230,5 +236,12 @@ public sealed class FleetWatchTests
         ];
 
     private static CoverageReport Coverage(FleetView fleet, string keys = "rpo: 2h") =>
-        FleetCoverage.Extend(new([], []), fleet, new(new CoverageWorld().Topology, [], [], [], Now) { Policies = [Read($"{Header}fleet: [{{ machines: '*', paths: [/home] }}]\n{keys}")] });
+        FleetCoverage.Extend(
+            new([], []),
+            fleet,
+            new(new CoverageWorld().Topology, [], [], [], Now)
+            {
+                Policies = [Read($"{Header}fleet: [{{ machines: '*', paths: [/home] }}]\n{keys}")],
+            }
+        );
 }

@@ -1,3 +1,4 @@
+using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
@@ -29,11 +30,25 @@ public sealed class PolicyChecksTests
     [InlineData("s3:https://s3.example/b", null, "4%", "4%", null)]
     [InlineData("/srv/far", null, "none", null, null)]
     [InlineData("/srv/far", "off", null, null, "is off")]
-    public void Reading_can_be_chosen_and_is_off_where_it_costs_money(string location, string? check, string? read, string? subset, string? warning)
+    public void Reading_can_be_chosen_and_is_off_where_it_costs_money(
+        string location,
+        string? check,
+        string? read,
+        string? subset,
+        string? warning
+    )
     {
-        var policy = Plain with { Verification = new() { CheckWhen = check, CheckRead = read } };
+        var policy = Plain with
+        {
+            Verification = new() { CheckWhen = check, CheckRead = read },
+        };
 
-        var compiled = PolicyCompiler.Compile(policy, [Far with { Location = location }], Inventory, Schema);
+        var compiled = PolicyCompiler.Compile(
+            policy,
+            [Far with { Location = location }],
+            PolicySamples.Inventory,
+            Schema
+        );
 
         var options = OptionsOf(compiled.Jobs.Single(job => job.Purpose == "check"));
         Assert.Equal((subset, null), (options.Subset, options.ReadPeriod));
@@ -43,7 +58,16 @@ public sealed class PolicyChecksTests
     [Fact]
     public void During_an_upgrade_an_existing_policy_gets_a_check_that_every_release_can_run()
     {
-        var compiled = PolicyCompiler.Compile(Plain with { Vaults = ["office", "far"] }, [Office, Far], Inventory, Schema, canHeal: false);
+        var compiled = PolicyCompiler.Compile(
+            Plain with
+            {
+                Vaults = ["office", "far"],
+            },
+            [Office, Far],
+            PolicySamples.Inventory,
+            Schema,
+            canHeal: false
+        );
         var jobs = compiled.Jobs.ToLookup(job => job.Purpose == "check");
 
         var added = PolicyPlan.ByItself(compiled, [.. jobs[false].Select(job => job.Role)]);
@@ -60,7 +84,9 @@ public sealed class PolicyChecksTests
     {
         var policy = Plain with { Things = [new() { Kind = ThingKind.Node, Name = "a" }], Vaults = ["office"] };
 
-        var jobs = PolicyCompiler.Compile(policy, [Office with { Node = access }], Inventory, Schema).Jobs;
+        var jobs = PolicyCompiler
+            .Compile(policy, [Office with { Node = access }], PolicySamples.Inventory, Schema)
+            .Jobs;
 
         Assert.Equal(node, jobs.Single(job => job.Purpose == "check").Role.PossibleOwners.Single().Value);
     }
@@ -74,9 +100,12 @@ public sealed class PolicyChecksTests
         Assert.True(NeedsOwnBeside(Plain with { Suspended = true }));
         Assert.True(NeedsOwnBeside(Plain with { Verification = new() { CheckRead = "none" } }));
         Assert.True(NeedsOwnBeside(Plain with { Vaults = ["office"] }));
-        Assert.Single(PolicyPlan.PreviewAll([Compile(Plain), silver], []).SelectMany(preview => preview.Jobs), job => job.Purpose == "check");
+        Assert.Single(PolicyPlan.PreviewAll([Compile(Plain), silver], []).SelectMany(preview => preview.Jobs), job =>
+            job.Purpose == "check"
+        );
 
-        bool NeedsOwnBeside(Policy other) => PolicyPlan.ByItself(silver, Applied(other)).Any(job => job.Purpose == "check");
+        bool NeedsOwnBeside(Policy other) =>
+            PolicyPlan.ByItself(silver, Applied(other)).Any(job => job.Purpose == "check");
     }
 
     private static CheckJob OptionsOf(PolicyJob job) => (CheckJob)JobKinds.OptionsOf(job.Name, job.Role.Resources[0])!;

@@ -20,7 +20,9 @@ internal sealed class ReportComparer(Func<string, JsonNode, bool>? isIgnored = n
 
     /// <summary>Checks the diff of released policies. Their default checks may not have been created yet.</summary>
     public static void AssertJobsAreUnchanged(JsonNode diff) =>
-        Assert.All(diff["changes"]!.AsArray(), change => Assert.Matches("^create .*-check$", $"{change!["action"]} {change["role"]}"));
+        Assert.All(diff["changes"]!.AsArray(), change =>
+            Assert.Matches("^create .*-check$", $"{change!["action"]} {change["role"]}")
+        );
 
     private static JsonNode? Read(string directory, string name) =>
         JsonNode.Parse(File.ReadAllText(Path.Combine(directory, name)));
