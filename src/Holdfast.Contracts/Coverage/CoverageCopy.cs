@@ -22,6 +22,6 @@ public sealed record CoverageCopy(
     /// <summary>Gets whether it is older than that.</summary>
     public bool Stale { get; init; }
 
-    /// <summary>Gets when it stops counting if its vault still has not answered; null while the vault answers.</summary>
+    /// <summary>Gets when it stops counting unless its vault answers; null if the vault is not slow.</summary>
     public DateTimeOffset? UnconfirmedUntil { get; init; }
 }

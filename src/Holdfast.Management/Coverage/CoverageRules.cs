@@ -140,7 +140,7 @@ internal sealed class CoverageRules
         var gaps = GapsOf(result, item, sources)
             .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
-            .Concat(result.Copies.Count == 0 ? [] : FailedTests(tests).Take(1));
+            .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1));
         return result with
         {
             Gaps =
@@ -199,6 +199,7 @@ internal sealed class CoverageRules
         );
 
     private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedTests(
+        DataItem item,
         List<(VaultState Vault, TestRestore Test)> tests
     ) =>
         from one in tests
@@ -209,7 +210,7 @@ internal sealed class CoverageRules
             CoverageGap.VerificationFailed,
             $"Its test restore from vault {vault.Key} failed at {Words.Time(test.Result.At)}. "
                 + "Fix the cause, back up, and verify again.",
-            ClosingCommands.Verify(vault.Key, test)
+            ClosingCommands.Verify(item, vault.Key, test)
         );
 
     private IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem result, DataItem item, List<Source> sources)

@@ -13,7 +13,7 @@ internal static class ImpliedRpo
     private static readonly TimeSpan RunTime = TimeSpan.FromHours(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(366);
 
-    /// <summary>The time until one of the jobs has missed two runs in a row; null if none of them is ever due.</summary>
+    /// <summary>The time until one of the jobs has missed two runs in a row; null if none is ever due.</summary>
     public static TimeSpan? After(DateTimeOffset point, IEnumerable<JobSpec?> jobs, CalendarBook calendars) =>
         // A snapshot can claim any date, and calendars cannot count back from the year 1.
         point < DateTimeOffset.UnixEpoch

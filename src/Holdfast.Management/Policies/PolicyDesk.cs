@@ -17,8 +17,8 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
-internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines, VaultDesk vaults, FleetLink fleet,
-    Recoveries.FormatGuard format, IDeclarationSchema schema)
+internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines,
+    VaultDesk vaults, FleetLink fleet, Recoveries.FormatGuard format, IDeclarationSchema schema)
 {
     public const string Document = "policies";
     private readonly PolicyBook _book = new(schema);

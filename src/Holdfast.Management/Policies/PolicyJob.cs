@@ -9,7 +9,8 @@ namespace Holdfast.Management.Policies;
 /// <param name="Vault">The vault's name.</param>
 /// <param name="Declaration">The declaration (YAML), as <c>holdfast apply</c> takes it.</param>
 /// <param name="Role">The role that it declares.</param>
-public sealed record PolicyJob(string Name, string Purpose, string? Thing, string Vault, string Declaration, RoleSpec Role)
+public sealed record PolicyJob(
+    string Name, string Purpose, string? Thing, string Vault, string Declaration, RoleSpec Role)
 {
     /// <summary>Gets whether it is a check that the policy does not configure, and can share with others.</summary>
     public bool IsDefaultCheck { get; init; }
