@@ -192,7 +192,7 @@ internal sealed class CoverageOperations(
         return ProtectionPolicy.RetentionObstacle(
             from job in policies.Compile(policy).Jobs
             where job.Purpose == "prune"
-            select job.Role.Resources[0].Text("host"),
+            select job.Role.Resources[0].Properties["host"].Text,
             [
                 .. series.Where(one => one.Vault == vault.Location).Select(one => one.Content.Host),
                 .. VaultJobFacts

@@ -86,7 +86,13 @@ public sealed class ConsistencyPolicyTests
 
     private static CompiledPolicy Compile(Policy policy)
     {
-        var compiled = PolicyCompiler.Compile(policy, [PolicySamples.Office], Inventory, PolicySamples.Schema);
+        var compiled = PolicyCompiler.Compile(
+            policy,
+            [PolicySamples.Office],
+            Inventory,
+            PolicySamples.Schema,
+            canHeal: false
+        );
         Assert.Empty(compiled.Problems);
         return compiled;
     }

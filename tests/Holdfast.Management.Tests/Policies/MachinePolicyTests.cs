@@ -21,12 +21,13 @@ public sealed class MachinePolicyTests
             Assert.Single(PolicyText.Read(PolicyText.Write(policy), "p.yaml").Policies)
         );
 
+        var backups = compiled.Jobs.Where(job => job.Purpose == "backup").ToList();
         Assert.Empty(compiled.Problems);
         Assert.Equal(
             PolicySamples.Inventory.Nodes.Where(node => node.RunsJobs).Select(node => node.Name),
-            compiled.Jobs.Select(job => Assert.Single(job.Role.PossibleOwners).Value).Order(StringComparer.Ordinal)
+            backups.Select(job => Assert.Single(job.Role.PossibleOwners).Value).Order(StringComparer.Ordinal)
         );
-        foreach (var job in compiled.Jobs)
+        foreach (var job in backups)
         {
             Assert.True(
                 JobKinds.OptionsOf(job.Name, job.Role.Resources.Single())

@@ -151,7 +151,8 @@ public sealed class RoleBackupTests
         return compiled;
     }
 
-    private static RoleSpec[] Roles(CompiledPolicy compiled) => [.. compiled.Jobs.Select(job => job.Role)];
+    private static RoleSpec[] Roles(CompiledPolicy compiled) =>
+        [.. compiled.Jobs.Where(job => job.Thing is not null).Select(job => job.Role)];
 
     private static List<BackupJob> Backups(CompiledPolicy compiled) =>
         [.. compiled.Jobs.Select(job => JobKinds.OptionsOf(job.Name, job.Role.Resources.Single())).OfType<BackupJob>()];

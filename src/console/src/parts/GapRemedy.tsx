@@ -64,8 +64,8 @@ function Protect({ item, vault }: { item: string; vault: string }) {
           onClose={() => setAsking(false)}
         >
           <Text size="sm">
-            A new policy backs it up to vault {vault} every 24 hours, checks the vault daily, and keeps snapshots for 30 days. The gap stays open until
-            the first backup completes.
+            A new policy backs it up to vault {vault} every 24 hours, checks the vault daily, and keeps snapshots for 30
+            days. The gap stays open until the first backup completes.
           </Text>
         </ConfirmDialog>
       )}
