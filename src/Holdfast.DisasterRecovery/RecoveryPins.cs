@@ -10,7 +10,8 @@ internal sealed class RecoveryPins(DisasterRecoveryContext context)
 
     public async Task AddAsync(DisasterRecoveryJournal journal, CancellationToken cancellationToken)
     {
-        if (journal.Plan.Snapshots.Count == 0)
+        // Spare hosts can be erased at any time, and their pin would then stay in production's vault.
+        if (journal.Plan.Snapshots.Count == 0 || journal.Options.ContainsKey(Rebuilds.RebuildOptions.Rehearse))
             return;
         var holder = $"{HolderPrefix}{journal.Plan.Scenario}' on {Environment.MachineName}";
         var snapshots = journal.Plan.Snapshots.Select(snapshot => snapshot.Id).Distinct();

@@ -57,7 +57,8 @@ internal sealed record Runbook(string Cluster, DateTimeOffset ManifestCreated, s
             .. Table(["Item", "Newest snapshot", "To restore it by itself"], VaultItem.In(eligible).Select(RowOf)),
             "",
             $"Any copies of fleet machines are separate vaults at `{vault.Location.TrimEnd('/')}/fleet/NAME`,",
-            "with the same password.",
+            "with the same password. `fleet/_server` there has the fleet server's records. `holdfast recover cluster`",
+            "restores both, and so does `holdfast fleet recover DIR`.",
             .. scenarios.SelectMany(scenario =>
                 (IEnumerable<string>)
                     ["", $"## {scenario.Info.Situation}", "", .. scenario.RunbookSection(manifest, eligible, vault)]

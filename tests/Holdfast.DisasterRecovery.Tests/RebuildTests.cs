@@ -21,7 +21,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Tests;
 
 [Tier(Tier.Quick), Area(Area.Disaster)]
-public sealed class RebuildTests
+public sealed partial class RebuildTests
 {
     private const string Job = "kind: Job\nschedule: on-demand\nvault: /vault\npassword-file: /password";
     private const string Declaration = $$"""
@@ -325,9 +325,9 @@ public sealed class RebuildTests
         ).ToView();
 
     // Released builds wrote no data records.
-    private static ClusterBackup ReleasedBackup()
+    private static ClusterBackup ReleasedBackup(string yaml = Declaration)
     {
-        var declared = DeclarationReader.Read(Declaration, "test", null);
+        var declared = DeclarationReader.Read(yaml, "test", null);
         declared.ThrowIfInvalid();
         var records = ImmutableSortedDictionary.CreateBuilder<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
         foreach (var role in declared.Roles)

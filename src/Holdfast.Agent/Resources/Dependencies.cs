@@ -3,7 +3,7 @@ using Holdfast.Cluster.Roles;
 namespace Holdfast.Agent.Resources;
 
 /// <summary>What a declared resource depends on, also by others.</summary>
-internal static class Dependencies
+public static class Dependencies
 {
     /// <summary>Each of them once, depth first. The role need not be valid: unknown names are left out, and a circle ends.</summary>
     public static IReadOnlyList<ResourceSpec> Of(RoleSpec role, ResourceSpec resource)

@@ -1,5 +1,4 @@
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Snapshots;
 
@@ -14,7 +13,7 @@ internal sealed class ClusterScenario : IDisasterScenario
         new(
             Name,
             "Everything is lost but the vault",
-            "Rebuild a lost cluster's configuration, disks and databases in a new cluster on freshly installed hosts.",
+            "Rebuild a lost cluster's configuration and data in a new cluster on freshly installed hosts.",
             [.. RebuildOptions.Definitions, RebuildCompletion.Option]
         );
 
@@ -45,15 +44,12 @@ internal sealed class ClusterScenario : IDisasterScenario
             );
         if (RebuildOptions.Definitions.FirstOrDefault(option => options.ContainsKey(option.Name)) is { } other)
             throw ScenarioErrors.InvalidOption(other.Name, "cannot be combined with --complete.");
-        return RebuildCompletion.Plan(
-            await cluster.CallAsync(ClusterApi.Get, cancellationToken),
-            await cluster.CallAsync(JobApi.List, cancellationToken)
-        );
+        return await RebuildCompletion.PlanAsync(cluster, cancellationToken);
     }
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) =>
         RebuildCompletion.Owns(plan)
-            ? [RebuildCompletion.StepOf(plan)]
+            ? [.. RebuildCompletion.StepsOf(plan)]
             : [.. new RebuildSteps(RebuildOrder.Of(plan)).All()];
 
     public Task<string> CancelAsync(
@@ -81,10 +77,11 @@ internal sealed class ClusterScenario : IDisasterScenario
             $"2. On the first host, run `holdfast cluster create {manifest.Layout.Name} --address ADDRESS`.",
             "3. For each other host, run `holdfast cluster token` on the first, and then",
             "   `holdfast node join --token TOKEN --address ADDRESS` on that host.",
+            "   To get the console back at its address, add `--management-address` in step 2.",
             "4. Set the variables from the vault's recovery sheet, and run the first command below. Its plan lists",
             "   what is missing. If it is interrupted, run it again.",
             "5. Restore what the plan lists as not restored, set the fence devices, and check the services.",
-            "6. Run the second command, which resumes pruning and the other paused jobs.",
+            "6. Run the second command, which resumes pruning, the fleet's retention and the other paused jobs.",
             "",
             $"    holdfast recover cluster {vault.OnMedia}{(devices.Length == 0 ? "" : $" --devices {devices}")}",
             $"    holdfast recover cluster {vault.OnMedia} --complete",

@@ -20,10 +20,18 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
     private const string Vaults = RegistryKeys.Management + StoredVaults.Document;
     private const string Users = RegistryKeys.Management + "people";
 
-    /// <summary>The vaults that were registered in a cluster.</summary>
-    public static IEnumerable<JobVault> RegisteredVaults(ClusterBackup backup) =>
+    /// <summary>The vaults that were registered in a cluster, by name.</summary>
+    public static Dictionary<string, JobVault> RegisteredVaults(ClusterBackup backup) =>
         VaultsIn(VaultDocument(backup))
-            .Select(vault => new JobVault((string)vault["location"]!, (string)vault["passwordFile"]!));
+            .ToDictionary(
+                vault => (string)vault["name"]!,
+                vault => new JobVault((string)vault["location"]!, (string)vault["passwordFile"]!)
+            );
+
+    public static IReadOnlyList<Policy> PoliciesIn(ClusterBackup backup) =>
+        backup.Records.TryGetValue(Policies, out var stored)
+            ? JsonSerializer.Deserialize(stored.Span, PolicyJson.Default.PoliciesRecord)!.Policies
+            : [];
 
     /// <param name="localVaults">The new cluster's vault registrations, which are kept; null for none.</param>
     public ClusterBackup Map(ClusterBackup backup, JsonElement? localVaults)
@@ -31,7 +39,9 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         var records = backup.Records.ToBuilder();
         var roles = backup.ToView().Roles.Values.Select(role => role.Value).ToList();
         records.RemoveRange(roles.Select(role => RegistryKeys.Role(role.Name)));
-        foreach (var role in Kept(roles).Select(new RoleMapper(mapping).Map))
+        var policies = PoliciesIn(backup);
+        var renamed = Kept(roles).Select(new PolicyJobMapper(mapping, policies).Map).OfType<RoleSpec>();
+        foreach (var role in renamed.Select(new RoleMapper(mapping).Map))
         {
             records[RegistryKeys.Role(role.Name)] = RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);
 
@@ -49,9 +59,8 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
                     key.StartsWith(RegistryKeys.Management, StringComparison.Ordinal) && key != Users
                 )
             );
-        if (records.TryGetValue(Policies, out var stored))
+        if (records.ContainsKey(Policies))
         {
-            var policies = JsonSerializer.Deserialize(stored.Span, PolicyJson.Default.PoliciesRecord)!.Policies;
             records[Policies] = JsonSerializer.SerializeToUtf8Bytes(
                 new PoliciesRecord([.. policies.Select(Map)]),
                 PolicyJson.Default.PoliciesRecord
@@ -68,19 +77,11 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
     private static List<JsonNode> VaultsIn(JsonNode? document) =>
         [.. (document?["vaults"]?.AsArray() ?? []).Select(vault => vault!.DeepClone())];
 
-    private static string? PolicyItemOf(RoleSpec role) => role.IsJobOnly() ? role.Resources[0].Text("thing") : null;
-
     private IEnumerable<RoleSpec> Kept(List<RoleSpec> roles) =>
         from role in roles
         where !role.Deleting && role.Name != ManagementRole.Name
-        where !(role.IsJobOnly() && mapping.IsRehearsal) && !IsOfReplacedNode(PolicyItemOf(role))
+        where !(role.IsJobOnly() && mapping.IsRehearsal)
         select role;
-
-    // An item on a node has the key KIND:NAME@NODE. The policy creates new jobs for the node's replacement.
-    private bool IsOfReplacedNode(string? item) =>
-        item?.Split('@') is [_, .., var node]
-        && !node.Contains('/', StringComparison.Ordinal)
-        && mapping.Nodes.GetValueOrDefault(node) != node;
 
     private Policy Map(Policy policy) =>
         policy with

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Protection.Databases.Postgres.Replicated;
@@ -8,7 +9,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
-/// <summary>Selects the backups of replicated databases, and checks that their WAL has no gap.</summary>
+/// <summary>Selects the backups of databases, and checks that their WAL has no gap.</summary>
 internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSelector selector, RebuildMapping mapping)
 {
     /// <summary>Selects the newest base backup of the recorded database, or of its major upgrade. Pure.</summary>
@@ -51,12 +52,10 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
             };
         try
         {
-            var facts = DatabaseFacts.Of(snapshot)!;
-            var chain = DatabaseCatalog
-                .ChainOf(all, facts.Name, facts.Id)
-                .Where(one => !one.IsBase || selector.Accepts(one.Snapshot))
-                .ToList();
-            var source = Describe(role, await PlanAsync(chain, cancellationToken));
+            var plan = await PlanAsync(ChainOf(all, snapshot), request =>
+                new MemberSeed(new() { Name = role }, request).PlanAsync(cancellationToken)
+            );
+            var source = Describe(role, plan);
             return source with { Warnings = [.. selected.Warnings, .. source.Warnings] };
         }
         catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
@@ -65,30 +64,62 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
         }
     }
 
-    private async Task<PostgresRestorePlan> PlanAsync(List<DatabaseSnapshot> chain, CancellationToken cancellationToken)
+    /// <summary>Returns the restore point of a database that is not a replicated role; null if it has none.</summary>
+    public async Task<DatabaseWanted?> FindStandaloneAsync(
+        string name,
+        List<string> warnings,
+        CancellationToken cancellationToken
+    )
     {
+        var all = DatabaseCatalog.Of(await context.SnapshotsAsync(cancellationToken));
+        var selected = SelectBase(selector, all, [name], id: null);
+        warnings.AddRange(selected.Warnings);
+        if (selected.Snapshot is not { } snapshot)
+            return null;
+        var facts = DatabaseFacts.Of(snapshot)!;
+        var point = new DatabaseWanted(name, facts.Id, Base: snapshot.Id, ReplaceSource: !mapping.IsRehearsal);
+        if (facts.Engine != PostgresEngine.EngineName)
+            return point;
         try
         {
-            return await PlanToAsync(
-                selector.AsOf is { } time ? new RecoveryTarget.Moment(time) : RecoveryTarget.Latest
+            var plan = await PlanAsync(ChainOf(all, snapshot), request =>
+                new PostgresEngine(new() { Name = name }).RestoreAsync(request, cancellationToken)
+            );
+            return point with { Base = plan.Base.Snapshot.Id, Time = (plan.Target as RecoveryTarget.Moment)?.Time };
+        }
+        catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
+        {
+            warnings.Add($"Database {name} cannot be restored. {error.Message} Try another --as-of.");
+            return null;
+        }
+    }
+
+    private List<DatabaseSnapshot> ChainOf(IReadOnlyList<DatabaseSnapshot> all, Snapshot backup)
+    {
+        var facts = DatabaseFacts.Of(backup)!;
+        var chain = DatabaseCatalog.ChainOf(all, facts.Name, facts.Id);
+        return [.. chain.Where(one => !one.IsBase || selector.Accepts(one.Snapshot))];
+    }
+
+    private async Task<T> PlanAsync<T>(List<DatabaseSnapshot> chain, Func<DatabaseRestoreRequest, Task<T>> plan)
+    {
+        var latest = new DatabaseRestoreRequest
+        {
+            Vault = context.Vault,
+            Chain = chain,
+            Folder = "/nonexistent/data",
+            DryRun = true,
+        };
+        try
+        {
+            return await plan(
+                selector.AsOf is { } time ? latest with { Target = new RecoveryTarget.Moment(time) } : latest
             );
         }
         catch (HoldfastException error) when (error.Code == "database.target-too-late")
         {
-            return await PlanToAsync(RecoveryTarget.Latest); // All of its WAL is older than --as-of.
+            return await plan(latest); // All of its WAL is older than --as-of.
         }
-
-        Task<PostgresRestorePlan> PlanToAsync(RecoveryTarget target) =>
-            new MemberSeed(
-                new() { Name = chain[0].Facts.Name },
-                new()
-                {
-                    Vault = context.Vault,
-                    Chain = chain,
-                    Folder = "/",
-                    Target = target,
-                }
-            ).PlanAsync(cancellationToken);
     }
 
     private DatabaseSource Describe(string role, PostgresRestorePlan plan)

@@ -19,6 +19,27 @@ internal sealed class DiskSurvey(
     RebuildOptions options
 )
 {
+    /// <summary>
+    /// Gives a role's only disk an empty file system if it has no snapshot, but its database, image or fleet is
+    /// restored from backups of its own. Pure.
+    /// </summary>
+    public static RoleFacts AllowEmpty(RoleFacts role, IEnumerable<RebuildItem> items, Snapshot manifest) =>
+        role.Disks is [{ Snapshot: null } disk]
+        && items.Any(item => item.Volume?.Id == disk.Volume.Id && item.Kind != RebuildItemKind.Files)
+            ? role with
+            {
+                Disks =
+                [
+                    disk with
+                    {
+                        IsCreatedEmpty = true,
+                        Snapshot = manifest,
+                        Content = new(IsImage: false, disk.Volume.Path, 0),
+                    },
+                ],
+            }
+            : role;
+
     /// <param name="role">The role as it will be restored.</param>
     /// <param name="former">Its disks in the manifest.</param>
     public async Task<RoleFacts> GatherAsync(

@@ -1,7 +1,9 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Storage;
 
@@ -11,13 +13,36 @@ namespace Holdfast.DisasterRecovery.Rebuilds;
 internal static class RebuildCompletion
 {
     private const string JobsKey = "resume-jobs";
+    private const string FleetKey = "resume-fleet";
 
     public static ScenarioOption Option { get; } =
         new("complete", "Declare complete", "After a rebuild, resume pruning and all other paused jobs.", null);
 
     public static bool Owns(RecoveryPlan plan) => plan.Parameters.ContainsKey(JobsKey);
 
-    public static RecoveryPlan Plan(ClusterStatus cluster, IReadOnlyList<JobInfo> jobs)
+    public static async Task<RecoveryPlan> PlanAsync(IClusterClient cluster, CancellationToken cancellationToken)
+    {
+        var plan = Plan(
+            await cluster.CallAsync(ClusterApi.Get, cancellationToken),
+            await cluster.CallAsync(JobApi.List, cancellationToken)
+        );
+        try
+        {
+            return (await cluster.CallAsync(FleetApi.Get, cancellationToken)).Server?.RetentionPausedSince is null
+                ? plan
+                : plan with
+                {
+                    Parameters = new Dictionary<string, string>(plan.Parameters) { [FleetKey] = "true" },
+                };
+        }
+        catch (HoldfastException error) when (error.Code == "fleet.server-unavailable")
+        {
+            const string Hint = "Once it runs, resume its retention with 'holdfast fleet complete-recovery'.";
+            return plan with { Warnings = [.. plan.Warnings, $"{error.Message} {Hint}"] };
+        }
+    }
+
+    private static RecoveryPlan Plan(ClusterStatus cluster, IReadOnlyList<JobInfo> jobs)
     {
         var paused = jobs.Where(job => job.Status is JobStatus.Paused or JobStatus.Disabled)
             .Select(job => job.Name)
@@ -44,14 +69,18 @@ internal static class RebuildCompletion
         };
     }
 
-    public static ScenarioStep StepOf(RecoveryPlan plan)
+    public static IEnumerable<ScenarioStep> StepsOf(RecoveryPlan plan)
     {
         var jobs = plan.Parameters[JobsKey].Split(',', StringSplitOptions.RemoveEmptyEntries);
-        return new(
+        yield return new(
             "resume",
             $"Resume the paused jobs: {string.Join(", ", jobs.DefaultIfEmpty("none"))}",
             (context, stop) => ResumeAsync(context, plan.ClusterId, jobs, stop)
         );
+        if (plan.Parameters.ContainsKey(FleetKey))
+            yield return new("fleet", "Resume the fleet server's retention", async (context, stop) =>
+                await (await context.ConnectAsync(plan.ClusterId, stop)).CallAsync(FleetApi.CompleteRecovery, stop)
+            );
     }
 
     public static async Task ResumeAsync(

@@ -27,6 +27,10 @@ internal sealed record RebuildFacts(
 
     public IReadOnlyList<DatabaseSource> Databases { get; init; } = [];
 
+    public IReadOnlyList<RebuildItem> Items { get; init; } = [];
+
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Gets what the new nodes lack, such as programs and accounts.</summary>
     public IReadOnlyList<RestoreProblem> Problems { get; init; } = [];
 

@@ -21,6 +21,12 @@ internal sealed record RebuildMapping(
     bool IsRehearsal
 )
 {
+    /// <summary>Gets the only node of each role whose local data is restored there.</summary>
+    public IReadOnlyDictionary<string, string>? Owners { get; init; }
+
+    /// <summary>Gets the new path of each disk's former device.</summary>
+    public IReadOnlyDictionary<string, string>? DevicePaths { get; init; }
+
     /// <summary>Maps node names, and drops those without a replacement.</summary>
     public List<string> MapNodes(IEnumerable<string> names) =>
         [.. names.Select(name => Nodes.GetValueOrDefault(name)).OfType<string>()];

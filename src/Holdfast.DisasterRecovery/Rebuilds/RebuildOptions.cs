@@ -7,6 +7,8 @@ namespace Holdfast.DisasterRecovery.Rebuilds;
 /// <summary>Parses the options of <c>recover cluster</c>, and validates them against the manifest. Pure.</summary>
 internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options, ClusterLayout former)
 {
+    public const string Rehearse = "rehearse";
+
     public static IReadOnlyList<ScenarioOption> Definitions { get; } =
     [
         new(
@@ -28,18 +30,18 @@ internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options
             "The former location of this vault, if it has moved or is a copy. Backups then continue in this vault.",
             "LOCATION"
         ),
-        new("skip", "Skip roles", "Roles whose data is not restored. They stay stopped.", "ROLE,…"),
+        new("skip", "Skip roles", "Roles or backup jobs whose data is not restored. They stay stopped.", "ROLE,…"),
         new("overwrite", "Overwrite other data", "Erase disks that are not blank.", null),
         SafetyCopyStep.SkipOption,
         new(
-            "rehearse",
+            Rehearse,
             "Rehearse",
             "Restore the data on spare hosts, without applications, floating addresses, jobs or alerts.",
             null
         ),
     ];
 
-    public bool IsRehearsal => options.ContainsKey("rehearse");
+    public bool IsRehearsal => options.ContainsKey(Rehearse);
 
     public bool Overwrite => options.ContainsKey("overwrite");
 

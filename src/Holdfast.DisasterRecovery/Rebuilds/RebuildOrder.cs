@@ -8,6 +8,7 @@ namespace Holdfast.DisasterRecovery.Rebuilds;
 /// <param name="ClusterId">The ID of the new cluster.</param>
 /// <param name="Manifest">The lasting ID of the manifest's snapshot.</param>
 /// <param name="Volumes">A plan of <c>recover volume</c> for each role with disks.</param>
+/// <param name="Items">The restores of directories, images, standalone databases and the fleet.</param>
 /// <param name="StartFirst">The databases and shared volumes to start.</param>
 /// <param name="StartNext">The other roles to start.</param>
 /// <param name="Backups">The jobs to resume.</param>
@@ -17,6 +18,7 @@ internal sealed record RebuildOrder(
     string Manifest,
     RebuildMapping Mapping,
     IReadOnlyList<RecoveryPlan> Volumes,
+    IReadOnlyList<ItemOrder> Items,
     IReadOnlyList<string> StartFirst,
     IReadOnlyList<string> StartNext,
     IReadOnlyList<string> Backups,

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -12,13 +13,16 @@ namespace Holdfast.DisasterRecovery.Rebuilds;
 internal static class RebuildPlanner
 {
     private const double StartSeconds = 30;
-    private const double DatabaseBytesPerSecond = 50e6;
+    private const double BytesPerSecond = 50e6;
 
     public static RecoveryPlan Plan(RebuildFacts facts)
     {
         var (manifest, rules) = (facts.Manifest, new StartRules(facts));
         var volumes = facts.Disks.Select(role => PlanDisks(role, facts.Mapping.IsRehearsal)).ToList();
-        var databases = facts.Databases.SelectMany(database => database.Snapshots).ToList();
+        var others = facts
+            .Databases.SelectMany(database => database.Snapshots)
+            .Concat(SnapshotsOf(facts.Items))
+            .ToList();
         var started = rules.Started.ToLookup(
             role => (role.Replication is not null || role.Volume is not null) && role.Affinity.IsEmpty,
             role => role.Name.Value
@@ -28,6 +32,7 @@ internal static class RebuildPlanner
             manifest.LastingId,
             facts.Mapping,
             [.. volumes.Select(volume => volume with { Warnings = [] })],
+            [.. ItemOrder.For(facts)],
             [.. started[true]],
             [.. started[false]],
             [.. rules.Backups.Select(job => job.Name.Value)],
@@ -43,8 +48,8 @@ internal static class RebuildPlanner
                 manifest.Time,
                 manifest.Facts.UsedBytes ?? 0
             ),
-            .. volumes.SelectMany(volume => volume.Snapshots),
-            .. databases,
+            .. volumes.SelectMany(volume => volume.Snapshots).Where(one => one.Id != manifest.LastingId),
+            .. others,
         ];
         return new()
         {
@@ -62,20 +67,35 @@ internal static class RebuildPlanner
             Warnings =
             [
                 .. MappingWarnings(facts),
-                .. facts.Roles.SelectMany(role => RoleWarnings(facts, role)),
+                .. facts.Roles.Where(role => !role.IsJobOnly()).SelectMany(role => RoleWarnings(facts, role)),
                 .. volumes.SelectMany(volume => volume.Warnings).Distinct(),
                 .. facts.Databases.SelectMany(database => database.Warnings),
+                .. facts.Warnings,
+                .. facts.Items.SelectMany(item => item.Warnings),
                 .. NotRestored(facts, snapshots),
                 .. order.Remaining,
             ],
             EstimatedSeconds = Math.Ceiling(
                 StartSeconds
                     + volumes.Sum(volume => volume.EstimatedSeconds)
-                    + databases.Sum(one => one.Bytes) / DatabaseBytesPerSecond
+                    + others.Sum(one => one.Bytes) / BytesPerSecond
             ),
             Parameters = order.ToParameters(),
         };
     }
+
+    private static IEnumerable<RecoverySnapshot> SnapshotsOf(IEnumerable<RebuildItem> items) =>
+        from item in items
+        let one = item.Snapshot
+        where one is not null
+        select new RecoverySnapshot(
+            one.LastingId,
+            item.Name,
+            Phrases.Word(item.Kind),
+            one.Hostname,
+            one.Time,
+            one.Facts.UsedBytes ?? 0
+        );
 
     private static RecoveryPlan PlanDisks(RoleFacts role, bool isRehearsal)
     {
@@ -86,6 +106,16 @@ internal static class RebuildPlanner
                 $"Role {name} needs another device, or --skip {name} and then 'holdfast recover volume {name}': "
                     + string.Join(' ', plan.Blockers)
             );
+
+        if (role.First is { IsCreatedEmpty: true, Volume: var volume } && blockers.Count == 0)
+            plan = plan with
+            {
+                Overwrites =
+                [
+                    $"{VolumePlanner.DeviceOf(role.First)}, with an empty file system, because {volume.Id} has no "
+                        + $"snapshot. Everything in {volume.Path} that the steps do not name is lost.",
+                ],
+            };
 
         // A blank disk has nothing to lose, so the warnings about safety copies do not apply.
         return role.Disks.All(disk => disk.Targets.All(target => target.Disk.IsBlank))
@@ -158,8 +188,8 @@ internal static class RebuildPlanner
             .Except(facts.Roles.Select(role => role.Name))
             .ToList();
         if (dropped.Count > 0)
-            yield return $"The jobs of replaced nodes are not restored: {string.Join(", ", dropped)}. "
-                + "Their snapshots stay, and their policies create jobs for the new nodes.";
+            yield return $"These jobs are renamed for their new nodes, or have none: {string.Join(", ", dropped)}. "
+                + "File and image snapshots under these names stay, and are no longer pruned.";
         foreach (
             var other in facts
                 .Former.Vaults.Select(vault => vault.Location)
@@ -182,9 +212,12 @@ internal static class RebuildPlanner
         if (former.Replication?.Adopt is not null && role.Replication?.Adopt is null)
             yield return $"Database {role.Name} was adopted. Check its parameters and pg-hba afterwards, because "
                 + "configuration files outside its data directory may be missing.";
-        if (!facts.Mapping.IsRehearsal && role.Resources.Any(resource => resource.Type == "fleet-server"))
-            yield return $"The fleet server in role {role.Name} applies its retention as soon as it runs. Backups "
-                + "newer than its disk's snapshot are only in their off-site copies.";
+        if (facts.Mapping.Owners?.GetValueOrDefault(role.Name.Value) is { } node && former.PossibleOwners.Length != 1)
+            yield return $"Role {role.Name} is restricted to node {node}, the only one that gets its local data.";
+        var moved = former.Resources.Select(one => one.Text("address")?.Split('/')[0]).OfType<string>();
+        if (former.Resources.Any(one => one.Type == "fleet-server") && moved.Any(facts.Mapping.Addresses.ContainsKey))
+            yield return "The fleet server's address changes, but its machines keep the URL with which they enrolled. "
+                + "Update its DNS name, or forward the former address.";
     }
 
     private static IEnumerable<string> NotRestored(RebuildFacts facts, List<RecoverySnapshot> restored)
@@ -200,9 +233,11 @@ internal static class RebuildPlanner
         foreach (var (role, reason) in rules.Stopped)
             yield return $"Role {role} stays stopped, because {reason}."
                 + (facts.Mapping.Databases.ContainsKey(role.Value) ? " Its database is restored when it starts." : "");
+        foreach (var item in facts.Items.Where(item => item is { Kind: RebuildItemKind.Database, Role: null }))
+            yield return $"No role runs the database in {item.Name}. Start its server, and resume its backups.";
         yield return facts.Mapping.IsRehearsal
             ? "A rehearsal leaves production's data and secrets on these hosts. Erase them afterwards."
-            : "Pruning, syncs and the remaining jobs stay paused. When all data is back and checked, run "
+            : "Retention, syncs and the remaining jobs stay paused. When all data is back and checked, run "
                 + "'holdfast recover cluster --complete'.";
     }
 }

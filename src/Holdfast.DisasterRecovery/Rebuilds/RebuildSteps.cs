@@ -19,7 +19,7 @@ internal sealed class RebuildSteps(RebuildOrder order)
             RestoreAsync
         );
         yield return new("vault", "Check that every node can read the vault", CheckVaultAsync);
-        foreach (var step in order.Volumes.SelectMany(StepsOf))
+        foreach (var step in order.Volumes.SelectMany(StepsOf).Concat(StepsOfItems(needOtherRoles: false)))
             yield return step;
         if (order.StartFirst.Count > 0)
             yield return new(
@@ -27,6 +27,8 @@ internal sealed class RebuildSteps(RebuildOrder order)
                 $"Restore the databases, and start {string.Join(", ", order.StartFirst)}",
                 (context, stop) => StartAsync(context, order.StartFirst, stop)
             );
+        foreach (var step in StepsOfItems(needOtherRoles: true))
+            yield return step;
         if (order.StartNext.Count > 0)
             yield return new("start-roles", $"Start {string.Join(", ", order.StartNext)}", (context, stop) =>
                 StartAsync(context, order.StartNext, stop)
@@ -41,6 +43,12 @@ internal sealed class RebuildSteps(RebuildOrder order)
         List<string> state = [];
         foreach (var volume in order.Volumes)
             state.Add(await new VolumeSteps(volume).CancelAsync(context, cancellationToken));
+        await DeleteItemJobsAsync(context, cancellationToken);
+        state.AddRange(
+            from items in order.Items
+            where items.Offline.Count > 0
+            select $"Role {items.Role} may lack data, and may have {string.Join(", ", items.Offline)} set to offline."
+        );
         state.Add(
             "Any restored configuration stays, and so do stopped roles and paused jobs. To rebuild again, stop all "
                 + "restored roles, and name those whose data is back in --skip."
@@ -48,13 +56,26 @@ internal sealed class RebuildSteps(RebuildOrder order)
         return string.Join(' ', state);
     }
 
-    private static IEnumerable<ScenarioStep> StepsOf(RecoveryPlan volume)
+    private IEnumerable<ScenarioStep> StepsOfItems(bool needOtherRoles) =>
+        order
+            .Items.Where(items => items.NeedsOtherRoles == needOtherRoles)
+            .SelectMany(items => new ItemSteps(order.ClusterId, items).All());
+
+    private async Task DeleteItemJobsAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        foreach (var items in order.Items)
+            await new ItemSteps(order.ClusterId, items).DeleteJobsAsync(context, cancellationToken);
+    }
+
+    private IEnumerable<ScenarioStep> StepsOf(RecoveryPlan volume)
     {
         var role = volume.Parameters[VolumePlanner.RoleKey];
+        var disk = VolumePlanner.OrderOf(volume);
+        var isEmpty = disk.Snapshot == order.Manifest;
 
         // Reading a snapshot beforehand protects what is on the disk. Without --overwrite, the disk is blank.
         return from step in new VolumeSteps(volume).All
-            where step.Id != SnapshotReadStep.Id || VolumePlanner.OrderOf(volume).Overwrite
+            where step.Id != SnapshotReadStep.Id || (disk.Overwrite && !isEmpty)
             select step with
             {
                 Id = $"{role}/{step.Id}",
@@ -62,6 +83,7 @@ internal sealed class RebuildSteps(RebuildOrder order)
                 {
                     "stop" => $"Hold role {role} so that it cannot start",
                     "start" => $"Release role {role}",
+                    "write" when isEmpty => $"Create an empty file system on {disk.Device}",
                     _ => step.Description,
                 },
             };
@@ -86,6 +108,9 @@ internal sealed class RebuildSteps(RebuildOrder order)
         );
         var cluster = await context.ConnectAsync(order.ClusterId, cancellationToken);
         await RebuildRestore.RunAsync(cluster, manifest, order.Mapping, dryRun: false, cancellationToken);
+
+        // The completed jobs of an earlier rebuild must not count for this one.
+        await DeleteItemJobsAsync(context, cancellationToken);
     }
 
     private async Task CheckVaultAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)

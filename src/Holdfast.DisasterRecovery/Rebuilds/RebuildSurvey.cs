@@ -24,6 +24,7 @@ internal sealed class RebuildSurvey(
 )
 {
     private readonly List<string> _blockers = [];
+    private readonly List<string> _warnings = [];
     private readonly List<string> _members =
     [
         .. local
@@ -49,9 +50,7 @@ internal sealed class RebuildSurvey(
             new RebuildOptions(given, former),
             context.SelectorFor(former)
         );
-        var skipped = options.Skipped(
-            view.Roles.Values.Where(role => !role.Value.IsJobOnly()).Select(role => role.Value.Name.Value)
-        );
+        var skipped = options.Skipped(view.Roles.Keys.Select(role => role.Value));
         var mapping = await MapAsync(options, former, backup, snapshot);
         await CheckClusterAsync();
 
@@ -67,8 +66,18 @@ internal sealed class RebuildSurvey(
                 );
         }
 
+        var items = await SelectItemsAsync(backup, former, mapping, skipped);
         mapping = mapping with
         {
+            DevicePaths = former
+                .Volumes.Where(disk => mapping.Devices.ContainsKey(disk.Id))
+                .GroupBy(disk => disk.Device)
+                .Where(same => same.Count() == 1)
+                .ToDictionary(same => same.Key, same => mapping.Devices[same.First().Id]),
+            Owners = items
+                .Where(item => item is { Role: not null, Node: not null })
+                .DistinctBy(item => item.Role)
+                .ToDictionary(item => item.Role!, item => item.Node!),
             Databases = databases
                 .Where(one => one.Value.Restore is not null)
                 .ToDictionary(one => one.Key, one => one.Value.Restore!),
@@ -89,7 +98,9 @@ internal sealed class RebuildSurvey(
         return new(snapshot, former, view, mapping, roles, local.Id)
         {
             Skipped = skipped,
-            Disks = disks,
+            Disks = [.. disks.Select(role => DiskSurvey.AllowEmpty(role, items, snapshot))],
+            Items = items,
+            Warnings = _warnings,
             Databases = [.. databases.Values],
             Problems = preview.Problems ?? [],
             Blockers = _blockers,
@@ -104,6 +115,32 @@ internal sealed class RebuildSurvey(
             where job.Type == JobRoles.ResourceType && job.Text(DatabaseJob.RoleKey) == role
             select job.Text("database") ?? role,
         ];
+
+    private async Task<List<RebuildItem>> SelectItemsAsync(
+        ClusterBackup backup,
+        ClusterLayout former,
+        RebuildMapping mapping,
+        HashSet<string> skipped
+    )
+    {
+        var selector = context.SelectorFor(former);
+        var items = new ItemSelector(
+            backup,
+            former,
+            mapping,
+            selector,
+            await context.SnapshotsAsync(cancellationToken)
+        );
+        var survey = new DatabaseSurvey(context, selector, mapping);
+        List<DatabaseWanted> databases = [];
+        foreach (var job in items.Databases)
+        {
+            if (await survey.FindStandaloneAsync(job.Name, _warnings, cancellationToken) is { } point)
+                databases.Add(point);
+        }
+
+        return items.Select(databases, skipped);
+    }
 
     private async Task CheckClusterAsync()
     {
@@ -123,7 +160,7 @@ internal sealed class RebuildSurvey(
     {
         List<JobVault> known =
         [
-            .. ConfigurationMapper.RegisteredVaults(backup),
+            .. ConfigurationMapper.RegisteredVaults(backup).Values,
             .. former.Vaults.Select(vault => new JobVault(vault.Location, vault.PasswordFile)),
         ];
         var mapping = new RebuildMapping(

@@ -34,6 +34,8 @@ internal sealed class RoleMapper(RebuildMapping mapping)
         if (role.Replication is not null)
             owners = [.. owners.Union(mapping.Members).Take(role.PossibleOwners.Length)];
         var preferred = mapping.MapNodes(role.PreferredOwners.Select(node => node.Value));
+        if (mapping.Owners?.GetValueOrDefault(role.Name.Value) is { } only)
+            (owners, preferred) = ([only], preferred.FindAll(node => node == only));
         var endpoints = role.Sync?.Endpoints.Select(endpoint =>
             endpoint.Node is { } node && mapping.Nodes.TryGetValue(node.Value, out var next)
                 ? endpoint with
@@ -64,7 +66,7 @@ internal sealed class RoleMapper(RebuildMapping mapping)
         return resource.Type switch
         {
             "disk" => MapDisk(role, resource),
-            JobRoles.ResourceType => MapJob(resource),
+            JobRoles.ResourceType => MapImage(MapJob(resource)),
             PostgresKeys.Type => MapDatabase(role, MapAddresses(resource), owners),
             _ => MapAddresses(resource),
         };
@@ -76,6 +78,15 @@ internal sealed class RoleMapper(RebuildMapping mapping)
         && SharedDisk.UuidIn(disk.RequiredText("device")) is null
             ? new DiskDeclaration(device).ApplyTo(disk)
             : disk;
+
+    // A policy names its job after the device, and would undo the change. Such a job stays paused.
+    private ResourceSpec MapImage(ResourceSpec job) =>
+        job.Text("policy") is null && mapping.DevicePaths?.GetValueOrDefault(job.Text("path") ?? "") is { } device
+            ? job with
+            {
+                Properties = job.Properties.SetItem("path", PropertyValue.Of(device)),
+            }
+            : job;
 
     private ResourceSpec MapJob(ResourceSpec job) =>
         mapping.IsFormerVault(job.Text("vault"))

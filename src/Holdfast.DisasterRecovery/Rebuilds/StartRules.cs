@@ -5,6 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Protection.Patterns;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -41,11 +42,16 @@ internal sealed class StartRules
         _facts.Roles.Where(job =>
             job.IsJobOnly()
             && !Needs(job).Any(_stopped.ContainsKey)
+            && !_facts.Skipped.Contains(job.Name.Value)
             && OptionsOf(job) switch
             {
                 ManifestJob or DatabaseJob { Role: not null } => true,
+                BackupJob { Machine: true } => job.Resources[0].Text("policy") is not null,
+
+                // A server outside a role does not run until the administrator starts it.
+                DatabaseJob => ItemsOf(job).Any(item => item.Role is not null),
                 (BackupJob or ImageJob) and var backup => backup.DataPaths().Any()
-                    && backup.DataPaths().All(IsInService),
+                    && backup.DataPaths().All(path => IsInService(job, path)),
                 _ => false,
             }
         );
@@ -57,14 +63,15 @@ internal sealed class StartRules
         from problem in _facts.Problems
         where problem.Role == role.Name.Value && problem.Resource == resource.Name.Value
         where !(resource.Type == "disk" && problem.Key is "device" or "filesystem")
+        where !(problem.Key is "disks" or "path" && IsRestored(role, resource))
         select problem;
 
-    private static JobOptions? OptionsOf(RoleSpec role) =>
+    public static JobOptions? OptionsOf(RoleSpec role) =>
         role.Sync is null && role.Resources.FirstOrDefault(one => one.Type == JobRoles.ResourceType) is { } job
             ? JobKinds.OptionsOf(role.Name.Value, job)
             : null;
 
-    private static IEnumerable<RoleName> Needs(RoleSpec role) =>
+    public static IEnumerable<RoleName> Needs(RoleSpec role) =>
         role
             .Affinity.Where(other => other.Required)
             .Select(other => other.Role)
@@ -102,25 +109,50 @@ internal sealed class StartRules
     {
         if (role.Resources.Any(resource => RecoveryResources.KindOf(resource.Type) is not null))
             return "it has an instant recovery, whose changes are not in the vault";
-        var backups = _facts
+        var jobs = _facts
             .Roles.Where(job => job == role || (job.IsJobOnly() && Needs(job).Contains(role.Name)))
-            .Select(OptionsOf)
             .ToList();
-        if (backups.OfType<DatabaseJob>().FirstOrDefault(job => job.Role is null) is { } database)
-            return $"its database has backups of its own. Restore it with 'holdfast database restore {database.Name}'";
-        var paths = role
+        var missing = jobs.Where(job => !ItemsOf(job).Any()).Select(OptionsOf).OfType<DatabaseJob>();
+        if (missing.FirstOrDefault(job => job.Role is null) is { } database)
+            return $"its database is not restored. Restore it with 'holdfast database restore {database.Name}'";
+        var backups = jobs.Select(OptionsOf).Where(job => job is BackupJob or ImageJob);
+        return role
             .Resources.SelectMany(DataPathsOf)
-            .Concat(backups.OfType<BackupJob>().SelectMany(job => job.DataPaths()));
-        return paths
-            .Where(path => !RolesRestoring(path).Any())
-            .Select(path => $"{path} is not on a restored disk. Restore it with 'holdfast restore'")
+            .Concat(backups.SelectMany(job => job is ImageJob image ? [image.Path] : job!.DataPaths()))
+            .Where(path => !IsRestored(role, path))
+            .Select(path => $"{path} is not restored. Restore it with 'holdfast restore'")
             .FirstOrDefault();
     }
 
-    private bool IsInService(string path) => RolesRestoring(path).Any(role => !_stopped.ContainsKey(role));
+    private bool IsRestored(RoleSpec role, ResourceSpec resource) =>
+        DataPathsOf(resource).Any() && DataPathsOf(resource).All(path => IsRestored(role, path));
 
-    private IEnumerable<RoleName> RolesRestoring(string path) =>
-        from volume in _facts.Disks.SelectMany(role => role.Disks).Select(disk => disk.Volume)
-        where PathParts.IsIn(path, volume.Path) || path == volume.Device
-        select new RoleName(volume.Role);
+    // Local data must be on every node that may run the role, and come from one that could run it before.
+    private bool IsRestored(RoleSpec role, string path)
+    {
+        var disks = _facts.Disks.SelectMany(one => one.Disks).Where(disk => disk.LostDevice == path);
+        if (disks.Concat(DisksWith(path)).Any(disk => !disk.IsCreatedEmpty))
+            return true;
+        var before = _facts.Configuration.Roles[role.Name].Value;
+        var items = _facts.Items.Where(item => PathParts.IsIn(path, item.Path)).ToList();
+        return items.Exists(item => item.Volume is not null)
+            || _facts
+                .Mapping.Members.Where(node => MayRun(role, node))
+                .All(node => items.Exists(item => item.Node == node && MayRun(before, item.FormerNode!)));
+
+        static bool MayRun(RoleSpec role, string node) =>
+            role.PossibleOwners.IsEmpty || role.PossibleOwners.Contains(new(node));
+    }
+
+    private bool IsInService(RoleSpec job, string path) =>
+        DisksWith(path).Any(disk => !_stopped.ContainsKey(new(disk.Volume.Role)))
+        || ItemsOf(job).Any(item => item.Volume is null && PathParts.IsIn(path, item.Path));
+
+    private IEnumerable<RebuildItem> ItemsOf(RoleSpec job) =>
+        _facts.Items.Where(item => item.Backups.Contains(job.Name.Value));
+
+    private IEnumerable<VolumeFacts> DisksWith(string path) =>
+        _facts
+            .Disks.SelectMany(role => role.Disks)
+            .Where(disk => PathParts.IsIn(path, disk.Volume.Path) || path == disk.Volume.Device);
 }

@@ -24,6 +24,9 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
     /// <summary>Gets the device that a rebuild replaces, whose snapshots are expected.</summary>
     public string? LostDevice { get; init; }
 
+    /// <summary>Gets whether a rebuild only creates its file system. The snapshot is then the manifest.</summary>
+    public bool IsCreatedEmpty { get; init; }
+
     /// <summary>Gets the declared device, if a node found it.</summary>
     public DiskFacts? Declared { get; init; }
 

@@ -144,7 +144,12 @@ internal static class VolumePlanner
         }
 
         var name = $"Snapshot {snapshot.ShortId}";
-        if (Protection.Databases.DatabaseFacts.Of(snapshot) is not null)
+        if (facts.IsCreatedEmpty)
+        {
+            if (FileSystemBlocker(facts) is { } unusable)
+                yield return unusable;
+        }
+        else if (Protection.Databases.DatabaseFacts.Of(snapshot) is not null)
             yield return $"{name} is a database backup. Restore it with 'holdfast database restore'.";
         else if (
             facts.Content is null
@@ -250,7 +255,7 @@ internal static class VolumePlanner
             yield return $"This takes over an unfinished recovery from snapshot {held.Order.Snapshot[..8]}.";
         if (!(facts.Role.WriteBack?.RestartRole ?? facts.Role.Desired == DesiredState.Online))
             yield return $"Role {facts.Role.Name} is set to offline, and stays so afterwards.";
-        if (facts is not { Snapshot: { } snapshot, Content: { } content })
+        if (facts is not { Snapshot: { } snapshot, Content: { } content, IsCreatedEmpty: false })
             yield break;
 
         if (!VolumeSnapshots.Holds(snapshot, facts.Volume, facts.Uuid) && !facts.IsUndo)

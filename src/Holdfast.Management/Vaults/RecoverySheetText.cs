@@ -30,6 +30,8 @@ internal static class RecoverySheetText
             {Commands("restic", "RESTIC_REPOSITORY", "RESTIC_PASSWORD", access)}
 
             For databases, see 'holdfast database list' and 'holdfast database restore --help'.
+            Copies of fleet machines are separate vaults in fleet/NAME below the location, with the same
+            password. To restore only their server, see 'holdfast fleet recover --help'.
 
             To rebuild a lost cluster, the vault needs its manifest, from a policy with a cluster item.
             If the cluster has a recovery key, you need that too. Keep the former hosts powered off.
@@ -43,6 +45,7 @@ internal static class RecoverySheetText
             5. List the former nodes, disks and backups: holdfast recover runbook
             6. Review the plan, and restore: holdfast recover cluster
                The plan names the options that it needs, such as --devices or --recovery-key-file.
+               It also lists what it does not restore. After an interruption, run the command again.
             7. Check the data, then resume pruning: holdfast recover cluster --complete
 
             """;

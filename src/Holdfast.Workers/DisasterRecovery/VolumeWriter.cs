@@ -4,6 +4,7 @@ using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Images;
@@ -69,6 +70,9 @@ internal sealed class VolumeWriter(
                 $"The vault {order.Vault} has no snapshot {order.Snapshot[..8]}.",
                 "vault.snapshot-missing"
             );
+        // A rebuild names its manifest for a disk that only gets an empty file system (ADR 142).
+        if (order.FileSystem is not null && ManifestStore.ClusterOf(snapshot) is not null)
+            return new([]);
         var writer = new VolumeWriter(vault, snapshot, request, report, time);
         if (phase == WriteBackPhase.Check)
             return new(await writer.CheckAsync(stop));

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Lab;
 using Holdfast.Lab.Clusters;
 using Holdfast.Lab.Disks;
@@ -35,12 +36,18 @@ internal sealed class RebuildScenario : IScenario
               server: { type: fleet-server, path: /srv/fleet, depends-on: [disk, address] }
         """;
 
-    // The disaster guide's policy with retention, and without machines: the lab's hosts have no system disks.
+    // The disaster guide's policy, with retention. The lab's hosts share this machine's root file system, so their
+    // machine backups exclude nearly all of it.
     private const string Policies = """
         kind: Policy
         name: disaster
         user: root
-        items: [{ cluster: "*" }, { shared-volume: "*" }, { database: "*" }]
+        items:
+          - cluster: "*"
+          - machine: "*"
+            exclude: ["/*", "!/.holdfast*", "!/usr", "/usr/*", "!/usr/share", "/usr/share/*", "!/usr/share/base-files"]
+          - shared-volume: "*"
+          - database: "*"
         vaults: [office]
         schedule: on-demand
         retention: { keep: { within: 30d } }
@@ -48,6 +55,7 @@ internal sealed class RebuildScenario : IScenario
         kind: Policy
         name: machines
         fleet: [{ machines: "*", paths: [/srv/records] }]
+        vaults: [office]
         schedule: on-demand
         """;
 
@@ -89,11 +97,20 @@ internal sealed class RebuildScenario : IScenario
         observer.Assign(Disks[0], disks[0]);
 
         var devices = string.Join(',', Disks.Select(name => $"{name}/disk=/dev/shared/new-{name}"));
-        var recover = $"holdfast recover cluster --yes --devices {devices}";
-        site.Say(recover);
+        string[] commands = [$"{await FindOnSheetAsync(hosts[0], "restore")} --yes --devices {devices}"];
+        var plain = await TimePlainRestoresAsync(hosts[0]);
         var started = BootClock.Now;
-        site.Say(await ShellAsync(hosts[0], $"{UseSheet}; {recover}"));
+        foreach (var command in commands)
+        {
+            site.Say(command);
+            site.Say(await ShellAsync(hosts[0], $"{UseSheet}; {command}"));
+        }
+
         var took = BootClock.Now - started;
+        site.Say(
+            $"Commands until the services ran: {commands.Length}. They took {took.TotalSeconds:0.0} s, "
+                + $"and plain restores of the same data {plain.TotalSeconds:0.0} s."
+        );
 
         await ShellAsync(web, "rm -r /srv/records; holdfast fleet restore latest /srv/restored");
         var lost =
@@ -108,7 +125,35 @@ internal sealed class RebuildScenario : IScenario
         await primary.PowerOffAsync();
         await UntilAsync(site.Lab.Client, Sql(password, "insert into records values (0)"));
         lost += await CountLostAsync(cluster, password);
-        return new(took, lost, observer.DoubleActive(Disks[0]));
+        return new(took, lost, observer.DoubleActive(Disks[0]))
+        {
+            Figures = new Dictionary<string, double>
+            {
+                ["commands"] = commands.Length,
+                ["plainRestoresMs"] = Math.Round(plain.TotalMilliseconds),
+            },
+        };
+    }
+
+    /// <summary>Returns the command of the sheet's step whose description ends with these words.</summary>
+    private static Task<string> FindOnSheetAsync(LabHost host, string words) =>
+        ShellAsync(host, $"sed -n 's/^[0-9].* {words}: //p' {Sheet} | grep ^holdfast");
+
+    private static async Task<TimeSpan> TimePlainRestoresAsync(LabHost host)
+    {
+        var started = BootClock.Now;
+        await ShellAsync(
+            host,
+            $"""
+            {UseSheet}
+            for disk in invoices files; do holdfast restore latest --path /srv/$disk --target /srv/plain/$disk; done
+            holdfast database restore orders --target /srv/plain/orders
+            holdfast restore latest --vault $HOLDFAST_VAULT/fleet/web --target /srv/plain/web
+            """
+        );
+        var took = BootClock.Now - started;
+        await ShellAsync(host, "rm -r /srv/plain");
+        return took;
     }
 
     private static async Task<LabCluster> CreateServicesAsync(ScenarioSite site)
@@ -146,13 +191,25 @@ internal sealed class RebuildScenario : IScenario
             {
                 // The policy finds its items in the inventory, which may lag behind.
                 await cluster.ApplyAsync(admin, Policies);
-                return (await JobsAsync(cluster)).Count(job => job.Kind is "backup" or "database") == Disks.Length + 2;
+                return (await JobsAsync(cluster)).Count(job => job.Kind is "backup" or "database")
+                    == Disks.Length + cluster.Hosts.Count + 2;
             },
             Limit,
-            "the policy has a job for each disk, and two for the database",
+            "the policy has a job for each disk and node, and two for the database",
             Interval
         );
-        await BackUpAsync(cluster, web);
+
+        // The fleet server's disk gets no backup, so the server must return from its off-site copies.
+        await BackUpAsync(cluster, web, job => !job.StartsWith("disaster-fleet-", StringComparison.Ordinal));
+        await Waiting.UntilAsync(
+            async () =>
+                await cluster.SeeAsync(admin, "fleet") is var fleet
+                && HasTime(fleet.GetProperty("server"), "recordsCopied")
+                && HasTime(fleet.GetProperty("machines")[0], "lastCopy"),
+            Limit,
+            "the fleet has its off-site copies",
+            Interval
+        );
 
         // These rows are only in the WAL.
         await ShellAsync(
@@ -172,29 +229,43 @@ internal sealed class RebuildScenario : IScenario
     {
         var jobs = await JobsAsync(cluster);
         Check(
-            jobs.Exists(job => job.IsPaused) && jobs.TrueForAll(job => job.IsPaused == (job.Kind == "prune")),
-            $"exactly the prune jobs must be paused: {string.Join(", ", jobs)}"
+            jobs.Exists(job => job.IsPaused)
+                && jobs.TrueForAll(job => job.IsPaused == (job.Kind is "prune" or "check")),
+            $"exactly the prune and check jobs must be paused: {string.Join(", ", jobs)}"
         );
+        Check(await IsFleetPausedAsync(), "the fleet's retention is not paused");
         await ShellAsync(web, WriteRecords("/srv"));
-        await BackUpAsync(cluster, web);
+        await BackUpAsync(cluster, web, _ => true);
 
         // A second database of this name would make the restore ambiguous.
         await ShellAsync(
             cluster.Hosts[0],
             $"{UseSheet}; holdfast database restore orders --target /srv/check --dry-run"
         );
-        await ShellAsync(cluster.Hosts[0], $"{UseSheet}; holdfast recover cluster --complete --yes");
+        var complete = await FindOnSheetAsync(cluster.Hosts[0], "resume pruning");
+        await ShellAsync(cluster.Hosts[0], $"{UseSheet}; {complete} --yes");
         Check(!(await JobsAsync(cluster)).Exists(job => job.IsPaused), "a job is still paused");
+        Check(!await IsFleetPausedAsync(), "the fleet's retention is still paused");
+
+        async Task<bool> IsFleetPausedAsync() =>
+            HasTime((await cluster.SeeAsync(cluster.Hosts[0], "fleet")).GetProperty("server"), "retentionPausedSince");
     }
 
-    private static async Task BackUpAsync(LabCluster cluster, LabHost web)
+    private static bool HasTime(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var time) && time.GetString() is not null;
+
+    private static async Task BackUpAsync(LabCluster cluster, LabHost web, Func<string, bool> isWanted)
     {
         var admin = cluster.Hosts[0];
         await ShellAsync(admin, $"holdfast fleet backup {web.Name}");
         await ShellAsync(web, "holdfast fleet run");
         var run = (await cluster.QueryAsync(admin, "fleet", "show", web.Name)).GetProperty("runs")[0];
         Check(run.GetProperty("state").ValueEquals("completed"), $"the backup of {web.Name} did not complete: {run}");
-        foreach (var job in (await JobsAsync(cluster)).Where(job => job.Kind != "prune"))
+        foreach (
+            var job in (await JobsAsync(cluster)).Where(job =>
+                job.Kind is "backup" or "database" or "manifest" && isWanted(job.Name)
+            )
+        )
             await ShellAsync(admin, $"holdfast job run {job.Name} --wait");
     }
 

@@ -1,13 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Holdfast.Management.Policies;
+namespace Holdfast.Contracts.Policies;
 
 /// <summary>
 /// The names of a policy's jobs. Each is made of nothing but the policy, the thing, the vault and the purpose, so it stays whatever else the policy comes to protect; a job keeps its ledger, and
 /// its snapshots their chain, by it.
 /// </summary>
-internal static class PolicyNames
+public static class PolicyNames
 {
     private const int LongestSlug = 20;
 

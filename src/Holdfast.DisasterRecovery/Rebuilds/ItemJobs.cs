@@ -1,0 +1,120 @@
+using System.Globalization;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Volumes;
+using Holdfast.Store.Backup;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Rebuilds;
+
+/// <summary>Adds to an item the one-time jobs that restore it. None of them overwrites anything. Pure.</summary>
+internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
+{
+    private const string MoveAside = """[ ! -e "$1" ] || mv -T "$1" "$2" """;
+    private const string CreateSpool = """[ -e "$2" ] || { mkdir -p -m 700 "$2" && chown -h --reference="$1" "$2"; }""";
+
+    /// <param name="excluded">The paths in it that come from other backups.</param>
+    public RebuildItem ForFiles(RebuildItem item, IEnumerable<string> excluded)
+    {
+        var negated = excluded.Select(path => $"!{OtherVolumes.PatternOf(path)}");
+        return item with { Jobs = [Restore(item, "/", [OtherVolumes.PatternOf(item.Path), .. negated])] };
+    }
+
+    // A target that ends with a slash is created.
+    public RebuildItem ForImage(RebuildItem item) =>
+        item with
+        {
+            Jobs = [Restore(item, $"{PathParts.Parent(item.Path).TrimEnd('/')}/", [])],
+        };
+
+    /// <param name="ofDisk">The snapshot of its disk, which may bring another copy of it.</param>
+    public RebuildItem ForDatabase(
+        RebuildItem item,
+        DatabaseWanted point,
+        string? programs,
+        string? spool,
+        Snapshot? ofDisk
+    )
+    {
+        List<ItemJob> jobs = [];
+        List<string> warnings = [];
+        if (ofDisk is not null)
+        {
+            var aside = $"{item.Path}.before-{item.Snapshot!.ShortId}";
+            jobs.Add(new($"Move {item.Name} to {aside}", Shell(MoveAside, item.Path, aside), IsRemoved: true));
+            warnings.Add(
+                $"Database {point.Name} comes from its own backups. The copy in the snapshot of {item.Volume!.Id} is "
+                    + $"kept as {aside}, so the disk needs room for both. Delete that copy afterwards."
+            );
+            if (spool is null && ofDisk.Time > item.Snapshot.Time)
+                warnings.Add(
+                    $"That copy of {point.Name} is newer than its last backup. To use it, add --skip {item.Source}, "
+                        + "and start the role yourself."
+                );
+        }
+
+        var restore = new RestoreJob(mapping.Vault, item.Path, null, [], Overwrite: false, point);
+        jobs.Add(new($"Restore database {point.Name} to {item.Name}", restore with { Programs = programs }));
+        if (spool is { Length: > 0 })
+            jobs.Add(new($"Create the WAL spool {spool}", Shell(CreateSpool, item.Path, spool), IsRemoved: true));
+        return item with { Jobs = jobs, Warnings = warnings };
+    }
+
+    public RebuildItem ForRestoredFleet(RebuildItem item) =>
+        item with
+        {
+            Jobs = [new($"Pause the fleet's retention in {item.Name}", RecoverFleet(item, ["--pause-only"]))],
+            Warnings =
+            [
+                $"The fleet server comes from the snapshot of {item.Path}. Later backups of its machines are only in "
+                    + "their off-site copies.",
+            ],
+        };
+
+    /// <returns>Null without off-site copies. Releases that recorded no fleet ID did not copy its records.</returns>
+    public RebuildItem? ForFleet(RebuildItem item, RoleSpec role, ResourceSpec server)
+    {
+        var registered = ConfigurationMapper.RegisteredVaults(backup);
+        var vault = ConfigurationMapper
+            .PoliciesIn(backup)
+            .Where(policy => policy.Fleet is [_, ..])
+            .SelectMany(policy => policy.Vaults.Where(registered.ContainsKey))
+            .Select(name => mapping.IsFormerVault(registered[name].Location) ? mapping.Vault : registered[name])
+            .MinBy(one => one != mapping.Vault);
+        if (vault is null || backup.ToView().ExpectedData(role.Name, server)?.Ids is not [var id, ..])
+            return null;
+
+        List<string> options = ["--vault", vault.Location, "--password-file", vault.PasswordFile, "--id", id];
+        options.AddRange("--configuration-time", backup.TakenAt.ToString("O", CultureInfo.InvariantCulture));
+        if (server.Text("user") is { } user)
+            options.AddRange("--user", user);
+        return item with
+        {
+            Jobs = [new($"Restore the fleet server to {item.Name}", RecoverFleet(item, options))],
+            Warnings =
+            [
+                $"The fleet server comes from its newest off-site copies in {vault.Location}, which this plan has not "
+                    + "read. Backups without a copy there are not restored.",
+            ],
+        };
+    }
+
+    private static CommandJob Shell(string script, string first, string second) =>
+        new(["/bin/sh", "-c", script, "sh", first, second]);
+
+    private ItemJob Restore(RebuildItem item, string target, IReadOnlyList<string> include) =>
+        new(
+            $"Restore {item.Name}",
+            new RestoreJob(mapping.Vault, target, item.Snapshot!.Id, include, Overwrite: false)
+        );
+
+    private CommandJob RecoverFleet(RebuildItem item, IEnumerable<string> options)
+    {
+        string[] rehearse = mapping.IsRehearsal ? ["--rehearse"] : [];
+        return new([CommandJob.OwnProgram, "fleet", "recover", item.Path, .. options, .. rehearse]);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Text.Json;
+using Holdfast.Agent.Declarations;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Policies;
+using Holdfast.DisasterRecovery.Rebuilds;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.DisasterRecovery.Tests;
+
+public sealed partial class RebuildTests
+{
+    [Theory]
+    [InlineData("/srv/data", "required: [a]", "x")]
+    [InlineData("/srv/data", "required: [b]", "x")]
+    [InlineData("/srv/data", "with: web", "x")]
+    [InlineData("/mnt/nfs", "required: [a, b]", null)]
+    [InlineData("/etc/nginx", "required: [a]", null)]
+    [InlineData("/var", "required: [a]", null)]
+    public void Only_a_lost_nodes_own_data_directories_are_restored(string path, string placement, string? node) =>
+        Assert.Equal(node, WithDirectories(Mapping, (path, placement)).Items.SingleOrDefault()?.Node);
+
+    [Fact]
+    public void A_role_never_starts_on_another_nodes_directory_of_the_same_path()
+    {
+        var own = WithDirectories(Mapping, ("/srv/fleet", "required: [c]"));
+        var other = WithDirectories(Mapping, ("/srv/fleet", "required: [c]"), ("/srv/fleet", "required: [a]"));
+
+        Assert.False(new StartRules(own).Stopped.ContainsKey(new("fleet")));
+        Assert.True(new StartRules(other).Stopped.ContainsKey(new("fleet")));
+        Assert.Equal("job1", Assert.Single(new StartRules(other).Backups).Name.Value);
+    }
+
+    [Theory]
+    [InlineData("web", false)]
+    [InlineData("files", true)]
+    public void A_role_starts_only_if_it_is_restricted_to_the_node_with_its_data(string restricted, bool isStopped)
+    {
+        var mapping = Mapping with { Members = ["x", "y"], Owners = Map(restricted, "x") };
+        var rules = new StartRules(WithDirectories(mapping, ("/var/www", "with: web")));
+
+        Assert.Equal(isStopped, rules.Stopped.ContainsKey(new("web")));
+    }
+
+    [Fact]
+    public void A_fleet_from_a_snapshot_has_its_retention_paused_and_no_job_overwrites()
+    {
+        var plan = RebuildPlanner.Plan(WithDirectories(Mapping, ("/srv/fleet", "required: [c]")));
+        var jobs = Assert.Single(RebuildOrder.Of(plan).Items).Jobs;
+
+        Assert.All(jobs, job => DeclarationReader.Read(job.Yaml, "job", null).ThrowIfInvalid());
+        Assert.DoesNotContain("overwrite", jobs[0].Yaml);
+        Assert.Contains("--pause-only", jobs[^1].Yaml);
+    }
+
+    [Fact]
+    public void A_roles_services_are_offline_while_an_item_is_restored_to_its_disk()
+    {
+        var facts = WithDirectories(Mapping, ("/srv/files/www", "with: files"));
+        var role = Mapped("files") with { Resources = [.. Mapped("files").Resources, .. Mapped("web").Resources] };
+
+        Assert.Equal(["app"], Assert.Single(ItemOrder.For(facts with { Roles = [role] })).Offline);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_disk_without_a_snapshot_is_created_for_a_database_but_not_for_some_files(
+        bool isDatabase,
+        int blockers
+    )
+    {
+        var facts = Facts(Blank, Mapping);
+        var disk = facts.Disks[0].First with
+        {
+            Snapshot = null,
+            Content = null,
+            Recorded = Blank with { Content = "ext4" },
+        };
+        var kind = isDatabase ? RebuildItemKind.Database : RebuildItemKind.Files;
+        RebuildItem item = new(kind, "/srv/files/part", "job") { Volume = disk.Volume };
+
+        var role = DiskSurvey.AllowEmpty(new([disk], "/copy"), [item], facts.Manifest);
+
+        Assert.Equal(blockers, RebuildPlanner.Plan(facts with { Disks = [role] }).Blockers.Count);
+    }
+
+    [Fact]
+    public void A_policy_finds_its_job_for_a_renamed_node_already_there_and_paused()
+    {
+        var backup = ReleasedBackup(
+            $$"""
+            {{Job}}
+            name: {{NameFor("a")}}-prune
+            run: prune
+            keep: { within: 30d }
+            host: {{NameFor("a")}}
+            policy: gold
+            thing: machine:a@a
+            """
+        );
+        var policies = new PoliciesRecord([
+            new()
+            {
+                Name = "gold",
+                Vaults = ["office"],
+                Things = [],
+                Schedule = new() { When = "on-demand" },
+            },
+        ]);
+        var json = JsonSerializer.SerializeToUtf8Bytes(policies, PolicyJson.Default.PoliciesRecord);
+        backup = backup with { Records = backup.Records.Add("management/policies", json) };
+
+        var view = ViewOf(Restore(new ConfigurationMapper(Mapping).Map(backup, null), Empty));
+
+        var job = Assert.Single(view.Roles.Values).Value;
+        Assert.Equal(($"{NameFor("x")}-prune", NameFor("x")), (job.Name.Value, job.Resources[0].Text("host")));
+        Assert.NotNull(view.Ledgers[job.Name].Value.Hold);
+
+        static string NameFor(string node) => PolicyNames.Of("gold", $"machine:{node}@{node}", "office", node, null);
+    }
+
+    private static RebuildFacts WithDirectories(RebuildMapping mapping, params (string Path, string Placement)[] jobs)
+    {
+        var documents = jobs.Select(
+            (job, index) =>
+                $"\n---\n{Job}\nname: job{index}\nrun: backup\npaths: [{job.Path}]\nplacement: {{ {job.Placement} }}"
+        );
+        var backup = ReleasedBackup(Declaration + string.Concat(documents));
+        List<Snapshot> snapshots =
+        [
+            .. jobs.Select((job, index) => SnapshotOf('f', -1) with { Hostname = $"job{index}", Paths = [job.Path] }),
+        ];
+        var roles = new ConfigurationMapper(mapping).Map(backup, null).ToView().Roles.Values.Select(role => role.Value);
+        return new(SnapshotOf('e', -1), Former, backup.ToView(), mapping, [.. roles], "new")
+        {
+            Items = new ItemSelector(backup, Former, mapping, new(Noon), snapshots).Select([], []),
+        };
+    }
+}
