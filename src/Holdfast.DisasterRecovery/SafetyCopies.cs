@@ -31,6 +31,7 @@ internal static class SafetyCopies
     {
         var begun = time.GetLocalNow();
         using var source = VolumeSource.Open(request.Device);
+        vault.ConfirmPacks(warn: null, time);
         var backup = new ImageBackup(vault, vault, new() { Progress = request.Progress });
         var image = await backup.RunAsync(new() { Source = source }, cancellationToken);
         var root = await ImagePlace.SaveAsync(vault, request.Device, image.Tree, cancellationToken);

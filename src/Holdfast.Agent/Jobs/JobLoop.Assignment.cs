@@ -34,6 +34,8 @@ internal sealed partial class JobLoop
         DataIds = _desk.Feed.Current is { } present ? CurrentData.IdsOf(present.View) : null,
         HasBackupJob = _desk.Feed.Current is { View.Roles: var roles }
             && PruneScope.HasBackupJob(resource, roles.Values.Select(role => role.Value)),
+        ReadUntil = ledger.Runs.FirstOrDefault(run => run.Figures.ContainsKey(CheckJob.ReadUntilFigure))
+            ?.Figures[CheckJob.ReadUntilFigure],
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Processes;
 using FileAccess = Holdfast.Agent.Resources.Processes.FileAccess;
@@ -31,11 +32,10 @@ internal static class PasswordFileCheck
             other.Name == resource.Name && RunAs.Of(other, context.Node).User == user
         );
         List<SpecProblem> problems = [];
-        foreach (var key in (string[])["password-file", "from-password-file"])
+        foreach (var (key, path) in FilesOf(resource).Except(accepted is null ? [] : FilesOf(accepted)))
         {
             if (
-                resource.Text(key) is ['/', ..] path
-                && path != accepted?.Text(key)
+                path.StartsWith('/')
                 && File.Exists(path)
                 && FileAccess.WhyNotReadable(path, account) is { } reason
                 && await IsDeniedAsync(path, account, cancellationToken)
@@ -52,6 +52,11 @@ internal static class PasswordFileCheck
 
         return problems;
     }
+
+    private static IEnumerable<(string Key, string Path)> FilesOf(ResourceSpec resource) =>
+        from key in (string[])["password-file", "from-password-file", CheckJob.HealPasswordsKey]
+        from path in new JobOptionsReader("", resource.Properties).List(key)
+        select (key, path);
 
     // An ACL can grant what the mode denies.
     private static async Task<bool> IsDeniedAsync(string path, Account account, CancellationToken cancellationToken)

@@ -52,8 +52,9 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                 var isOriginalKept = (await SnapshotFiles.ListAsync(vault, (_, _) => { }, token)).Any(one =>
                     one.Tree == original.Tree
                 );
+                var isOriginalIntact = isOriginalKept && await vault.CanReuseAllAsync(original.Tree, token);
                 var started = time.GetLocalNow();
-                var result = await disk.BackUpAsync(new(vault, vault, new()), isOriginalKept, token);
+                var result = await disk.BackUpAsync(new(vault, vault, new()), isOriginalIntact, token);
                 var path = chain.ContinuesOriginal ? original.Paths[0] : chain.Path;
                 var root = await ImagePlace.SaveAsync(vault, path, result.Tree, token);
                 var snapshot = NewSnapshot.Of(started, root, parent: null) with

@@ -91,7 +91,7 @@ internal sealed class BackupRun
     {
         for (var at = 0; at < content.Count; at++)
         {
-            if (!_source.TryGetLength(BlobKind.Data, content[at], out _)) return false;
+            if (!_source.CanReuse(BlobKind.Data, content[at])) return false;
         }
 
         return true;
@@ -213,7 +213,9 @@ internal sealed class BackupRun
     private bool IsResumable(in FileStat stat) => _resumableBefore is not { } limit || stat.Changed.Seconds < limit;
 
     // What was read from one vault and says the same is in it. A source of another kind may hide some of what is in its trees.
-    private BlobId? SameTree(OpenDirectory directory, List<Node> entries) => ReferenceEquals(_source, _sink) ? directory.Previous.SameTree(entries) : null;
+    private BlobId? SameTree(OpenDirectory directory, List<Node> entries) =>
+        ReferenceEquals(_source, _sink) && directory.Previous.SameTree(entries) is { } same
+        && _source.CanReuse(BlobKind.Tree, same) ? same : null;
 
     /// <summary>Saves a directory; null when it is longer than a vault takes, which must not cost all others their backup.</summary>
     private async ValueTask<BlobId?> TrySaveTreeAsync(OpenDirectory directory, List<Node> entries, CancellationToken cancellationToken)

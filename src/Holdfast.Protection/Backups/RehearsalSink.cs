@@ -11,7 +11,7 @@ internal sealed class RehearsalSink(IBlobSource vault) : IBlobSink
     public ValueTask<SavedBlob> SaveAsync(BlobKind kind, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         var id = BlobId.Of(content.Span);
-        var isNew = !vault.TryGetLength(kind, id, out _) && _new.TryAdd((kind, id), true);
+        var isNew = !vault.CanReuse(kind, id) && _new.TryAdd((kind, id), true);
         return ValueTask.FromResult(new SavedBlob(id, isNew, 0));
     }
 

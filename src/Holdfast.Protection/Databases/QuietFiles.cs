@@ -19,6 +19,8 @@ internal sealed class QuietFiles(IBlobSource source, DateTimeOffset readFrom) : 
 
     public bool TryGetLength(BlobKind kind, BlobId id, out int length) => source.TryGetLength(kind, id, out length);
 
+    public bool CanReuse(BlobKind kind, BlobId id) => source.CanReuse(kind, id);
+
     public async Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken)
     {
         var content = await source.LoadAsync(kind, id, cancellationToken);

@@ -122,6 +122,8 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
     )
     {
         var trees = request.Trees;
+        if (parents.Latest is null)
+            vault.ConfirmPacks(text => trees.OnIssue?.Invoke(new("/", FileIssueKind.ContentMissing, text)), time);
         var databases = (trees.Databases ?? new(time)) with { MayOmitMembers = sources.Machine is not null };
         var walk = trees with
         {

@@ -35,7 +35,7 @@ public sealed class VmDiskBackup(
         // What the vault has lost is read again, or every later snapshot would lack it too.
         var lost =
             from blob in Enumerable.Range(0, previous.Length)
-            where !previous[blob].IsNone && !source.TryGetLength(BlobKind.Data, previous[blob], out _)
+            where !previous[blob].IsNone && !source.CanReuse(BlobKind.Data, previous[blob])
             select new ByteRange((long)blob * disk.BlobSize, 1);
         return RunAsync(previous, changed.Union(RangeSet.Of(lost)), cancellationToken);
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.VolumeSnapshots;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -37,12 +38,15 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         var volume = request.Volume ?? await VolumeIdentity.OfAsync(path, request.Host, cancellationToken);
         var (parent, image) = await ParentAsync(request, volume, request.Time ?? begun, cancellationToken);
         var chain = await new ImageChain(request).FindAsync();
+        vault.ConfirmPacks(request.OnWarning, time);
+        var canResume = BlobId.TryParse(request.Resume?.Tree ?? "", out var resumed)
+            && await vault.CanReuseAllAsync(resumed, cancellationToken);
         var options = new VolumeBackupOptions
         {
             // Of each vault its own: the chain of one must not lose its kept state to a backup to another.
             Job = request.Job ?? DefaultJobOf(vault),
             Run = request.Run ?? begun.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture),
-            Resume = request.Resume,
+            Resume = canResume ? request.Resume : null,
             Audit = request.ReadAll,
             FreezeNotes = request.FreezeNotes,
             Image = new() { Progress = request.Progress, OnCheckpoint = request.OnCheckpoint },
@@ -90,6 +94,12 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         var parent = request.Parent is { } name ? SnapshotChoice.Parse(name).Find(snapshots, chain)
             : snapshots.NotAfter(notAfter).NewestFirst().FirstOrDefault(chain.Matches);
         if (parent is null) return (null, null);
+        if (!await vault.CanReuseAllAsync(parent.Tree, cancellationToken))
+        {
+            request.OnWarning?.Invoke($"Snapshot {parent.ShortId} lost data, so everything is read.");
+            return (null, null);
+        }
+
         try
         {
             var image = await ImageSnapshot.FindAsync(vault, parent, cancellationToken);

@@ -110,6 +110,12 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
     }
 
     /// <inheritdoc/>
+    public bool KeepsDeletedFiles => inner.KeepsDeletedFiles;
+
+    /// <inheritdoc/>
+    public bool ReleaseReserve() => inner.ReleaseReserve();
+
+    /// <inheritdoc/>
     public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
         inner.FreeBytesAsync(cancellationToken);
 

@@ -13,12 +13,17 @@ namespace Holdfast.Vault.Backends;
 public sealed class DirectoryBackend : IVaultBackend
 {
     private readonly VaultLayout _layout;
+    private readonly SpaceReserve _reserve;
     private UnixFileMode? _sharedWithGroup;
     private volatile bool _hasConfig;
 
     /// <summary>The vault in a directory, which need not exist yet.</summary>
     /// <param name="path">The directory; a relative path is taken from the current directory.</param>
-    public DirectoryBackend(string path) => _layout = new(Path.GetFullPath(path));
+    public DirectoryBackend(string path)
+    {
+        _layout = new(Path.GetFullPath(path));
+        _reserve = new(_layout.Root);
+    }
 
     /// <inheritdoc/>
     public string Location => _layout.Root;
@@ -56,7 +61,9 @@ public sealed class DirectoryBackend : IVaultBackend
         var target = _layout.PathOf(file);
         if (file.Kind == VaultFileKind.Pack) CreateMetadataFoldersIfEmpty();
         var partial = $"{target}-tmp-{RandomNumberGenerator.GetHexString(12, lowercase: true)}"; // restic's pattern: both tools know what to ignore.
-        return new DirectoryUpload(this, file, target, partial, OpenNew(partial), FileModes);
+        var content = OpenNew(partial);
+        if (file.Kind == VaultFileKind.Pack) _reserve.Ensure();
+        return new DirectoryUpload(this, file, target, partial, content, FileModes);
     }, cancellationToken);
 
     /// <inheritdoc/>
@@ -127,6 +134,9 @@ public sealed class DirectoryBackend : IVaultBackend
 
     /// <summary>Opens a file to be read from in pieces.</summary>
     internal Task<SafeFileHandle> OpenAsync(VaultFile file, CancellationToken cancellationToken) => Run(() => Open(file), cancellationToken);
+
+    /// <inheritdoc/>
+    public bool ReleaseReserve() => RootDrop.WithRootFiles(_reserve.Release);
 
     /// <inheritdoc/>
     public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>

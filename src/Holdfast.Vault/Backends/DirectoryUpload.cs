@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
+using Holdfast.Vault.Healing;
 
 namespace Holdfast.Vault.Backends;
 
@@ -37,7 +38,10 @@ internal sealed class DirectoryUpload : IAsyncDisposable
     public Task<bool> CommitAsync(CancellationToken cancellationToken) => _backend.Run(() =>
     {
         Debug.Assert(!_isRenamed, "An upload is committed once.");
-        File.SetUnixFileMode(_content.SafeFileHandle, _mode);
+        // A check by root must not leave a file that the vault's owner cannot read. The directory still guards it.
+        var isRecord = _file.Kind == VaultFileKind.Index && DamageRecord.HasLength(_length);
+        var readers = isRecord ? UnixFileMode.GroupRead | UnixFileMode.OtherRead : UnixFileMode.None;
+        File.SetUnixFileMode(_content.SafeFileHandle, _mode | readers);
         _content.Flush(flushToDisk: true);
         _content.Dispose();
         if (DurableFolder.TryRename(_partial, _target)) _isRenamed = true;

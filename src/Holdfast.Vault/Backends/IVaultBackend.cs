@@ -22,6 +22,12 @@ public interface IVaultBackend : IAsyncDisposable
     /// <summary>Gets whether a file that was written is in every list that is begun afterwards, whoever asks: a file system does that, not every server.</summary>
     bool ShowsAtOnce => false;
 
+    /// <summary>Gets whether a removal has shown that the storage keeps removed files as old versions.</summary>
+    bool KeepsDeletedFiles => false;
+
+    /// <summary>Frees the space that was set aside for pruning a full disk. Returns false if there is none.</summary>
+    bool ReleaseReserve() => false;
+
     /// <summary>Makes the places for files, when they are missing.</summary>
     Task CreateAsync(CancellationToken cancellationToken);
 

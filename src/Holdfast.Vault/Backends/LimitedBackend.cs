@@ -68,6 +68,12 @@ public sealed class LimitedBackend : IVaultBackend
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => _inner.RemoveAsync(file, cancellationToken);
 
     /// <inheritdoc/>
+    public bool KeepsDeletedFiles => _inner.KeepsDeletedFiles;
+
+    /// <inheritdoc/>
+    public bool ReleaseReserve() => _inner.ReleaseReserve();
+
+    /// <inheritdoc/>
     public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
         _inner.FreeBytesAsync(cancellationToken);
 

@@ -105,6 +105,12 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
     public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => AgainAsync(() => inner.RemoveAsync(file, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
+    public bool KeepsDeletedFiles => inner.KeepsDeletedFiles;
+
+    /// <inheritdoc/>
+    public bool ReleaseReserve() => inner.ReleaseReserve();
+
+    /// <inheritdoc/>
     public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
         AgainAsync(() => inner.FreeBytesAsync(cancellationToken), cancellationToken);
 

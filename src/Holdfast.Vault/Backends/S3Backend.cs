@@ -132,9 +132,17 @@ public sealed class S3Backend : IVaultBackend
         refused => IsMissing(refused) ? default(long?) : throw Refused(refused), 0, cancellationToken);
 
     /// <inheritdoc/>
-    public Task RemoveAsync(VaultFile file, CancellationToken cancellationToken) => CallAsync(
-        token => _connection.Client.DeleteObjectAsync(_url.Bucket, KeyOf(file), token),
-        refused => IsMissing(refused) ? new DeleteObjectResponse() : throw Refused(refused, isWrite: true), 0, cancellationToken);
+    public bool KeepsDeletedFiles { get; private set; }
+
+    /// <inheritdoc/>
+    public async Task RemoveAsync(VaultFile file, CancellationToken cancellationToken)
+    {
+        var reply = await CallAsync(
+            token => _connection.Client.DeleteObjectAsync(_url.Bucket, KeyOf(file), token),
+            refused => IsMissing(refused) ? new DeleteObjectResponse() : throw Refused(refused, isWrite: true),
+            0, cancellationToken);
+        if (bool.TryParse(reply.DeleteMarker, out var isMarker) && isMarker) KeepsDeletedFiles = true;
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()

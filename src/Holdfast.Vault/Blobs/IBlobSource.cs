@@ -6,6 +6,9 @@ public interface IBlobSource
     /// <summary>The length of a blob's content in bytes, without reading it.</summary>
     bool TryGetLength(BlobKind kind, BlobId id, out int length);
 
+    /// <summary>Whether a new snapshot may refer to a blob: it is indexed, and not known to be lost.</summary>
+    bool CanReuse(BlobKind kind, BlobId id) => TryGetLength(kind, id, out _);
+
     /// <summary>Reads a blob, decrypted, decompressed and compared with its id.</summary>
     /// <exception cref="HoldfastException"><c>blob.missing</c>, <c>blob.damaged</c>, or what the back end says.</exception>
     Task<byte[]> LoadAsync(BlobKind kind, BlobId id, CancellationToken cancellationToken);

@@ -1,3 +1,5 @@
+using Holdfast.Vault.Blobs;
+
 namespace Holdfast.Vault.Checking;
 
 /// <summary>What a check does beside comparing what is listed with what is there.</summary>
@@ -14,4 +16,7 @@ public sealed record CheckOptions
 
     /// <summary>Gets the chance that chooses packs.</summary>
     public Random Random { get; init; } = Random.Shared;
+
+    /// <summary>Gets packs that are read in any case.</summary>
+    internal IReadOnlyCollection<BlobId> AlsoRead { get; init; } = [];
 }

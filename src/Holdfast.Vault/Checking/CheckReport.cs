@@ -1,3 +1,6 @@
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Healing;
+
 namespace Holdfast.Vault.Checking;
 
 /// <summary>What a check found.</summary>
@@ -13,4 +16,23 @@ public sealed record CheckReport(IReadOnlyList<VaultProblem> Problems, int Snaps
 {
     /// <summary>Gets whether there is no error; hints do not count.</summary>
     public bool IsSound => Problems.All(problem => problem.Kind == ProblemKind.Hint);
+
+    /// <summary>Gets the IDs of the indexed packs that are missing or damaged, whether healed or not.</summary>
+    public IReadOnlyList<string> DamagedPacks => [.. Damage.MissingPacks, .. Damage.DamagedPacks];
+
+    /// <summary>Gets the snapshots that cannot be fully restored, newest first.</summary>
+    public IReadOnlyList<SnapshotLoss> Losses { get; init; } = [];
+
+    /// <summary>Gets what was on record when the check began.</summary>
+    internal DamageRecords Known { get; init; } = DamageRecords.None;
+
+    /// <summary>Gets what belongs on record now.</summary>
+    internal VaultDamage Damage { get; init; } = VaultDamage.None;
+
+    /// <summary>Gets the blobs that snapshots need and no intact pack has.</summary>
+    internal IReadOnlyCollection<BlobHandle> Needed { get; init; } = [];
+
+    internal IReadOnlyCollection<string> DamagedSnapshots { get; init; } = [];
+
+    public IReadOnlyList<VaultProblem> Errors() => [.. Problems.Where(problem => problem.Kind == ProblemKind.Error)];
 }

@@ -10,7 +10,7 @@ using Holdfast.Vault.Walking;
 namespace Holdfast.Vault.Checking;
 
 /// <summary>Finds out whether everything that a vault's snapshots need is there and whole. Changes nothing; needs a shared lock.</summary>
-public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<CheckProgress>? progress = null)
+public sealed partial class Checker(VaultRepository vault, TimeProvider time, IProgress<CheckProgress>? progress = null)
 {
     private const int SaveHistoryEvery = 64;
     private const int DownloadsAhead = 3;
@@ -26,17 +26,21 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
     {
         await CheckKeysAsync(cancellationToken);
         await CheckLocksAsync(cancellationToken);
+        await LoadRecordsAsync(cancellationToken);
         // Before the index, which then covers a backup that ends meanwhile.
         var snapshots = await SnapshotFiles.ListAsync(
             vault,
-            (file, error) => Add(VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error),
+            (file, error) =>
+                AddDamaged(file, VaultErrors.IsLoss(error) ? Problems.SnapshotDamaged(file, error) : throw error),
             cancellationToken);
         await LoadIndexAsync(cancellationToken);
         var packs = await CheckPacksAsync(cancellationToken);
         var (read, bytes, trusted) = await CheckTreesAndDataAsync(snapshots, packs, options, cancellationToken);
+        await VerifySuspectsAsync(packs, options, cancellationToken);
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
-        return new([.. _problems.OrderByDescending(problem => problem.Kind)], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
+        CheckReport figures = new([], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
+        return await AssessAsync(figures, snapshots, cancellationToken);
     }
 
     private async Task<(int Packs, long Bytes, int Trusted)> CheckTreesAndDataAsync(
@@ -112,7 +116,7 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
             }
             catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {
-                Add(Problems.IndexDamaged(entry.File, error));
+                AddDamaged(entry.File, Problems.IndexDamaged(entry.File, error));
             }
 
             progress?.Report(new("index", Interlocked.Increment(ref done), 0));
@@ -133,8 +137,17 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
 
         foreach (var (pack, usage) in listed)
         {
-            if (!packs.TryGetValue(pack, out var length)) Add(Problems.PackMissing(pack));
-            else if (length != usage.Bytes) Add(Problems.PackLength(pack, length, usage.Bytes));
+            if (!packs.TryGetValue(pack, out var length))
+            {
+                Add(Problems.PackMissing(pack));
+                _missingPacks.Add(pack);
+            }
+            else if (length != usage.Bytes)
+            {
+                Add(Problems.PackLength(pack, length, usage.Bytes));
+                _damagedPacks.Add(pack);
+            }
+
             if (usage.IsMixed) Add(Problems.PackMixed(pack));
         }
 
@@ -152,9 +165,9 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
         {
             Add(Problems.TreeUnreadable(tree, error, _unlisted.Count > 0));
             _badTrees[tree] = true;
+            _unavailable[new(BlobKind.Tree, tree)] = true;
         }, cancellationToken);
         foreach (var tree in trees) TryUse(BlobKind.Tree, tree);
-        if (!_badTrees.IsEmpty) await NameAffectedAsync(snapshots, cancellationToken);
 
         void Visit(BlobId id, TreeReferences tree)
         {
@@ -179,17 +192,8 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
     {
         var position = vault.Index.PositionOf(kind, id);
         if (position >= 0) _used[position] = true;
+        else _unavailable[new(kind, id)] = true;
         return position >= 0;
-    }
-
-    // A second walk, and one for each snapshot: only when something is lost, and then people ask of what.
-    private async Task NameAffectedAsync(IReadOnlyList<Snapshot> snapshots, CancellationToken cancellationToken)
-    {
-        foreach (var snapshot in snapshots)
-        {
-            var trees = await TreeWalker.WalkAsync(vault, [snapshot.Tree], (_, _) => { }, (_, _) => { }, cancellationToken);
-            if (trees.Any(_badTrees.ContainsKey)) Add(Problems.SnapshotAffected(snapshot, _unlisted.Count > 0));
-        }
     }
 
     private (long? Blobs, long? Bytes) CountUnused()
@@ -222,9 +226,8 @@ public sealed class Checker(VaultRepository vault, TimeProvider time, IProgress<
             await Parallel.ForEachAsync(due, new ParallelOptions { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken }, async (pack, token) =>
             {
                 var blobs = listing.BlobsOf(pack);
-                var problems = await PackVerifier.VerifyAsync(vault, pack, packs[pack], blobs, token);
-                foreach (var problem in problems) Add(problem);
-                options.History?.Note(pack, whole: problems.Count == 0, time.GetUtcNow());
+                var isIntact = await VerifyAsync(pack, packs[pack], blobs, token);
+                options.History?.Note(pack, isIntact, time.GetUtcNow());
                 progress?.Report(new("data", Interlocked.Add(ref doneBytes, packs[pack]), total));
                 if (Interlocked.Increment(ref donePacks) % SaveHistoryEvery == 0) options.History?.Save(packs);
                 // A pack of small blobs leaves large arrays behind, which the runtime collects late.

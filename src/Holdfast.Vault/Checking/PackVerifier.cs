@@ -23,7 +23,14 @@ internal static class PackVerifier
     /// <param name="length">Its length in bytes.</param>
     /// <param name="listed">What the index lists of it, each blob once.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public static async Task<IReadOnlyList<VaultProblem>> VerifyAsync(VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed, CancellationToken cancellationToken)
+    public static Task<IReadOnlyList<VaultProblem>> VerifyAsync(
+        VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed,
+        CancellationToken cancellationToken) => VerifyAsync(vault, pack, length, listed, [], cancellationToken);
+
+    /// <param name="lost">Receives the entries that are proven to be damaged.</param>
+    public static async Task<IReadOnlyList<VaultProblem>> VerifyAsync(
+        VaultRepository vault, BlobId pack, long length, IReadOnlyList<PackedBlob> listed, List<PackedBlob> lost,
+        CancellationToken cancellationToken)
     {
         if (length > Array.MaxLength) return [Problems.PackDamaged(pack, $"a pack of {length} bytes exceeds the maximum pack size")];
         var blobs = InPackOrder(listed);
@@ -55,7 +62,9 @@ internal static class PackVerifier
                         for (; next < blobs.Length && blobs[next].Offset < end; next++)
                         {
                             cancellationToken.ThrowIfCancellationRequested();
-                            if (WrongWith(vault, blobs[next], piece, at) is { } wrong) damaged.Add(Problems.BlobDamaged(blobs[next], wrong));
+                            if (WrongWith(vault, blobs[next], piece, at) is not { } wrong) continue;
+                            lost.Add(blobs[next]);
+                            damaged.Add(Problems.BlobDamaged(blobs[next], wrong));
                         }
                     }
                     finally
@@ -69,6 +78,7 @@ internal static class PackVerifier
                 }
             }
 
+            lost.AddRange(blobs.AsSpan(next));
             foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "it extends past the end of the pack"));
             if (most < length) ofHeader = await CompareHeaderAsync(pack, blobs, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
         }

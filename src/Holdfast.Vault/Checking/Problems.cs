@@ -32,6 +32,9 @@ internal static class Problems
             ? "It may contain the missing data: holdfast vault repair index."
             : "A running or interrupted backup or prune left it. " + Tidy);
 
+    public static VaultProblem Healed(string file) =>
+        Hint("check.healed", file, "it is missing or damaged, but no snapshot depends on it", "Prune removes it.");
+
     public static VaultProblem PackTwice(BlobId pack, int files) => Hint("check.pack-twice", Pack(pack), $"{files} index files list it", "No data is lost; prune removes the duplicates.");
 
     public static VaultProblem PackMixed(BlobId pack) => Hint("check.pack-mixed", Pack(pack), "it mixes data and tree blobs, as old restic versions did", "No data is lost; prune repacks it.");

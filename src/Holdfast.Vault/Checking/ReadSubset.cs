@@ -40,6 +40,8 @@ public abstract record ReadSubset
         {
             case Part part:
                 return [.. packs.Keys.Where(pack => part.Has(pack))];
+            case Rotation rotation:
+                return [.. packs.Keys.Where(rotation.IsDue)];
             case Share { Percent: >= 100 }:
                 return [.. packs.Keys];
         }
@@ -66,6 +68,19 @@ public abstract record ReadSubset
             Span<byte> bytes = stackalloc byte[BlobId.Length];
             pack.CopyTo(bytes);
             return bytes[0] % Count == Number - 1;
+        }
+    }
+
+    /// <summary>The packs whose turn has come. A pack's ID gives it a fixed moment in each period.</summary>
+    /// <param name="Since">The <paramref name="Until"/> of the last check that finished; null to read all.</param>
+    public sealed record Rotation(TimeSpan Period, DateTimeOffset? Since, DateTimeOffset Until) : ReadSubset
+    {
+        internal bool IsDue(BlobId pack)
+        {
+            var moment = (long)(pack.Prefix % (ulong)Period.Ticks);
+            return Since is not { } since || TurnsAt(since) != TurnsAt(Until);
+
+            long TurnsAt(DateTimeOffset time) => (time.UtcTicks - moment) / Period.Ticks;
         }
     }
 

@@ -38,7 +38,8 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
             if (await TryCopyBlobsAsync(snapshot, number, cancellationToken) is not var (blobs, bytes)) continue;
             await target.FlushAsync(cancellationToken);
             await targetLock.EnsureHeldAsync(cancellationToken);
-            yield return new(snapshot, await SnapshotFiles.SaveAsync(target, CopiedSnapshot.Of(snapshot), cancellationToken), WasThere: false, blobs, bytes);
+            var saved = await CopiedSnapshot.SaveAsync(target, snapshot, cancellationToken);
+            yield return new(snapshot, saved, WasThere: false, blobs, bytes);
         }
     }
 
@@ -60,7 +61,8 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
 
     private async Task<(long Blobs, long Bytes)> CopyBlobsAsync(BlobId root, int number, CancellationToken cancellationToken)
     {
-        var wanted = (await TreeWalker.FindUsedAsync(source, [root], _copiedTrees, cancellationToken)).Where(blob => !target.Index.TryFind(blob.Kind, blob.Id, out _));
+        var wanted = (await TreeWalker.FindUsedAsync(source, [root], _copiedTrees, cancellationToken))
+            .Where(blob => !target.CanReuse(blob.Kind, blob.Id));
         Dictionary<BlobId, List<PackedBlob>> packs = [];
         foreach (var blob in wanted)
         {

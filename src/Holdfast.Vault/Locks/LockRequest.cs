@@ -71,7 +71,7 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
         var blockers = await FindBlockersAsync(own: null, token);
         if (blockers.Count > 0)
             return (null, blockers);
-        var held = await VaultLock.WriteAsync(vault, kind, time, token);
+        var held = await WriteAsync(token);
         try
         {
             // Of two that each write and then list, at least one sees the other, once the listing shows both.
@@ -94,6 +94,21 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 
     private bool IsOverdue(LockRecord other) => LockRules.IsOverdue(other, time.GetUtcNow());
+
+    // Only the holders of the other kinds remove files, so only they get the reserve of a full disk.
+    private async Task<VaultLock> WriteAsync(CancellationToken token)
+    {
+        try
+        {
+            return await VaultLock.WriteAsync(vault, kind, time, token);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.full" && kind != LockKind.Shared)
+        {
+            if (!vault.Backend.ReleaseReserve())
+                throw;
+            return await VaultLock.WriteAsync(vault, kind, time, token);
+        }
+    }
 
     private TimeSpan RequireTimeLeft(List<LockRecord> blockers)
     {

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Repository;
 
@@ -40,6 +41,8 @@ internal sealed class PackSink : IAsyncDisposable
         _trees = new(new(2));
     }
 
+    public PackConfirmation? Confirmation { get; set; }
+
     /// <summary>Stores a blob unless the index has it, or another call stores it: hashes, compresses and seals on the caller's thread.</summary>
     /// <remarks>Whoever stores it: when this ends, the next flush writes it. So it waits for another call that is still at work on it, and takes over what that one gives up.</remarks>
     public ValueTask<SavedBlob> SaveAsync(BlobKind kind, ReadOnlyMemory<byte> content, CancellationToken token) =>
@@ -51,6 +54,7 @@ internal sealed class PackSink : IAsyncDisposable
         BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
     {
         _failure?.Throw();
+        if (Confirmation is { } confirmation) await confirmation.ConfirmAsync(kind, id, cancellationToken);
         while (!_reservations.TryReserve(kind, id, out var inPack))
         {
             if (await inPack.WaitAsync(cancellationToken)) return new(id, IsNew: false, AddedBytes: 0);
@@ -130,6 +134,7 @@ internal sealed class PackSink : IAsyncDisposable
         await Task.WhenAll(running).WaitAsync(cancellationToken);
         _failure?.Throw();
         await _saver.SaveAsync(cancellationToken);
+        if (Confirmation is { } confirmation) await confirmation.RecordAsync(cancellationToken);
     }
 
     public Task IndexUploadedAsync(CancellationToken cancellationToken) => _saver.SaveAsync(cancellationToken);

@@ -30,7 +30,7 @@ internal sealed class Reservations(VaultIndex index)
             }
 
             // After the reservation, not before: a blob enters the index before its reservation ends, so it is always in one of the two.
-            if (!index.TryFind(kind, id, out _)) return true;
+            if (!index.TryFindIntact(kind, id, out _)) return true;
             _pending.Remove((kind, id));
             return false;
         }

@@ -22,8 +22,12 @@ internal sealed class BlobUsage
                 pack ??= new() { FileLength = input.Packs.TryGetValue(blob.Pack, out var length) ? length : null };
                 pack.Note(blob);
 
-                // An entry of a pack that is gone is no copy.
-                if (pack.FileLength is not null)
+                // An entry of a pack that is gone or damaged is no copy.
+                if (pack.FileLength is null)
+                    continue;
+                if (input.Lost.Contains(blob.Pack))
+                    Duplicate += pack.Waste(blob.Length);
+                else
                     present.Add((pack, blob.Length));
             }
 

@@ -51,7 +51,8 @@ internal sealed class IndexRewrite(VaultRepository vault, PreparedPrune prune, T
     {
         var files = prune.Index.Files;
         var lengths = await vault.ListIndexFilesAsync(token);
-        var small = files.Keys.Where(name => lengths.GetValueOrDefault(name) < SmallFileBytes).ToList();
+        var ordinary = files.Keys.Except(vault.Records.Names).Except(vault.SkippedIndexFiles);
+        var small = ordinary.Where(name => lengths.GetValueOrDefault(name) < SmallFileBytes).ToList();
         if (small.Count >= FewSmallFiles)
             Replaced.UnionWith(small);
         HashSet<BlobId> seen = [];

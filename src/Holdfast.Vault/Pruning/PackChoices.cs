@@ -72,7 +72,7 @@ internal sealed class PackChoices(PruneInput input, PruneOptions options, BlobUs
     {
         foreach (var (pack, usage) in blobs.Packs)
         {
-            if (usage.FileLength is null) Forget.Add(pack);
+            if (usage.FileLength is null || input.Lost.Contains(pack)) Forget.Add(pack);
         }
     }
 

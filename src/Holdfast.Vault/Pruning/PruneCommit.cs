@@ -24,11 +24,14 @@ internal sealed class PruneCommit(
     // A server's clock dates its files, and it may be far behind ours.
     private static readonly TimeSpan RemoteLeftoverAge = TimeSpan.FromDays(1);
 
+    /// <summary>Gets the damage records to remove. They go last, when no index file lists their packs.</summary>
+    public IReadOnlyList<string> Records { get; init; } = [];
+
     /// <param name="replaced">The index files whose successors are written.</param>
     /// <param name="patience">The least time to wait for running jobs.</param>
     public async Task RunAsync(PrunePlan plan, ICollection<string> replaced, TimeSpan patience, CancellationToken token)
     {
-        if (replaced.Count > 0 || recheck.Deletable.Count > 0)
+        if (replaced.Count + Records.Count > 0 || recheck.Deletable.Count > 0)
         {
             await RemoveIndexFilesAsync(replaced, patience, token);
 
@@ -47,7 +50,8 @@ internal sealed class PruneCommit(
 
     private async Task RemoveIndexFilesAsync(ICollection<string> names, TimeSpan patience, CancellationToken token)
     {
-        Queue<string[]> batches = new(names.Chunk(vault.Locking.ChangesAtOnce));
+        var atOnce = vault.Locking.ChangesAtOnce;
+        Queue<string[]> batches = new([.. names.Chunk(atOnce), .. Records.Chunk(atOnce)]);
         var (limit, done, isCommitted) = (FirstRecheckLimit, 0, false);
         var update = recheck.UpdateAsync(await recheck.ListAsync(token), token);
         while (!isCommitted)
@@ -83,7 +87,7 @@ internal sealed class PruneCommit(
         async ValueTask RemoveAsync(string name, CancellationToken going)
         {
             await recheck.RemoveIndexFileAsync(name, going);
-            progress?.Report(new(PruneStage.Index, Interlocked.Increment(ref done), names.Count));
+            progress?.Report(new(PruneStage.Index, Interlocked.Increment(ref done), names.Count + Records.Count));
         }
     }
 

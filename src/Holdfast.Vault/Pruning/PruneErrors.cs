@@ -9,7 +9,7 @@ internal static class PruneErrors
         new(
             ErrorKind.Conflict,
             "prune.blobs-missing",
-            $"{count} blobs that snapshots need are missing from the index or the packs, including "
+            $"{count} blobs that snapshots need are missing or only in damaged packs, including "
                 + $"{(kind == BlobKind.Tree ? "tree" : "data")} {id}. Nothing was removed.",
             "Check the vault: holdfast vault check; then: holdfast vault repair"
         );

@@ -14,6 +14,9 @@ internal sealed record PruneInput
     /// <summary>Gets the packs that are there, with their lengths in bytes.</summary>
     public required IReadOnlyDictionary<BlobId, long> Packs { get; init; }
 
+    /// <summary>Gets the packs that are known to be missing or damaged. They count as no copy.</summary>
+    public HashSet<BlobId> Lost { get; init; } = [];
+
     /// <summary>Gets the version of the format, 1 or 2.</summary>
     public required int Version { get; init; }
 

@@ -15,11 +15,14 @@ internal sealed record PrunePlan
     /// <summary>Gets the packs whose used blobs are written anew, after which they are removed.</summary>
     public required IReadOnlySet<BlobId> Repack { get; init; }
 
-    /// <summary>Gets the packs that are missing already, and of which nothing is used: an index must not list them any more.</summary>
+    /// <summary>Gets the packs that are missing or damaged, and that no snapshot needs.</summary>
     public required IReadOnlySet<BlobId> Forget { get; init; }
 
     /// <summary>Gets the blobs to take from <see cref="Repack"/>: used, and in no pack that stays. Each is taken once.</summary>
     public required IReadOnlyDictionary<BlobId, List<PackEntry>> Keep { get; init; }
+
+    /// <summary>Gets the copies that stay of used blobs that lose another copy. They must be verified.</summary>
+    public required IReadOnlyDictionary<BlobId, List<PackEntry>> Survivors { get; init; }
 
     /// <summary>Gets what is used of the packs in <see cref="Remove"/> and <see cref="Repack"/>.</summary>
     public required IReadOnlyDictionary<BlobId, PackUsage> Usage { get; init; }

@@ -18,13 +18,15 @@ internal static class PrunePlanner
         foreach (var (pack, length) in input.Packs) decided.Sort(pack, length, packs.GetValueOrDefault(pack));
         decided.ForgetMissing();
         decided.ChooseRepacks();
+        var (keep, survivors) = ToKeep(input, decided);
         return new()
         {
             Unreferenced = decided.Unreferenced,
             Remove = decided.Remove,
             Repack = decided.Repack,
             Forget = decided.Forget,
-            Keep = ToKeep(input, decided),
+            Keep = keep,
+            Survivors = survivors,
             Usage = decided.Remove.Concat(decided.Repack).ToDictionary(pack => pack, pack => packs[pack]),
             Statistics = decided.Statistics,
         };
@@ -35,23 +37,31 @@ internal static class PrunePlanner
 
     internal static bool WorthGathering(int smallPacks) => smallPacks >= FewSmallPacks;
 
-    private static Dictionary<BlobId, List<PackEntry>> ToKeep(PruneInput input, PackChoices decided)
+    private static (Dictionary<BlobId, List<PackEntry>> Keep, Dictionary<BlobId, List<PackEntry>> Survivors) ToKeep(
+        PruneInput input, PackChoices decided)
     {
         var keep = decided.Repack.ToDictionary(pack => pack, _ => new List<PackEntry>());
-        if (keep.Count == 0) return keep;
+        Dictionary<BlobId, List<PackEntry>> survivors = [];
+        var removesDuplicates = decided.Remove.Count > 0 && decided.Statistics.Duplicate.Blobs > 0;
+        if (keep.Count == 0 && !removesDuplicates) return (keep, survivors);
 
         Predicate<PackedBlob> moves = blob => keep.ContainsKey(blob.Pack);
-        Predicate<PackedBlob> stays = blob =>
-            !moves(blob) && !decided.Remove.Contains(blob.Pack) && !decided.Forget.Contains(blob.Pack);
+        Predicate<PackedBlob> goes = blob => moves(blob) || decided.Remove.Contains(blob.Pack);
+        Predicate<PackedBlob> stays = blob => !goes(blob) && !decided.Forget.Contains(blob.Pack);
         foreach (var copies in BlobUsage.CopiesOfEachBlob(input.Index))
         {
+            if (!copies.Exists(goes) || !input.Used.MarkFound(copies[0].Kind, copies[0].Id)) continue;
+
             // A copy in a pack that stays is enough.
-            var at = copies.FindIndex(moves);
-            if (at < 0 || copies.Exists(stays)) continue;
+            var (at, chosen) = copies.FindIndex(stays) is >= 0 and var staying
+                ? (staying, survivors)
+                : (copies.FindIndex(moves), keep);
+            if (at < 0) continue;
             var (kind, id, pack, offset, length, uncompressedLength) = copies[at];
-            if (input.Used.MarkFound(kind, id)) keep[pack].Add(new(kind, id, offset, length, uncompressedLength));
+            if (!chosen.TryGetValue(pack, out var entries)) chosen[pack] = entries = [];
+            entries.Add(new(kind, id, offset, length, uncompressedLength));
         }
 
-        return keep;
+        return (keep, survivors);
     }
 }

@@ -103,10 +103,11 @@ internal sealed class PruneRecheck(VaultRepository vault, PreparedPrune prune, I
         BlobId? candidate = null;
         foreach (var copy in copies)
         {
-            if (Deletable.Contains(copy.Pack))
-                candidate = copy.Pack;
-            else if (!prune.Plan.Forget.Contains(copy.Pack))
+            if (prune.Plan.Forget.Contains(copy.Pack))
+                continue;
+            if (!Deletable.Contains(copy.Pack))
                 return;
+            candidate = copy.Pack;
         }
 
         var pack = candidate ?? throw PruneErrors.BlobsMissing(1, kind, id.ToString());

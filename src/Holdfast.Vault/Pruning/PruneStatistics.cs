@@ -51,7 +51,13 @@ public sealed record PruneStatistics
     public long LongestExclusiveMilliseconds { get; init; }
 
     /// <summary>Gets the bytes the vault gets smaller by.</summary>
-    public long Freed => Remove.Bytes + RepackRemove.Bytes + UnreferencedBytes;
+    public long Freed => IsVersioned ? 0 : Remove.Bytes + RepackRemove.Bytes + UnreferencedBytes;
+
+    /// <summary>Gets whether the storage was seen to keep deleted files as old versions.</summary>
+    public bool IsVersioned { get; init; }
+
+    /// <summary>Gets the bytes of the deleted packs that the storage keeps as old versions.</summary>
+    public long RetainedBytes => IsVersioned ? Remove.Bytes + Repack.Bytes + UnreferencedBytes : 0;
 
     /// <summary>Gets the unused bytes that stay.</summary>
     public long UnusedAfter => Duplicate.Bytes + Unused.Bytes - Remove.Bytes - RepackRemove.Bytes;

@@ -45,8 +45,12 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         CancellationToken token
     )
     {
-        await using var held = vault.Locking.IsDisabled ? null : await VaultLock.ShareAsync(vault, time, token);
-        return (await PlanAsync(options, gone, token)).Plan.Statistics;
+        PruneStatistics planned;
+        await using (vault.Locking.IsDisabled ? null : await VaultLock.ShareAsync(vault, time, token))
+            planned = (await PlanAsync(options, gone, token)).Plan.Statistics;
+
+        // Removing the lock has shown whether the storage keeps versions.
+        return WithVersioning(planned);
     }
 
     internal static async Task<Dictionary<BlobId, long>> ListPacksAsync(VaultRepository vault, CancellationToken token)
@@ -64,9 +68,20 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     /// <param name="held">The lock of a prune, or an exclusive one.</param>
     internal Task<PruneStatistics> PruneAsync(PruneOptions options, VaultLock held, CancellationToken stop) =>
         held.WhileHeldAsync(
-            async token => await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token),
+            async token => WithVersioning(await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token)),
             stop
         );
+
+    private PruneStatistics WithVersioning(PruneStatistics statistics)
+    {
+        statistics = statistics with { IsVersioned = vault.Backend.KeepsDeletedFiles };
+        if (statistics.RetainedBytes > 0)
+            Warn?.Invoke(
+                "The bucket is versioned, so deleted files still take space and are billed. "
+                    + "Make sure that a lifecycle rule expires noncurrent versions."
+            );
+        return statistics;
+    }
 
     /// <summary>Returns null if the vault has too little space.</summary>
     private async Task<PruneStatistics?> TryPruneAsync(PruneOptions options, VaultLock held, CancellationToken token)
@@ -91,6 +106,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     )
     {
         Warn?.Invoke("The vault is short of space, so unused packs are removed first, and less may be repacked.");
+        vault.Backend.ReleaseReserve();
         var prune = await PlanAsync(options with { MaxRepackBytes = 0 }, [], stop);
         var unindexed = new PruneRecheck(vault, prune, []);
         unindexed.Deletable.IntersectWith(prune.Plan.Unreferenced);
@@ -139,6 +155,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
                 Used = used,
                 Index = index.Entries(stop),
                 Packs = packs,
+                Lost = [.. vault.Records.Damage.LostPacks],
                 Version = vault.Config.Version,
             };
             return new(PrunePlanner.Plan(input, options), packs, index, snapshots);
@@ -147,12 +164,16 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
 
     private async Task<PruneStatistics> RunAsync(PreparedPrune prune, VaultLock held, CancellationToken token)
     {
+        var damage = new PruneDamage(vault, prune, time);
+        await damage.VerifySurvivorsAsync(token);
         var repacked = await RepackAsync(prune.Plan, token);
         var rewrite = new IndexRewrite(vault, prune, time);
         await rewrite.RunAsync(token);
         var recheck = new PruneRecheck(vault, prune, rewrite.Written) { Repacked = repacked };
-        var commit = new PruneCommit(vault, recheck, held, _turns, time, progress);
-        await commit.RunAsync(prune.Plan, rewrite.Replaced, Patience, token);
+        var commit = new PruneCommit(vault, recheck, held, _turns, time, progress) { Records = await damage.RetireRecordsAsync(token) };
+        await commit.RunAsync(prune.Plan, [.. rewrite.Replaced, .. vault.SkippedIndexFiles], Patience, token);
+        foreach (var file in damage.RemovedFiles())
+            Warn?.Invoke($"Removed the damaged file {file}, which no snapshot depends on.");
         return recheck.GetStatistics() with
         {
             ExclusiveMilliseconds = (long)_turns.Total.TotalMilliseconds,

@@ -15,6 +15,9 @@ internal sealed class SnapshotScan(VaultRepository vault)
     private readonly HashSet<BlobId> _walked = [];
     private readonly Lock _lock = new();
 
+    /// <summary>Gets the damaged files that were skipped, because their snapshots were written again.</summary>
+    public List<string> Replaced { get; } = [];
+
     public async Task<List<string>> ListNewAsync(CancellationToken token)
     {
         var ids = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
@@ -34,6 +37,8 @@ internal sealed class SnapshotScan(VaultRepository vault)
 
         async ValueTask ReadAsync(string name, CancellationToken stop)
         {
+            if (vault.Records.Damage.ReplacedSnapshots.Contains(name))
+                vault.Evict(new(VaultFileKind.Snapshot, name));
             try
             {
                 var snapshot = await SnapshotFiles.LoadAsync(vault, name, stop);
@@ -46,6 +51,14 @@ internal sealed class SnapshotScan(VaultRepository vault)
             catch (HoldfastException error) when (error.Code == "vault.file-missing")
             {
                 isComplete = false;
+            }
+            catch (HoldfastException error) when (error.Kind == ErrorKind.Conflict && vault.Records.Damage.ReplacedSnapshots.Contains(name))
+            {
+                lock (_lock)
+                {
+                    _read.Add(name);
+                    Replaced.Add(name);
+                }
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
@@ -51,10 +52,23 @@ public sealed class IndexRepair(VaultRepository vault)
     public async Task RunAsync(IndexRepairPlan plan, VaultLock held, CancellationToken cancellationToken)
     {
         await held.EnsureHeldAsync(cancellationToken);
+        var known = plan.OldFiles.Count == 0
+            ? DamageRecords.None
+            : await DamageRecords.LoadAsync(vault, cancellationToken);
         var written = await vault.SaveIndexAsync(plan.Packs, [.. plan.OldFiles.Except(plan.Damaged).Select(file => file.Name)], cancellationToken);
+        await DamageRecords.AddAsync(vault, DamageAfter(plan, known.Damage), cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);
         foreach (var file in plan.OldFiles.Where(file => !written.Contains(file.Name))) await vault.Backend.RemoveAsync(file, cancellationToken);
         await vault.LoadWholeIndexAsync(cancellationToken);
+    }
+
+    // A pack with a good header can still have damaged blobs, so it stays on record if it stays indexed.
+    private static VaultDamage DamageAfter(IndexRepairPlan plan, VaultDamage known)
+    {
+        var indexed = plan.Packs.Where(blobs => blobs.Count > 0).Select(blobs => blobs[0].Pack.ToString());
+        var damaged = known.DamagedPacks.Intersect(indexed);
+        var after = known with { MissingPacks = [], IndexFiles = [], DamagedPacks = damaged };
+        return plan.LostBlobs == 0 ? after : after.Union(VaultDamage.OfRepair);
     }
 
     private async Task<(IReadOnlyList<VaultFile> Files, IReadOnlyList<VaultFile> Damaged)> LoadTolerantlyAsync(CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
@@ -58,7 +59,18 @@ public sealed class PackSalvage(VaultRepository vault, TimeProvider time)
         foreach (var name in names) await vault.Backend.RemoveAsync(new(VaultFileKind.Index, name), cancellationToken);
         await held.EnsureHeldAsync(cancellationToken);
         foreach (var pack in gone) await vault.Backend.RemoveAsync(new(VaultFileKind.Pack, pack.ToString()), cancellationToken);
+        await UpdateRecordsAsync(plan, cancellationToken);
         await vault.LoadWholeIndexAsync(cancellationToken);
+    }
+
+    // The old records go, because other programs would take them to list the removed packs.
+    private async Task UpdateRecordsAsync(IReadOnlyList<SalvagedPack> plan, CancellationToken token)
+    {
+        var (names, known) = await DamageRecords.LoadAsync(vault, token);
+        var after = known with { DamagedPacks = known.DamagedPacks.Except(plan.Select(pack => pack.Pack.ToString())) };
+        if (plan.Any(pack => pack.Damaged.Count > 0)) after = after.Union(VaultDamage.OfRepair);
+        await DamageRecords.AddAsync(vault, after, token);
+        foreach (var name in names) await vault.Backend.RemoveAsync(new(VaultFileKind.Index, name), token);
     }
 
     private async Task<IEnumerable<PackedBlob>> HeaderAsync(BlobId pack, CancellationToken cancellationToken)

@@ -63,18 +63,14 @@ public sealed partial class VaultIndex(string? spillDirectory = null)
         }
     }
 
-    /// <summary>Finds a blob, in any of the packs that have it.</summary>
-    public bool TryFind(BlobKind kind, BlobId id, out PackedBlob blob)
+    private bool TryFindFirst(BlobKind kind, BlobId id, out PackedBlob blob)
     {
-        lock (_lock)
-        {
-            var at = _blobs.Find(kind, id);
-            blob = at < 0 ? default : Entry(at);
-            if (at >= 0 || !HasTables) return at >= 0;
-            if (Find(kind, id, all: false) is not [var cached, ..]) return false;
-            blob = cached;
-            return true;
-        }
+        var at = _blobs.Find(kind, id);
+        blob = at < 0 ? default : Entry(at);
+        if (at >= 0 || !HasTables) return at >= 0;
+        if (Find(kind, id, all: false) is not [var cached, ..]) return false;
+        blob = cached;
+        return true;
     }
 
     /// <summary>Whether a pack is one of trees, as far as is known: small, and read again and again.</summary>
@@ -89,7 +85,7 @@ public sealed partial class VaultIndex(string? spillDirectory = null)
         lock (_lock) return [.. Find(kind, id, all: true)];
     }
 
-    /// <summary>The position in <see cref="All"/> of the entry that <see cref="TryFind"/> returns, or -1. Valid until the index changes.</summary>
+    /// <summary>The position in <see cref="All"/> of a blob's first entry, or -1. Valid until the index changes.</summary>
     internal int PositionOf(BlobKind kind, BlobId id)
     {
         lock (_lock) return Whole(_blobs).Find(kind, id);
@@ -109,6 +105,7 @@ public sealed partial class VaultIndex(string? spillDirectory = null)
             _packs.Clear();
             _packNumbers.Clear();
             _treePacks.Clear();
+            _lostPacks.Clear();
             _blobs.Discard();
             _blobs = NewTable(spillDirectory);
         }
@@ -121,6 +118,7 @@ public sealed partial class VaultIndex(string? spillDirectory = null)
         {
             _blobs.Discard();
             SetTables(other._tables);
+            _lostPacks = other._lostPacks;
             (_files, _packs, _packNumbers, _treePacks, _blobs) = (other._files, other._packs, other._packNumbers, other._treePacks, other._blobs);
         }
     }

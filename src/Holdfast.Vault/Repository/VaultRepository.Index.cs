@@ -47,6 +47,7 @@ public sealed partial class VaultRepository
     {
         Index.Clear();
         var files = await ListIndexFilesAsync(cancellationToken);
+        await LoadDamageAsync(files, cancellationToken);
         if (cache is not null)
             Index.SetTables(await cache.OpenAsync(files, cancellationToken));
         var atOnce = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce;

@@ -1,4 +1,5 @@
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Healing;
 
 namespace Holdfast.Vault.Repository;
 
@@ -41,6 +42,7 @@ public sealed partial class VaultRepository
         while (IndexGeneration != last && !names.SetEquals(_refreshedFiles))
         {
             var fresh = Index.CreateEmpty();
+            fresh.SetLost((await DamageRecords.LoadAsync(this, files, default)).Damage.LostPacks);
             if (_indexCache is not null)
                 fresh.SetTables(await _indexCache.OpenAsync(files, default));
             List<string> damaged = [];

@@ -4,6 +4,7 @@ using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Compression;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Indexes;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Packs;
@@ -198,7 +199,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         var json = Open(file, await Backend.LoadAsync(file, cancellationToken), out var lent);
         try
         {
-            return IndexJson.Read(json.Span, takePack);
+            return DamageRecord.Is(json.Span) ? new() : IndexJson.Read(json.Span, takePack);
         }
         catch (JsonException wrong)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.SnapshotCaching;
 
@@ -11,6 +12,8 @@ namespace Holdfast.Vault.Snapshots;
 internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, HoldfastException>? unreadable)
 {
     private const int ReadAtOnce = 8;
+
+    private DamageRecords? _records;
 
     public async Task<SnapshotList> ListAsync(CancellationToken token) =>
         await ReadAllAsync(await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token), token);
@@ -60,6 +63,9 @@ internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, Ho
         return new(await ReadAsync(listed, record => new SnapshotBlock(record), token));
     }
 
+    private async Task<bool> IsReplacedAsync(VaultFile file, CancellationToken token) =>
+        (_records ??= await DamageRecords.LoadAsync(vault, token)).Damage.ReplacedSnapshots.Contains(file.Name);
+
     private async Task<List<T>> ReadAsync<T>(
         IEnumerable<BlobId> ids,
         Func<SnapshotRecord, T> convert,
@@ -80,8 +86,13 @@ internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, Ho
                 var parsed = SnapshotJson.Read(file.Name, json);
                 found.Enqueue(convert(new(new(id, parsed.Time.UtcTicks), SnapshotSource.Of(parsed), json, parsed)));
             }
-            catch (HoldfastException error) when (unreadable is not null && !BackendErrors.AffectsWholeVault(error))
+            catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
             {
+                if (error.Kind == ErrorKind.Conflict && await IsReplacedAsync(file, stop))
+                    return;
+                if (unreadable is null)
+                    throw;
+
                 // A file that is gone was forgotten or retagged after the listing.
                 if (error.Kind != ErrorKind.NotFound)
                     unreadable(file, error);

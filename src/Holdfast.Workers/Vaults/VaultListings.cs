@@ -5,6 +5,7 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Browsing;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Databases;
@@ -101,7 +102,16 @@ internal static class VaultListings
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
-        return CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault.Repository, omit, stop), request.Query);
+        var page = CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault.Repository, omit, stop), request.Query);
+        if (request.Query.After is not null)
+            return page;
+        var (_, damage) = await DamageRecords.LoadAsync(vault.Repository, stop);
+        var found = damage.Found ?? context.Time.GetUtcNow();
+        return page with
+        {
+            Damage = damage.Errors > 0 ? new(found, damage.Errors, damage.Summary ?? "") : null,
+            FailedTests = damage.FailedTests.IsEmpty ? null : damage.FailedTests,
+        };
     }
 
     private static async Task<DatabaseBackupInfo[]> ListDatabasesAsync(

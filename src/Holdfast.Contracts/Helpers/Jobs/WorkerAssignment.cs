@@ -42,6 +42,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 
+    /// <summary>Gets the time, in Unix seconds, up to which a check job's earlier runs have read their share.</summary>
+    public long? ReadUntil { get; init; }
+
     /// <summary>Gets the last checkpoint of an attempt before this one, as that wrote it; null when it begins anew.</summary>
     public JsonElement? Checkpoint { get; init; }
 

@@ -1,27 +1,23 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using System.Text.Json;
-using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Healing;
 
 namespace Holdfast.Workers.Jobs;
 
 /// <summary>
-/// Checks a vault, and reads a part of its data: what was not read for longest comes first, so that runs get round to all of it. What was read when is in a file of the node; an attempt
-/// that goes on there does not read again what the run read before it. On another node it reads a part of its own.
+/// Checks a vault, reads a share of its data, and heals what it can. An attempt that resumes on the same node does not
+/// read again what the run has already verified.
 /// </summary>
 internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob.Kind)
 {
-    private const int ProblemsTold = 3;
-
     protected override void Validate(CheckJob job, JobOptionsReader reader) => reader.Parse("read", ReadSubset.Parse);
 
     protected override async Task<WorkerMessage.Result> RunAsync(CheckJob job, WorkerAssignment assignment, WorkerTalk talk, CancellationToken stop)
     {
-        var part = job.Subset is { } read ? ReadSubset.Parse(read) : null;
         var begun = assignment.Checkpoint is { ValueKind: JsonValueKind.String } told && told.TryGetDateTimeOffset(out var at) && at <= time.GetUtcNow() ? at : time.GetUtcNow();
+        var part = SubsetOf(job, assignment, begun);
         var started = time.GetTimestamp();
         await talk.CheckpointAsync(JsonSerializer.SerializeToElement(begun, CheckpointJson.Default.DateTimeOffset), stop);
         await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.Shared, talk, time, stop, asItIs: true);
@@ -33,22 +29,37 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
                 : null,
             Trust = time.GetUtcNow() - begun, // What this run found whole before it was interrupted, and nothing older.
         };
-        return await opened.WhileLockedAsync(async () =>
-        {
-            var report = await new Checker(opened.Repository, time, new Stages(talk)).CheckAsync(options, opened.Working);
-            foreach (var problem in report.Problems) talk.Log(problem.ToString());
-            var errors = report.Problems.Where(problem => problem.Kind == ProblemKind.Error).ToList();
-            var figures = ImmutableSortedDictionary<string, long>.Empty.Add("snapshots", report.Snapshots).Add("packs", report.Packs).Add("packsRead", report.PacksRead).Add("packsTrusted", report.PacksTrusted)
-                .Add("bytesRead", report.BytesRead).Add(CheckJob.ErrorsFigure, errors.Count).Add("bytesUnused", report.UnusedBytes ?? 0).Add("milliseconds", (long)time.GetElapsedTime(started).TotalMilliseconds);
-            return report.IsSound
-                ? new WorkerMessage.Result(Completed: true, string.Create(CultureInfo.InvariantCulture, $"no errors in {Plural.Of(report.Snapshots, "snapshot")} and {Plural.Of(report.Packs, "pack")}, of which {Plural.Of(report.PacksRead, "was", "were")} read"), Figures: figures)
-                : new WorkerMessage.Result(Completed: false, $"the vault is damaged: {string.Join("; ", errors.Take(ProblemsTold).Select(error => error.ToString().TrimEnd('.')))}{(errors.Count > ProblemsTold ? $"; and {errors.Count - ProblemsTold} more" : "")}", ErrorClass.Permanent, Figures: figures);
-        });
+        var outcome = new CheckOutcome(talk.Log);
+        var healer = new VaultHealer(opened.Repository, time) { Progress = new Stages(talk), Warn = outcome.Warn };
+        HealSource[] sources = [.. job.HealFrom.Select(source => SourceOf(source, assignment, talk))];
+        var done = await opened.WhileLockedAsync(() => healer.RunAsync(options, sources, opened.Lock, opened.Working));
+        return outcome.Report(done, time.GetElapsedTime(started), job.ReadPeriod is null ? null : begun);
     }
+
+    private static ReadSubset? SubsetOf(CheckJob job, WorkerAssignment assignment, DateTimeOffset now)
+    {
+        if (job.ReadPeriod is null || !Durations.TryParse(job.ReadPeriod, out var period))
+            return job.Subset is { } read ? ReadSubset.Parse(read) : null;
+        DateTimeOffset? since = assignment.ReadUntil is { } last ? DateTimeOffset.FromUnixTimeSeconds(last) : null;
+        return new ReadSubset.Rotation(period, since, now);
+    }
+
+    private HealSource SourceOf(JobVault source, WorkerAssignment assignment, WorkerTalk talk) =>
+        new(source.Location, async (work, stop) =>
+        {
+            await using var other = await WorkerVault.OpenAsync(source, assignment, VaultUse.Read, talk, time, stop);
+            await work(other.Repository, stop); // Every blob is verified, so a lost lock does no harm.
+        });
 
     // The history only orders the reads, so a directory that this account cannot write to must not stop the check.
     private static string? HistoryFileOf(CheckJob job, WorkerAssignment assignment, WorkerTalk talk)
     {
+        if (job is { History: null, ReadPeriod: not null } && assignment.Cache is { } cache)
+        {
+            var own = Path.Join(cache, $"{assignment.Job}.read");
+            return ReadHistory.CanSave(own) ? own : null;
+        }
+
         if (job.History is not { } file || assignment.Cache is null || ReadHistory.CanSave(file)) return job.History;
         talk.Log($"The check history is kept in {assignment.Cache}, because this account cannot create {file}.");
         return Path.Join(assignment.Cache, $"{assignment.Job}.read");

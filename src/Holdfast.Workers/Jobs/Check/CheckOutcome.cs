@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Vault.Checking;
+using Holdfast.Vault.Healing;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>Writes the log and the result of a check job.</summary>
+internal sealed class CheckOutcome(Action<string> log)
+{
+    private const int ErrorsInReason = 3;
+
+    public void Warn(string warning) => log($"warning: {warning}");
+
+    public WorkerMessage.Result Report(HealReport report, TimeSpan elapsed, DateTimeOffset? readUntil)
+    {
+        var (before, after, errors) = (report.Before, report.After, report.After.Errors());
+        var problems = after.Problems.Select(problem => problem.ToString());
+        foreach (var line in report.Lines().Concat(problems).Concat(after.Losses.SelectMany(loss => loss.Lines())))
+            log(line);
+        Dictionary<string, long> figures = new()
+        {
+            ["snapshots"] = after.Snapshots,
+            ["packs"] = after.Packs,
+            ["packsRead"] = before.PacksRead,
+            ["packsTrusted"] = before.PacksTrusted,
+            ["bytesRead"] = before.BytesRead,
+            ["bytesUnused"] = after.UnusedBytes ?? 0,
+            ["milliseconds"] = (long)elapsed.TotalMilliseconds,
+            [CheckJob.ErrorsFigure] = errors.Count,
+        };
+        if (readUntil is { } until)
+            figures[CheckJob.ReadUntilFigure] = until.ToUnixTimeSeconds();
+        if (!before.IsSound)
+        {
+            figures[CheckJob.HealedFigure] = report.ErrorsHealed;
+            figures["bytesHealed"] = report.Bytes;
+            figures["snapshotsAffected"] = after.Losses.Count;
+        }
+
+        WorkerMessage.Result result = after.IsSound
+            ? new(Completed: true, Summarize(report))
+            : new(Completed: false, Summarize(errors), ErrorClass.Permanent);
+        return result with { Figures = figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
+    }
+
+    private static string Summarize(HealReport report) =>
+        (report.Before.IsSound ? "" : $"healed {Plural.Of(report.ErrorsHealed, "error")}; now ")
+        + $"no errors in {Plural.Of(report.After.Snapshots, "snapshot")} and {Plural.Of(report.After.Packs, "pack")}, "
+        + $"of which {Plural.Of(report.Before.PacksRead, "was", "were")} read";
+
+    private static string Summarize(IReadOnlyList<VaultProblem> errors) =>
+        "the vault is damaged: "
+        + string.Join("; ", errors.Take(ErrorsInReason))
+        + (errors.Count > ErrorsInReason ? $"; and {errors.Count - ErrorsInReason} more" : "");
+}
