@@ -140,6 +140,6 @@ public static class VaultApi
             "POST /vaults/{name}/repair",
             Deletes,
             [VaultRepair],
-            "Repairs the index, packs or snapshots of a vault. Supports a dry run."
+            "Heals a vault from another one, or repairs its index, packs or snapshots. A repair supports a dry run."
         );
 }

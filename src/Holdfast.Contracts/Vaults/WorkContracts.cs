@@ -55,13 +55,16 @@ public sealed record CopyAsked(string From, IReadOnlyList<string>? Snapshots = n
 public sealed record SeedAsked(string From, IReadOnlyList<string>? Nodes = null, IReadOnlyList<string>? SharedVolumes = null, string? Node = null, bool DryRun = false);
 
 /// <summary>POST /api/v1/vaults/{name}/repair</summary>
-/// <param name="Part">index, packs or snapshots; in this order.</param>
+/// <param name="Part">heal, index, packs or snapshots; in this order.</param>
 /// <param name="Packs">Of packs: the ids of the damaged ones, as a check names them.</param>
 /// <param name="Snapshots">Of snapshots: their ids; all when it is empty.</param>
 /// <param name="All">Of the index: reads the headers of all packs; of snapshots: forgets each of which a repaired form was written.</param>
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>
 /// <param name="DryRun">Only says what would be done.</param>
-public sealed record RepairAsked(string Part, IReadOnlyList<string>? Packs = null, IReadOnlyList<string>? Snapshots = null, bool All = false, string? Node = null, bool DryRun = false);
+/// <param name="From">Of heal: the name of a vault that has a copy of the data.</param>
+public sealed record RepairAsked(
+    string Part, IReadOnlyList<string>? Packs = null, IReadOnlyList<string>? Snapshots = null, bool All = false,
+    string? Node = null, bool DryRun = false, string? From = null);
 
 /// <summary>What is worked on a vault: the job that does it, or what it would do.</summary>
 /// <param name="Operation">The run's id in the history (<c>JOB:RUN</c>); null of a dry run.</param>

@@ -55,13 +55,16 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     /// <exception cref="HoldfastException">Code <c>repair.invalid</c>, or what the node says.</exception>
     public Task<VaultWorkAnswer> RepairAsync(string name, RepairAsked asked, Person by, CancellationToken cancellationToken)
     {
+        if (asked.Part == "heal")
+            return BeginAsync(name, "repair", asked.Node, HealJobOf(name, asked), by, cancellationToken);
+        if (asked.From is not null) throw Invalid($"from: does not apply to part {asked.Part}.", "Set part to heal.");
         var job = asked.Part switch
         {
             "index" => new RepairJob(VaultOf(name), RepairPart.Index, [], ReadAllPacks: asked.All),
             "packs" when Ids(asked.Packs) is { Count: > 0 } packs => new RepairJob(VaultOf(name), RepairPart.Packs, packs),
             "packs" => throw Invalid("packs: is missing.", "Run a vault check to list the damaged packs."),
             "snapshots" => new RepairJob(VaultOf(name), RepairPart.Snapshots, Ids(asked.Snapshots), Forget: asked.All),
-            _ => throw Invalid($"part: is '{asked.Part}'; it must be index, packs or snapshots.", "Repair them in this order."),
+            _ => throw Invalid($"part: is '{asked.Part}'; it must be heal, index, packs or snapshots.", "Repair them in this order."),
         };
         return asked.DryRun ? PreviewAsync(name, asked.Node, job.ToWork(), cancellationToken) : BeginAsync(name, "repair", asked.Node, job, by, cancellationToken);
     }
@@ -73,6 +76,13 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     }
 
     private const string UsualDelay = "7d"; // Long enough to notice that the rules were the wrong ones.
+
+    private CheckJob HealJobOf(string name, RepairAsked asked) => asked switch
+    {
+        { DryRun: true } => throw Invalid("dryRun: does not apply to heal, which only adds files.", "Check the vault."),
+        { From: { } from } when from != name => new(VaultOf(name), Subset: null) { HealFrom = [VaultOf(from)] },
+        _ => throw Invalid("from: must name another vault.", "Choose one that has a copy of the data."),
+    };
 
     private JobVault VaultOf(string name) => vaults.Require(name).ToJobVault();
 

@@ -22,10 +22,18 @@ internal static class WorkPreviews
         return new(null, null, gone == 0 ? $"No snapshot would be forgotten. {Nothing}" : $"{gone} of {Plural.Of(all.Count, "snapshot")} would be forgotten. {Nothing}", Snapshots: all, Found: plan.Warnings, Figures: new Dictionary<string, long> { ["snapshots"] = all.Count, ["forgotten"] = gone });
     }
 
-    public static VaultWorkAnswer Of(PruneLine plan) =>
-        new(null, null,
-            MergedIn(plan) is > 0 and var parts ? $"{parts} WAL snapshots would be merged. {Nothing}" : Nothing,
-            Figures: new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter });
+    public static VaultWorkAnswer Of(PruneLine plan)
+    {
+        var reason = MergedIn(plan) is > 0 and var count ? $"{count} WAL snapshots would be merged. " : "";
+        var figures = new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter };
+        if (plan.Retained > 0)
+        {
+            figures["bytesRetained"] = plan.Retained;
+            reason += "The bucket is versioned, so it keeps deleted data. ";
+        }
+
+        return new(null, null, reason + Nothing, Figures: figures);
+    }
 
     // A node of an earlier release does not report it.
     private static int MergedIn(PruneLine plan) =>

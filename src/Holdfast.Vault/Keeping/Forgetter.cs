@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -115,12 +116,25 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         await Parallel.ForEachAsync(
             names,
             new ParallelOptions { MaxDegreeOfParallelism = vault.Locking.ChangesAtOnce, CancellationToken = token },
-            async (name, stop) => added.Enqueue(await SnapshotFiles.LoadAsync(vault, name, stop))
+            AddAsync
         );
         if (!added.IsEmpty)
             snapshots = [.. snapshots.Concat(added).OrderBy(one => one.Time).ThenBy(IdOf, StringComparer.Ordinal)];
         Inventory = await SnapshotInventory.WithPinsAsync(vault, snapshots, damaged, token);
         return before.Damaged.Count > 0 || !StateOf(before).SequenceEqual(StateOf(Inventory));
+
+        async ValueTask AddAsync(string name, CancellationToken stop)
+        {
+            try
+            {
+                added.Enqueue(await SnapshotFiles.LoadAsync(vault, name, stop));
+            }
+            catch (HoldfastException error) when (error.Kind == ErrorKind.Conflict)
+            {
+                if (!(await DamageRecords.LoadAsync(vault, stop)).Damage.ReplacedSnapshots.Contains(name))
+                    throw;
+            }
+        }
 
         static string IdOf(Snapshot snapshot) => snapshot.Id;
 

@@ -62,11 +62,11 @@ public sealed class IndexRepair(VaultRepository vault)
         await vault.LoadWholeIndexAsync(cancellationToken);
     }
 
-    // A pack with a good header can still have damaged blobs, so it stays on record if it stays indexed.
+    // A pack with a good header can still have damaged blobs, so it stays on record unless its index was wrong.
     private static VaultDamage DamageAfter(IndexRepairPlan plan, VaultDamage known)
     {
         var indexed = plan.Packs.Where(blobs => blobs.Count > 0).Select(blobs => blobs[0].Pack.ToString());
-        var damaged = known.DamagedPacks.Intersect(indexed);
+        var damaged = known.DamagedPacks.Intersect(indexed).Except(VaultDamage.NamesOf(plan.Read));
         var after = known with { MissingPacks = [], IndexFiles = [], DamagedPacks = damaged };
         return plan.LostBlobs == 0 ? after : after.Union(VaultDamage.OfRepair);
     }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
 
@@ -18,6 +19,7 @@ namespace Holdfast.Workers.Vaults;
 [JsonSerializable(typeof(ForgetLine))]
 [JsonSerializable(typeof(PruneLine))]
 [JsonSerializable(typeof(CheckReport))]
+[JsonSerializable(typeof(HealReport))]
 [JsonSerializable(typeof(UnlockLine))]
 [JsonSerializable(typeof(RepairLine))]
 [JsonSerializable(typeof(CopyLine))]

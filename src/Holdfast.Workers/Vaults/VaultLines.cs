@@ -114,7 +114,7 @@ internal static class VaultLines
         );
 
     public static PruneLine ToLine(this PruneStatistics statistics, bool dryRun) =>
-        new(dryRun, ToJson(statistics), statistics.Freed, statistics.UnusedAfter);
+        new(dryRun, ToJson(statistics), statistics.Freed, statistics.UnusedAfter, statistics.RetainedBytes);
 
     public static SeedLine ToLine(this SeedPlan plan) =>
         new(

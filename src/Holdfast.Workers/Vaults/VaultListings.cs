@@ -102,11 +102,16 @@ internal static class VaultListings
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
-        var page = CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault.Repository, omit, stop), request.Query);
-        if (request.Query.After is not null)
+        return await ReadCatalogPageAsync(vault.Repository, request.Query, omit, context.Time, stop);
+    }
+
+    public static async Task<CatalogPage> ReadCatalogPageAsync(VaultRepository vault, CatalogQuery query, Action<VaultFile, HoldfastException> omit, TimeProvider time, CancellationToken stop)
+    {
+        var page = CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault, omit, stop), query);
+        if (query.After is not null)
             return page;
-        var (_, damage) = await DamageRecords.LoadAsync(vault.Repository, stop);
-        var found = damage.Found ?? context.Time.GetUtcNow();
+        var (_, damage) = await DamageRecords.LoadAsync(vault, stop);
+        var found = damage.Found ?? time.GetUtcNow();
         return page with
         {
             Damage = damage.Errors > 0 ? new(found, damage.Errors, damage.Summary ?? "") : null,

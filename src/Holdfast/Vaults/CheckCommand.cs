@@ -3,6 +3,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Healing;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
@@ -32,13 +33,19 @@ internal static class CheckCommand
                     Trust = run.Get(trust),
                 };
                 var meter = new CheckMeter(run.Surroundings.Time);
-                var report = await new RunDisplay(run).WhileAsync(() => new Checker(vault.Repository, run.Surroundings.Time, meter).CheckAsync(options, cancellationToken), meter.Line);
+                var (repository, time) = (vault.Repository, run.Surroundings.Time);
+                var healer = new VaultHealer(repository, time) { Progress = meter, Warn = run.Report.Warn };
+                var report = await new RunDisplay(run).WhileAsync(() => held is null
+                    ? new Checker(repository, time, meter).CheckAsync(options, cancellationToken)
+                    : healer.CheckAsync(options, cancellationToken), meter.Line);
+                if (held is null && !report.IsSound)
+                    run.Report.Warn("Without a lock, the damage is not recorded, so backups do not know of it.");
                 run.Report.Result(report, KeepingJson.Default.CheckReport, _ => Write(run.Report, report));
                 return (int)(report.IsSound ? ExitCode.Ok : ExitCode.Conflict);
             });
     }
 
-    private static void Write(Report report, CheckReport found)
+    public static void Write(Report report, CheckReport found)
     {
         foreach (var problem in found.Problems)
         {
@@ -46,6 +53,10 @@ internal static class CheckCommand
             report.Line(problem.Kind == ProblemKind.Error ? report.Palette.Removed("error: ") + text : "hint: " + text);
         }
 
+        foreach (var line in found.Losses.SelectMany(loss => loss.Lines())) report.Line(line);
+        if (found.Losses.Count > 0)
+            report.Line("Before a repair that discards data, back up again, or heal from a copy: "
+                + "holdfast vault repair --from VAULT");
         if (report.Quiet && found.IsSound) return;
         report.Line($"{Phrases.Count(found.Snapshots, "snapshot", "snapshots")}, {Phrases.Count(found.Packs, "pack", "packs")}; {found.PacksRead} read ({SizeText.Format(found.BytesRead)}){(found.PacksTrusted > 0 ? $", {found.PacksTrusted} skipped as recently verified" : "")}.");
         if (found.UnusedBytes > 0) report.Line($"{SizeText.Format(found.UnusedBytes.Value)} are not used by any snapshot; prune removes them.");

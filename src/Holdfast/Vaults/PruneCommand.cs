@@ -57,6 +57,8 @@ internal static class PruneCommand
         if (statistics.PacksReused is > 0 and var reused)
             report.Line($"kept:     {Phrases.Count(reused, "pack", "packs")} that backups used during the prune");
         if (!dryRun) report.Line($"locked:   exclusively for {statistics.ExclusiveMilliseconds / 1000.0:0.0} s");
+        if (statistics.RetainedBytes > 0)
+            report.Line($"retained: {SizeText.Format(statistics.RetainedBytes)} as old versions in the bucket");
         report.Line(dryRun ? $"This would free {SizeText.Format(statistics.Freed)}." : $"Freed {SizeText.Format(statistics.Freed)}.");
     }
 

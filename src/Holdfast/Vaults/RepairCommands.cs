@@ -7,13 +7,7 @@ namespace Holdfast.Cli.Vaults;
 /// <summary><c>holdfast vault repair …</c></summary>
 internal static class RepairCommands
 {
-    public static VerbGroup Create() => new("repair", "Repair a damaged vault. Each step is a dry run unless --apply is given.",
-        "holdfast vault repair index --vault /srv/vault", "holdfast vault repair snapshots --apply --vault /srv/vault")
-    {
-        Index(),
-        Packs(),
-        Snapshots(),
-    };
+    public static Verb Create() => HealCommand.Create(Index(), Packs(), Snapshots());
 
     private static Verb Index()
     {

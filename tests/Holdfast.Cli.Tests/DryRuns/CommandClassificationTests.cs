@@ -78,7 +78,7 @@ public sealed class CommandClassificationTests
         sso: link
         sync: pause resume
         token: create
-        vault: copy create init rotate seed sheet
+        vault: copy create init repair rotate seed sheet
         vault key: add
         vm: console resize start verify
         volume: create move

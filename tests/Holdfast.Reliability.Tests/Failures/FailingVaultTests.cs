@@ -58,6 +58,21 @@ public sealed class FailingVaultTests : IDisposable
     }
 
     [RootFact]
+    [Slow]
+    public async Task A_disk_without_a_byte_left_can_be_pruned()
+    {
+        Mount("size=4m");
+        await _vault.InitAsync();
+        await Tools.SucceedAsync("backup", "--vault", _vault.Path, _scratch["source/few"]);
+        File.Delete(_vault.Files("snapshots").Single());
+        Fill(_scratch["disk/filler"]);
+
+        await Tools.SucceedAsync("vault", "prune", "--vault", _vault.Path);
+
+        Assert.Empty(_vault.Files("data"));
+    }
+
+    [RootFact]
     public async Task A_read_only_disk_refuses_a_backup_and_can_be_restored_from_and_checked()
     {
         Mount("size=8m");

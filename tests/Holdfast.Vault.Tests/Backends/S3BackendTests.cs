@@ -44,6 +44,24 @@ public sealed class S3BackendTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_delete_marker_shows_that_the_bucket_keeps_deleted_files(bool isVersioned)
+    {
+        await using var server = await ScriptedServer.StartAsync(http =>
+        {
+            http.Response.StatusCode = 204;
+            if (isVersioned) http.Response.Headers["x-amz-delete-marker"] = "true";
+            return Task.CompletedTask;
+        });
+        await using var backend = VaultBackends.Open(Url with { Endpoint = server.Address }, SwiftServer.Options("x"));
+
+        await backend.RemoveAsync(BackendContract.Make(VaultFileKind.Pack, 10).File, default);
+
+        Assert.Equal(isVersioned, backend.KeepsDeletedFiles);
+    }
+
     [Fact]
     public async Task A_download_that_stands_still_is_given_up()
     {

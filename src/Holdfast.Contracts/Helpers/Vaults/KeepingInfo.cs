@@ -59,7 +59,8 @@ public sealed record ForgetGroupLine(string Group, IReadOnlyList<KeptLine> Keep,
 public sealed record KeptLine(SnapshotLine Snapshot, IReadOnlyList<string> Reasons);
 
 /// <summary>What prune did or would do.</summary>
-public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, long UnusedAfter);
+/// <param name="Retained">The deleted bytes that a versioned bucket keeps.</param>
+public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, long UnusedAfter, long Retained = 0);
 
 /// <summary>What was unlocked.</summary>
 public sealed record UnlockLine(int Removed);

@@ -14,7 +14,7 @@ public sealed record CheckJob(JobVault Vault, string? Subset, string? History = 
     public const string HealedFigure = "errorsHealed";
 
     /// <summary>The figure with the time, in Unix seconds, up to which <see cref="ReadPeriod"/> was served.</summary>
-    public const string ReadUntilFigure = "readUntil";
+    public const string ReadUntilFigure = "readUntilUnixSeconds";
 
     /// <summary>The record format that <see cref="ReadPeriod"/> and <see cref="HealFrom"/> need.</summary>
     public const int HealingFormat = 4;

@@ -69,7 +69,14 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             return Result($"{summary}; job {later} prunes the vault", figures.Add("bytesFreed", 0));
         var prune = new VaultPrune(opened.Repository, talk.Log, Warn, time);
         var done = await prune.RunAsync(OptionsOf(job), new Stages(talk), stop);
-        return Result($"{summary}, {SizeText.Format(done.Freed)} freed", figures.AddRange(FiguresOf(done)));
+        summary += $", {SizeText.Format(done.Freed)} freed";
+        if (done.RetainedBytes > 0)
+        {
+            summary += $", {SizeText.Format(done.RetainedBytes)} deleted but kept by the versioned bucket";
+            figures = figures.Add("bytesRetained", done.RetainedBytes);
+        }
+
+        return Result(summary, figures.AddRange(FiguresOf(done)));
 
         void Warn(string warning) => talk.Log($"warning: {warning}");
 

@@ -204,16 +204,27 @@ function RepairDialog({ vault, onClose }: { vault: string; onClose: () => void }
   const [packs, setPacks] = useState<string[]>([]);
   const [snapshots, setSnapshots] = useState<string[]>([]);
   const removal = part === 'snapshots' && snapshots.length > 0 ? { snapshots, all: true } : {};
+  const others = useList('/vaults').items.map(other => other.name).filter(name => name !== vault);
+  const [from, setFrom] = useState<string | null>(null);
+  const heals = part === 'heal';
+  const healing = from === null ? null : { part, from };
   const body = part === 'packs' ? (packs.length > 0 ? { part, packs } : null) : { part, ...removal };
   return (
-    <WorkDialog vault={vault} what="repair" title={`Repair ${vault}`} verb="Repair" rehearsed danger body={body} onClose={onClose}>
+    <WorkDialog vault={vault} what="repair" title={`Repair ${vault}`} verb="Repair"
+      rehearsed={!heals} danger={!heals} body={heals ? healing : body} onClose={onClose}>
       <Radio.Group label="Part to repair (in this order)" value={part} onChange={setPart}>
         <Stack gap={6} mt={6}>
+          <Radio value="heal" label="Heal from a copy"
+            description="Copies lost data from another vault, and verifies it. Nothing is deleted." />
           <Radio value="index" label="Index" description="Rebuilds the index from the pack files." />
           <Radio value="packs" label="Packs" description="Salvages readable data from damaged packs." />
           <Radio value="snapshots" label="Snapshots" description="Rewrites damaged snapshots without the missing data." />
         </Stack>
       </Radio.Group>
+      {heals && (
+        <Select label="Source vault" data={others} value={from} onChange={setFrom}
+          nothingFoundMessage="No other vault is registered." maw={300} required />
+      )}
       {part === 'packs' && <Choice label="Damaged packs" placeholder="pack IDs from a vault check" known={[]} value={packs} onChange={setPacks} />}
       {part === 'snapshots' && <DamagedSnapshots vault={vault} value={snapshots} onChange={setSnapshots} />}
     </WorkDialog>
