@@ -51,7 +51,11 @@ public sealed partial class Checker
     }
 
     // A record is never believed or dropped unread, so a check that reads nothing else still gives a true verdict.
-    private async Task VerifySuspectsAsync(IReadOnlyDictionary<BlobId, long> packs, CheckOptions options, CancellationToken token)
+    private async Task VerifySuspectsAsync(
+        IReadOnlyDictionary<BlobId, long> packs,
+        CheckOptions options,
+        CancellationToken token
+    )
     {
         HashSet<BlobId> suspects =
         [
@@ -63,14 +67,19 @@ public sealed partial class Checker
         ];
         suspects.ExceptWith(_verifiedPacks);
         suspects.RemoveWhere(pack => !packs.ContainsKey(pack));
-        await Parallel.ForEachAsync(EntriesOf(suspects).GroupBy(blob => blob.Pack), token,
-            async (pack, stop) => await VerifyAsync(pack.Key, packs[pack.Key], [.. pack], stop));
+        await Parallel.ForEachAsync(EntriesOf(suspects).GroupBy(blob => blob.Pack), token, async (pack, stop) =>
+            await VerifyAsync(pack.Key, packs[pack.Key], [.. pack], stop)
+        );
     }
 
     private IEnumerable<PackedBlob> EntriesOf(HashSet<BlobId> packs) =>
         packs.Count == 0 ? [] : IndexEntries.Once(vault.Index).Where(blob => packs.Contains(blob.Pack));
 
-    private async Task<CheckReport> AssessAsync(CheckReport report, IReadOnlyList<Snapshot> snapshots, CancellationToken token)
+    private async Task<CheckReport> AssessAsync(
+        CheckReport report,
+        IReadOnlyList<Snapshot> snapshots,
+        CancellationToken token
+    )
     {
         HashSet<BlobId> badPacks = [.. _missingPacks, .. _damagedPacks];
         vault.Index.SetLost(badPacks);
@@ -80,13 +89,16 @@ public sealed partial class Checker
         HashSet<BlobHandle> needed = [.. _unavailable.Keys, .. atRisk.Select(HandleOf)];
         var readable = atRisk.Where(blob => !_missingPacks.Contains(blob.Pack)).Except(_damagedCopies);
         var lost = needed.Except(readable.Select(HandleOf)).ToHashSet();
-        var losses = lost.Count == 0 && _badTrees.IsEmpty ? [] : await new LossFinder(vault, lost).FindAsync(snapshots, token);
+        var losses =
+            lost.Count == 0 && _badTrees.IsEmpty ? [] : await new LossFinder(vault, lost).FindAsync(snapshots, token);
         foreach (var (snapshot, _) in losses)
             Add(Problems.SnapshotAffected(snapshot, _unlisted.Count > 0 && !_badTrees.IsEmpty));
 
         var replaced = await FindReplacedSnapshotsAsync(snapshots, token);
         var healed = FindHealedFiles(badPacks.Except(atRisk.Select(blob => blob.Pack)), replaced);
-        var problems = _problems.Where(problem => !healed.Contains(problem.File)).Concat(healed.Select(Problems.Healed));
+        var problems = _problems
+            .Where(problem => !healed.Contains(problem.File))
+            .Concat(healed.Select(Problems.Healed));
         report = report with { Problems = [.. problems.OrderByDescending(problem => problem.Kind)] };
         return report with
         {
@@ -112,7 +124,10 @@ public sealed partial class Checker
         ];
     }
 
-    private async Task<List<string>> FindReplacedSnapshotsAsync(IReadOnlyList<Snapshot> readable, CancellationToken token)
+    private async Task<List<string>> FindReplacedSnapshotsAsync(
+        IReadOnlyList<Snapshot> readable,
+        CancellationToken token
+    )
     {
         if (_known.Damage.ReplacedSnapshots.IsEmpty)
             return [];

@@ -18,7 +18,10 @@ internal sealed class LossFinder(IBlobSource vault, IReadOnlySet<BlobHandle> los
     private readonly Lock _lock = new();
     private int _filesLeft = 100_000;
 
-    public async Task<List<(Snapshot Snapshot, SnapshotLoss Loss)>> FindAsync(IReadOnlyList<Snapshot> snapshots, CancellationToken token)
+    public async Task<List<(Snapshot Snapshot, SnapshotLoss Loss)>> FindAsync(
+        IReadOnlyList<Snapshot> snapshots,
+        CancellationToken token
+    )
     {
         await MarkAffectedTreesAsync(snapshots.Select(snapshot => snapshot.Tree), token);
         List<(Snapshot, SnapshotLoss)> losses = [];

@@ -46,7 +46,8 @@ internal sealed record DamageRecord(int Version, IReadOnlyList<string> Replaces,
     public byte[] Write()
     {
         // With one more entry the pack's length is wrong, so that no other program's prune relies on it.
-        var guards = VaultDamage.IdsOf(Damage.DamagedPacks)
+        var guards = VaultDamage
+            .IdsOf(Damage.DamagedPacks)
             .Select(pack => (PackedBlob[])[new(BlobKind.Data, pack, pack, 1 << 30, 2 * Sealer.Overhead, 0)]);
         var record = JsonSerializer.SerializeToUtf8Bytes(this, DamageJson.Default.DamageRecord);
         byte[] json = [.. Start, .. record, (byte)',', .. IndexJson.Write([.. guards], []).Span[1..]];

@@ -23,7 +23,13 @@ public sealed record DamageRecords(IReadOnlyList<string> Names, VaultDamage Dama
     }
 
     /// <summary>Records the outcome of a test restore.</summary>
-    public static async Task NoteTestAsync(VaultRepository vault, string snapshot, bool passed, DateTimeOffset now, CancellationToken token)
+    public static async Task NoteTestAsync(
+        VaultRepository vault,
+        string snapshot,
+        bool passed,
+        DateTimeOffset now,
+        CancellationToken token
+    )
     {
         var known = await LoadAsync(vault, token);
         var tests = known.Damage.FailedTests;
@@ -32,7 +38,11 @@ public sealed record DamageRecords(IReadOnlyList<string> Names, VaultDamage Dama
     }
 
     /// <param name="listed">The lengths of the index files, by their names.</param>
-    internal static async Task<DamageRecords> LoadAsync(VaultRepository vault, Dictionary<string, long> listed, CancellationToken token)
+    internal static async Task<DamageRecords> LoadAsync(
+        VaultRepository vault,
+        Dictionary<string, long> listed,
+        CancellationToken token
+    )
     {
         Dictionary<string, DamageRecord> records = [];
         foreach (var (name, length) in listed)

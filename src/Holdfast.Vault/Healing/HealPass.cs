@@ -9,7 +9,13 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Vault.Healing;
 
 /// <summary>Stores again what one check found lacking. It needs the index as that check left it.</summary>
-internal sealed class HealPass(VaultRepository vault, CheckReport check, VaultLock held, Action<string> warn, TimeProvider time)
+internal sealed class HealPass(
+    VaultRepository vault,
+    CheckReport check,
+    VaultLock held,
+    Action<string> warn,
+    TimeProvider time
+)
 {
     private readonly NeededBlobs _needed = new(vault, check.Needed);
     private readonly UnindexedPacks _unindexed = new(vault, held, warn, time);
@@ -69,7 +75,10 @@ internal sealed class HealPass(VaultRepository vault, CheckReport check, VaultLo
     }
 
     // A damaged file says nothing about its snapshot, so only its name can prove which one it was.
-    private async Task<Dictionary<string, Snapshot>> FindReplacementsAsync(VaultRepository source, CancellationToken token)
+    private async Task<Dictionary<string, Snapshot>> FindReplacementsAsync(
+        VaultRepository source,
+        CancellationToken token
+    )
     {
         Dictionary<string, Snapshot> found = [];
         var all = DamagedSnapshots.Count == 0 ? [] : await SnapshotFiles.ListAsync(source, (_, _) => { }, token);
@@ -94,7 +103,8 @@ internal sealed class HealPass(VaultRepository vault, CheckReport check, VaultLo
             await _needed.UpdateAsync(token);
             if (_needed.Blobs.Count == 0)
                 return;
-            var hasFound = await _unindexed.IndexAsync(_needed.Blobs, token)
+            var hasFound =
+                await _unindexed.IndexAsync(_needed.Blobs, token)
                 || await _salvage.CopyAsync(_needed.Blobs, token)
                 || (copy is not null && await copy.CopyAsync(_needed.Blobs, token));
             if (!hasFound)

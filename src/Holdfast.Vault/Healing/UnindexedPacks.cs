@@ -21,7 +21,9 @@ internal sealed class UnindexedPacks(VaultRepository vault, VaultLock held, Acti
     public async Task<bool> IndexAsync(HashSet<BlobHandle> needed, CancellationToken token)
     {
         _packs ??= await ReadHeadersAsync(token);
-        var useful = _packs.Where(pack => pack.Value.Blobs.Any(blob => needed.Contains(new(blob.Kind, blob.Id)))).ToList();
+        var useful = _packs
+            .Where(pack => pack.Value.Blobs.Any(blob => needed.Contains(new(blob.Kind, blob.Id))))
+            .ToList();
         List<IReadOnlyList<PackedBlob>> intact = [];
         foreach (var (pack, (length, blobs)) in useful)
         {
@@ -40,7 +42,9 @@ internal sealed class UnindexedPacks(VaultRepository vault, VaultLock held, Acti
         return useful.Count > 0;
     }
 
-    private async Task<ConcurrentDictionary<BlobId, (long, IReadOnlyList<PackedBlob>)>> ReadHeadersAsync(CancellationToken token)
+    private async Task<ConcurrentDictionary<BlobId, (long, IReadOnlyList<PackedBlob>)>> ReadHeadersAsync(
+        CancellationToken token
+    )
     {
         // A prune may be deleting them. One that starts later cannot commit while our lock is held.
         var locks = await LockFiles.ListAsync(vault, token);

@@ -17,20 +17,44 @@ public sealed record VaultDamage
     /// <summary>Gets the first error.</summary>
     public string? Summary { get; init; }
 
-    public ImmutableSortedSet<string> MissingPacks { get; init => field = value ?? []; } = [];
+    public ImmutableSortedSet<string> MissingPacks
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
-    public ImmutableSortedSet<string> DamagedPacks { get; init => field = value ?? []; } = [];
+    public ImmutableSortedSet<string> DamagedPacks
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
     /// <summary>Gets the packs that could not be verified, but may be intact.</summary>
-    public ImmutableSortedSet<string> UnreadablePacks { get; init => field = value ?? []; } = [];
+    public ImmutableSortedSet<string> UnreadablePacks
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
-    public ImmutableSortedSet<string> IndexFiles { get; init => field = value ?? []; } = [];
+    public ImmutableSortedSet<string> IndexFiles
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
     /// <summary>Gets the damaged snapshot files whose snapshots were written again.</summary>
-    public ImmutableSortedSet<string> ReplacedSnapshots { get; init => field = value ?? []; } = [];
+    public ImmutableSortedSet<string> ReplacedSnapshots
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
 
     /// <summary>Gets when test restores failed, by snapshot ID.</summary>
-    public ImmutableSortedDictionary<string, DateTimeOffset> FailedTests { get; init => field = value ?? NoTests; } = NoTests;
+    public ImmutableSortedDictionary<string, DateTimeOffset> FailedTests
+    {
+        get;
+        init => field = value ?? NoTests;
+    } = NoTests;
 
     /// <summary>Gets the finding of a repair that took lost blobs out of the index.</summary>
     internal static VaultDamage OfRepair => new() { Errors = 1, Summary = "a repair found that data is lost" };
@@ -47,7 +71,12 @@ public sealed record VaultDamage
     internal static ImmutableSortedSet<string> NamesOf(IEnumerable<BlobId> ids) => [.. ids.Select(id => id.ToString())];
 
     internal static VaultDamage OfError(string summary, DateTimeOffset now) =>
-        new() { Errors = 1, Summary = summary, Found = now };
+        new()
+        {
+            Errors = 1,
+            Summary = summary,
+            Found = now,
+        };
 
     internal VaultDamage Union(VaultDamage other) =>
         new()

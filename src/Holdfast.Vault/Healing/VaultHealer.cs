@@ -36,7 +36,12 @@ public sealed class VaultHealer(VaultRepository vault, TimeProvider time)
     }
 
     /// <summary>Checks, heals and verifies.</summary>
-    public async Task<HealReport> RunAsync(CheckOptions options, IReadOnlyList<HealSource> sources, VaultLock held, CancellationToken token)
+    public async Task<HealReport> RunAsync(
+        CheckOptions options,
+        IReadOnlyList<HealSource> sources,
+        VaultLock held,
+        CancellationToken token
+    )
     {
         var before = await CheckAsync(options, token);
         var (last, actions, stored) = (before, new List<string>(), default(BlobTotal));
@@ -63,7 +68,12 @@ public sealed class VaultHealer(VaultRepository vault, TimeProvider time)
                 break;
 
             // The damaged packs are named too, in case their record could not be written.
-            BlobId[] verify = [.. vault.Index.Packs.Except(oldPacks), .. last.Damage.LostPacks, .. VaultDamage.IdsOf(last.Damage.UnreadablePacks)];
+            BlobId[] verify =
+            [
+                .. vault.Index.Packs.Except(oldPacks),
+                .. last.Damage.LostPacks,
+                .. VaultDamage.IdsOf(last.Damage.UnreadablePacks),
+            ];
             last = await CheckAsync(new() { AlsoRead = verify }, token);
         }
 

@@ -47,8 +47,13 @@ internal sealed class PruneDamage(VaultRepository vault, PreparedPrune prune, Ti
         {
             var found = VaultDamage.OfError($"data/{pack} is damaged", time.GetUtcNow());
             await DamageRecords.AddAsync(vault, found with { DamagedPacks = [pack.ToString()] }, token);
-            throw new HoldfastException(error.Kind, error.Code, $"{error.Message} Nothing was removed.",
-                "Heal the vault, then prune again: holdfast vault repair --apply", error);
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"{error.Message} Nothing was removed.",
+                "Heal the vault, then prune again: holdfast vault repair --apply",
+                error
+            );
         }
     }
 }

@@ -68,7 +68,10 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     /// <param name="held">The lock of a prune, or an exclusive one.</param>
     internal Task<PruneStatistics> PruneAsync(PruneOptions options, VaultLock held, CancellationToken stop) =>
         held.WhileHeldAsync(
-            async token => WithVersioning(await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token)),
+            async token =>
+                WithVersioning(
+                    await TryPruneAsync(options, held, token) ?? await PruneFullVaultAsync(options, held, token)
+                ),
             stop
         );
 
@@ -170,7 +173,10 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         var rewrite = new IndexRewrite(vault, prune, time);
         await rewrite.RunAsync(token);
         var recheck = new PruneRecheck(vault, prune, rewrite.Written) { Repacked = repacked };
-        var commit = new PruneCommit(vault, recheck, held, _turns, time, progress) { Records = await damage.RetireRecordsAsync(token) };
+        var commit = new PruneCommit(vault, recheck, held, _turns, time, progress)
+        {
+            Records = await damage.RetireRecordsAsync(token),
+        };
         await commit.RunAsync(prune.Plan, [.. rewrite.Replaced, .. vault.SkippedIndexFiles], Patience, token);
         foreach (var file in damage.RemovedFiles())
             Warn?.Invoke($"Removed the damaged file {file}, which no snapshot depends on.");

@@ -52,7 +52,8 @@ internal sealed class SnapshotScan(VaultRepository vault)
             {
                 isComplete = false;
             }
-            catch (HoldfastException error) when (error.Kind == ErrorKind.Conflict && vault.Records.Damage.ReplacedSnapshots.Contains(name))
+            catch (HoldfastException error)
+                when (error.Kind == ErrorKind.Conflict && vault.Records.Damage.ReplacedSnapshots.Contains(name))
             {
                 lock (_lock)
                 {

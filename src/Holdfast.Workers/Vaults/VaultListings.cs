@@ -105,7 +105,13 @@ internal static class VaultListings
         return await ReadCatalogPageAsync(vault.Repository, request.Query, omit, context.Time, stop);
     }
 
-    public static async Task<CatalogPage> ReadCatalogPageAsync(VaultRepository vault, CatalogQuery query, Action<VaultFile, HoldfastException> omit, TimeProvider time, CancellationToken stop)
+    public static async Task<CatalogPage> ReadCatalogPageAsync(
+        VaultRepository vault,
+        CatalogQuery query,
+        Action<VaultFile, HoldfastException> omit,
+        TimeProvider time,
+        CancellationToken stop
+    )
     {
         var page = CatalogPager.PageOf(await SnapshotFiles.ListVerifiedAsync(vault, omit, stop), query);
         if (query.After is not null)

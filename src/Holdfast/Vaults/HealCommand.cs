@@ -18,14 +18,21 @@ internal static class HealCommand
         var (access, from) = (new VaultAccess(), new OtherVault("--from", "A vault that has a copy of the data."));
         from.Selector.Vault.Aliases.Add("--from-vault");
         var readData = new Option<bool>("--read-data") { Description = "Read every pack to find unknown damage." };
-        var apply = new Option<bool>("--apply") { Description = "Heal also without --from, from the vault's own files." };
+        var apply = new Option<bool>("--apply")
+        {
+            Description = "Heal also without --from, from the vault's own files.",
+        };
         var command = new Verb(
             "repair",
             "Heal a damaged vault from a copy. This only adds files. "
                 + "The subcommands discard lost data, and are dry runs unless --apply is given.",
             "holdfast vault repair --from /mnt/second --vault /srv/vault",
             "holdfast vault repair index --vault /srv/vault"
-        ) { readData, apply };
+        )
+        {
+            readData,
+            apply,
+        };
         foreach (var step in steps)
         {
             step.Validators.Add(RefuseEarlierOptions);
@@ -38,9 +45,11 @@ internal static class HealCommand
         {
             var (time, hasSource) = (run.Surroundings.Time, from.Selector.FindLocation(run) is not null);
             if (!hasSource && !run.Get(apply))
-                throw new UsageException("command-missing",
+                throw new UsageException(
+                    "command-missing",
                     "'holdfast vault repair' needs --from VAULT, --apply or a command: index, packs, snapshots.",
-                    "Try 'holdfast vault repair --help'.");
+                    "Try 'holdfast vault repair --help'."
+                );
             await using var source = hasSource ? await from.OpenAsync(run, access, token) : null;
             await using var vault = await LockedVault.OpenAsync(run, access, exclusive: false, token, asItIs: true);
             HealSource[] sources = source is null ? [] : [new(source.Repository.Backend.Location, UseSourceAsync)];
@@ -49,7 +58,8 @@ internal static class HealCommand
             var options = new CheckOptions { Read = run.Get(readData) ? ReadSubset.All : null };
             var report = await new RunDisplay(run).WhileAsync(
                 () => vault.Lock.WhileHeldAsync(stop => healer.RunAsync(options, sources, vault.Lock, stop), token),
-                meter.Line);
+                meter.Line
+            );
             run.Report.Result(report, KeepingJson.Default.HealReport, _ => Write(run.Report, report));
             return (int)(report.After.IsSound ? ExitCode.Ok : ExitCode.Conflict);
 
@@ -65,7 +75,10 @@ internal static class HealCommand
     private static void RefuseEarlierOptions(CommandResult step)
     {
         var parent = (CommandResult)step.Parent!;
-        if (parent.Command.Options.FirstOrDefault(option => parent.GetResult(option) is { Implicit: false }) is { } early)
+        if (
+            parent.Command.Options.FirstOrDefault(option => parent.GetResult(option) is { Implicit: false }) is
+            { } early
+        )
             step.AddError($"{early.Name} cannot come before '{step.Command.Name}'.");
     }
 
@@ -73,6 +86,13 @@ internal static class HealCommand
     {
         foreach (var line in report.Lines())
             output.Line(line);
-        CheckCommand.Write(output, report.After with { PacksRead = report.Before.PacksRead, BytesRead = report.Before.BytesRead });
+        CheckCommand.Write(
+            output,
+            report.After with
+            {
+                PacksRead = report.Before.PacksRead,
+                BytesRead = report.Before.BytesRead,
+            }
+        );
     }
 }

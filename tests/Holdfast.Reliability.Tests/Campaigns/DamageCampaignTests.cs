@@ -23,7 +23,9 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
 
     private readonly JobSite _site = new();
     private readonly Dictionary<DateTimeOffset, string> _digests = [];
-    private readonly Random _random = new(int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SEED"), out var seed) ? seed : 1);
+    private readonly Random _random = new(
+        int.TryParse(Environment.GetEnvironmentVariable("HOLDFAST_SEED"), out var seed) ? seed : 1
+    );
 
     private bool _isSuspended;
     private int _protected;
@@ -141,7 +143,13 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
             foreach (var line in page.Decompress())
             {
                 var hours = (now - line.Time).TotalHours;
-                var id = world.Snapshot(CatalogFacts.Of(line), [.. line.Paths], hours, host: line.Hostname, vault: location);
+                var id = world.Snapshot(
+                    CatalogFacts.Of(line),
+                    [.. line.Paths],
+                    hours,
+                    host: line.Hostname,
+                    vault: location
+                );
                 listed[id] = (vault, line);
             }
         }

@@ -49,13 +49,29 @@ public sealed class SelfHealingTests : IDisposable
         await _site.CopyAsync();
         DamageData("corrupt");
         await using var server = await VaultServer.StartAsync(
-            new() { Listen = [new(IPAddress.Loopback, 0)], DataDirectory = Path.GetDirectoryName(_site.Near)!, AppendOnly = true }, default);
+            new()
+            {
+                Listen = [new(IPAddress.Loopback, 0)],
+                DataDirectory = Path.GetDirectoryName(_site.Near)!,
+                AppendOnly = true,
+            },
+            default
+        );
         var url = $"rest:{server.Addresses[0]}near/";
         var check = await Tools.HoldfastAsync("vault", "check", "--read-data", "--vault", url);
         Assert.Contains($"{_site.Source}/ledger", check.Output, StringComparison.Ordinal);
         Assert.NotNull((await _site.ListAsync(_site.Near)).Damage);
 
-        await Tools.SucceedAsync("vault", "repair", "--from", _site.Far, "--from-password-file", _site.PasswordFile, "--vault", url);
+        await Tools.SucceedAsync(
+            "vault",
+            "repair",
+            "--from",
+            _site.Far,
+            "--from-password-file",
+            _site.PasswordFile,
+            "--vault",
+            url
+        );
 
         Assert.Null((await _site.ListAsync(_site.Near)).Damage);
         await Tools.ResticAsync(_site.Near, "dump", "latest", $"{_site.Source}/ledger");
@@ -78,5 +94,9 @@ public sealed class SelfHealingTests : IDisposable
     }
 
     private void DamageData(string how) =>
-        JobSite.Damage(new VaultFolder(_site.Near).Files("data").MaxBy(file => new FileInfo(file).Length)!, how, new(1));
+        JobSite.Damage(
+            new VaultFolder(_site.Near).Files("data").MaxBy(file => new FileInfo(file).Length)!,
+            how,
+            new(1)
+        );
 }

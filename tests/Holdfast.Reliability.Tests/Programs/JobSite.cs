@@ -64,7 +64,11 @@ internal sealed class JobSite : IDisposable
 
     public async Task PruneAsync(string vault)
     {
-        var job = new PruneJob(new(vault, PasswordFile), new Dictionary<string, string> { ["last"] = "4" }, Delay: "0s");
+        var job = new PruneJob(
+            new(vault, PasswordFile),
+            new Dictionary<string, string> { ["last"] = "4" },
+            Delay: "0s"
+        );
         var result = await RunAsync(job.Write().Properties);
         Assert.True(result.Completed, result.Reason);
     }
@@ -124,6 +128,11 @@ internal sealed class JobSite : IDisposable
             ReadUntil = readUntil,
             Properties = keys.ToImmutableSortedDictionary().Add("key-cache", PropertyValue.Of("off")),
         };
-        return new WorkerInProcess(assignment.Job, assignment, name => new(name, Granted: true), time: Time).ResultAsync();
+        return new WorkerInProcess(
+            assignment.Job,
+            assignment,
+            name => new(name, Granted: true),
+            time: Time
+        ).ResultAsync();
     }
 }

@@ -48,7 +48,11 @@ public sealed class HealingTests : IAsyncLifetime
     [InlineData(VaultFileKind.Index, "corrupt", false)]
     [InlineData(VaultFileKind.Snapshot, "corrupt", false)]
     [InlineData(VaultFileKind.Snapshot, "truncate", true)]
-    public async Task Healing_only_adds_files_and_a_prune_removes_the_damaged_ones(VaultFileKind kind, string how, bool inCopy)
+    public async Task Healing_only_adds_files_and_a_prune_removes_the_damaged_ones(
+        VaultFileKind kind,
+        string how,
+        bool inCopy
+    )
     {
         var (vault, other) = inCopy ? (_copy, _vault) : (_vault, _copy);
         foreach (var file in await TestVault.FilesAsync(vault.Backend, kind))
@@ -78,7 +82,10 @@ public sealed class HealingTests : IAsyncLifetime
         var records = await DamageRecords.LoadAsync(_vault, default);
         Assert.False((await CheckAsync(new())).IsSound);
         Assert.Equal(records.Names.Count, (await DamageRecords.LoadAsync(_vault, default)).Names.Count);
-        Assert.Equal("prune.blobs-missing", (await Assert.ThrowsAsync<HoldfastException>(() => PruneAsync(_vault))).Code);
+        Assert.Equal(
+            "prune.blobs-missing",
+            (await Assert.ThrowsAsync<HoldfastException>(() => PruneAsync(_vault))).Code
+        );
 
         await BackUpAgainAsync();
         Assert.True((await CheckAsync(new())).IsSound);
@@ -159,8 +166,13 @@ public sealed class HealingTests : IAsyncLifetime
         int[] days = [0, 1, 2, 9, 10, 29, 30];
 
         var shares = days.Zip(days.Skip(1), (last, now) =>
-            new ReadSubset.Rotation(TimeSpan.FromDays(30), Some.Noon.AddDays(last), Some.Noon.AddDays(now))
-                .Choose(packs, _ => null, Random.Shared)).ToList();
+                new ReadSubset.Rotation(TimeSpan.FromDays(30), Some.Noon.AddDays(last), Some.Noon.AddDays(now)).Choose(
+                    packs,
+                    _ => null,
+                    Random.Shared
+                )
+            )
+            .ToList();
 
         Assert.Equal(packs.Keys.Order(), shares.SelectMany(share => share).Order());
         Assert.InRange(shares[0].Count, 10, 60);
@@ -184,7 +196,8 @@ public sealed class HealingTests : IAsyncLifetime
         await TestVault.BackUpAsync(_vault, Some.Noon, Pieces);
     }
 
-    private Task<CheckReport> CheckAsync(CheckOptions options) => new VaultHealer(_vault, _clock).CheckAsync(options, default);
+    private Task<CheckReport> CheckAsync(CheckOptions options) =>
+        new VaultHealer(_vault, _clock).CheckAsync(options, default);
 
     private async Task PruneAsync(VaultRepository vault)
     {

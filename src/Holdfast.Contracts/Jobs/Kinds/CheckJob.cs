@@ -58,7 +58,11 @@ public sealed record CheckJob(JobVault Vault, string? Subset, string? History = 
     public override IEnumerable<JobVault> Vaults() => [Vault, .. HealFrom];
 
     public JobOptionsWriter Write() =>
-        Vault.Write(Kind).Add("read", Subset).Add("history", History).Add(ReadPeriodKey, ReadPeriod)
+        Vault
+            .Write(Kind)
+            .Add("read", Subset)
+            .Add("history", History)
+            .Add(ReadPeriodKey, ReadPeriod)
             .Add(HealFromKey, HealFrom.Select(source => source.Location).ToList())
             .Add(HealPasswordsKey, HealFrom.Select(source => source.PasswordFile).ToList());
 
