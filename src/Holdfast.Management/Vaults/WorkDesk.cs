@@ -64,7 +64,9 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
             "packs" when Ids(asked.Packs) is { Count: > 0 } packs => new RepairJob(VaultOf(name), RepairPart.Packs, packs),
             "packs" => throw Invalid("packs: is missing.", "Run a vault check to list the damaged packs."),
             "snapshots" => new RepairJob(VaultOf(name), RepairPart.Snapshots, Ids(asked.Snapshots), Forget: asked.All),
-            _ => throw Invalid($"part: is '{asked.Part}'; it must be heal, index, packs or snapshots.", "Repair them in this order."),
+            _ => throw Invalid(
+                $"part: is '{asked.Part}'; it must be heal, index, packs or snapshots.",
+                "Repair them in this order."),
         };
         return asked.DryRun ? PreviewAsync(name, asked.Node, job.ToWork(), cancellationToken) : BeginAsync(name, "repair", asked.Node, job, by, cancellationToken);
     }

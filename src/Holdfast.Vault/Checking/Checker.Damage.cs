@@ -63,6 +63,7 @@ public sealed partial class Checker
             .. VaultDamage.IdsOf(_known.Damage.UnreadablePacks),
             .. _damagedPacks,
             .. _unavailable.Keys.SelectMany(blob => vault.Index.FindAll(blob.Kind, blob.Id), (_, copy) => copy.Pack),
+            .. FindSubstitutes(),
             .. options.AlsoRead,
         ];
         suspects.ExceptWith(_verifiedPacks);
@@ -70,6 +71,18 @@ public sealed partial class Checker
         await Parallel.ForEachAsync(EntriesOf(suspects).GroupBy(blob => blob.Pack), token, async (pack, stop) =>
             await VerifyAsync(pack.Key, packs[pack.Key], [.. pack], stop)
         );
+    }
+
+    /// <summary>The packs whose duplicates stand in for newly lost packs.</summary>
+    private IEnumerable<BlobId> FindSubstitutes()
+    {
+        var lost = _missingPacks.Concat(_damagedPacks);
+        vault.Index.SetLost(lost);
+        foreach (var blob in EntriesOf([.. lost.Except(_known.Damage.LostPacks)]))
+        {
+            if (vault.Index.TryFindIntact(blob.Kind, blob.Id, out var copy))
+                yield return copy.Pack;
+        }
     }
 
     private IEnumerable<PackedBlob> EntriesOf(HashSet<BlobId> packs) =>

@@ -85,7 +85,7 @@ public sealed partial class VaultIndex(string? spillDirectory = null)
         lock (_lock) return [.. Find(kind, id, all: true)];
     }
 
-    /// <summary>The position in <see cref="All"/> of a blob's first entry, or -1. Valid until the index changes.</summary>
+    /// <summary>The position in <see cref="All"/> of a blob's first entry, or -1. Valid until a change.</summary>
     internal int PositionOf(BlobKind kind, BlobId id)
     {
         lock (_lock) return Whole(_blobs).Find(kind, id);

@@ -19,7 +19,7 @@ public sealed partial class VaultRepository
     /// <summary>Whether nothing below a tree is known to be lost. It reads only if damage is on record.</summary>
     public async Task<bool> CanReuseAllAsync(BlobId tree, CancellationToken token)
     {
-        if (Records.Names.Count == 0)
+        if (Records.Damage is { Errors: 0, MissingPacks: [], DamagedPacks: [], IndexFiles: [] })
             return true;
         var needed = new NeededBlobs(this, [new(BlobKind.Tree, tree)]);
         await needed.UpdateAsync(token);

@@ -17,6 +17,8 @@ namespace Holdfast.Reliability.Tests.Campaigns;
 [Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
 {
+    private const int RecordBytes = 16381;
+
     private static readonly TimeSpan Rpo = TimeSpan.FromHours(36);
     private static readonly string[] Directories = ["data", "data", "index", "snapshots"];
     private static readonly string[] Faults = ["delete", "truncate", "corrupt"];
@@ -70,11 +72,12 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
     private async Task DamageAndHealAsync(string vault, string other)
     {
         var copied = (await SnapshotsAsync(other)).Select(snapshot => snapshot.Time).ToHashSet();
-        var before = (await SnapshotsAsync(vault)).ToLookup(snapshot => copied.Contains(snapshot.Time));
+        var before = (await SnapshotsAsync(vault)).Where(snapshot => copied.Contains(snapshot.Time));
+        var files = new VaultFolder(vault).Files("snapshots");
         var readsAll = Damage(vault);
 
         // A deleted snapshot file looks like a forgotten snapshot.
-        var healable = before[true].Where(snapshot => File.Exists(FileOf(snapshot))).ToList();
+        var healable = before.Where(snapshot => File.Exists(FileOf(snapshot))).ToList();
         var isSound = await CheckAsync(vault, other, readsAll);
         var after = await SnapshotsAsync(vault);
         foreach (var snapshot in healable)
@@ -88,8 +91,8 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
             return;
 
         // What is still lost exists nowhere else, so the administrator gives up the snapshots that have no copy.
-        foreach (var snapshot in before[false])
-            File.Delete(FileOf(snapshot));
+        foreach (var file in files.Except(after.Where(snapshot => copied.Contains(snapshot.Time)).Select(FileOf)))
+            File.Delete(file);
         Assert.True(await CheckAsync(vault, other, readsAll: true));
 
         string FileOf(SnapshotLine snapshot) => Path.Join(vault, "snapshots", snapshot.Id);
@@ -110,8 +113,9 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
                 continue;
             var victim = choice.GetItems(candidates, 1)[0];
             output.WriteLine($"day {_site.Day}: {how} {victim}");
+            var isDamageRecord = new FileInfo(victim).Length % RecordBytes == 0;
+            isSilent |= isDamageRecord || (directory, how) is ("data", "corrupt");
             JobSite.Damage(victim, how, choice);
-            isSilent |= (directory, how) is ("data", "corrupt");
         }
 
         return isSilent;
