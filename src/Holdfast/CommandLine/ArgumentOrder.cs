@@ -22,7 +22,7 @@ internal static class ArgumentOrder
                 words.Add(word);
                 next++;
             }
-            else if (command is not Verb && word is ['-', _, ..] and not "--")
+            else if (command is not Verb { IsAlsoGroup: false } && word is ['-', _, ..] and not "--")
             {
                 var hasValue = next + 1 < arguments.Length && TakesValue(root, command, word, arguments[next + 1]);
                 guesses.Add((word, hasValue));
@@ -54,7 +54,8 @@ internal static class ArgumentOrder
     // The command is not known yet. Global options and those of every vault command are; for others this is a guess.
     private static bool TakesValue(Command root, Command command, string word, string following)
     {
-        if ((Find(root, word) ?? Find(TopLevelCommands.Create("unlock"), word)) is { } known)
+        var known = Find(root, word) ?? Find(command, word) ?? Find(TopLevelCommands.Create("unlock"), word);
+        if (known is not null)
             return CommandTree.TakesValue(known);
         return !word.Contains('=')
             && following is not ['-', _, ..]

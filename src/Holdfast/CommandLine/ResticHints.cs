@@ -11,7 +11,7 @@ internal static class ResticHints
         word switch
         {
             "repair" or "rebuild-index" =>
-                "Use 'holdfast vault repair'. Unlike restic's, it is a dry run unless you add --apply.",
+                "Use 'holdfast vault repair'. Unlike restic's, its steps are dry runs unless you add --apply.",
             "list" => "Use 'holdfast snapshots', 'holdfast vault key list' or, in a cluster, 'holdfast role list'.",
             "cache" => "The cache limits its own size. To clear it, delete ~/.cache/holdfast.",
             "rewrite" or "migrate" => UseRestic,

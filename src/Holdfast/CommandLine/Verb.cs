@@ -13,6 +13,9 @@ internal sealed class Verb : Command
     /// <summary>Gets or sets complete command lines, the simplest first.</summary>
     public IReadOnlyList<string> Examples { get; set; }
 
+    /// <summary>Gets or sets whether the options before one of its subcommands belong to that subcommand.</summary>
+    public bool IsAlsoGroup { get; set; }
+
     /// <summary>Gets whether it can delete or overwrite data, configuration or credentials, or stop or fence something.</summary>
     public bool IsDestructive { get; private set; }
 

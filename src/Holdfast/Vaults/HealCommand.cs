@@ -33,6 +33,7 @@ internal static class HealCommand
             readData,
             apply,
         };
+        command.IsAlsoGroup = true;
         foreach (var step in steps)
         {
             step.Validators.Add(RefuseEarlierOptions);
@@ -71,7 +72,7 @@ internal static class HealCommand
         }
     }
 
-    // A step would ignore a --vault before its name, and repair the vault that the environment names.
+    // Options from a response file are not reordered. A step would ignore such a --vault, and repair another vault.
     private static void RefuseEarlierOptions(CommandResult step)
     {
         var parent = (CommandResult)step.Parent!;

@@ -11,6 +11,8 @@ public sealed class ResticSyntaxTests : ResticHabitTest
     [InlineData("-r backup -p check snapshots", "snapshots -r backup -p check")]
     [InlineData("--json --repo=v key -vv list", "key list --json --repo=v -vv")]
     [InlineData("--vault v vault repair index --apply", "vault repair index --vault v --apply")]
+    [InlineData("vault repair --vault v index --apply", "vault repair index --vault v --apply")]
+    [InlineData("vault repair --from index --vault v", "vault repair --from index --vault v")]
     [InlineData("--tag a -x backup --stdin-from-command -- ls -r", "backup --tag a -x --stdin-from-command -- ls -r")]
     [InlineData("--run-dir role role list", "--run-dir role role list")]
     [InlineData("--tag prune backup /a", "prune --tag backup /a")]

@@ -48,8 +48,14 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
         await using var vault = await WithSnapshotsAsync("broken", 1);
         foreach (var index in Directory.GetFiles(Path.Combine(vault.Location, "index"))) File.Delete(index);
 
+        var healed = await EndOfAsync(await dev.Admin.PostAsync("vaults/broken/check", new { }));
+        Assert.StartsWith("healed ", healed.GetProperty("reason").GetString(), StringComparison.Ordinal);
+        await using var spare = await WithSnapshotsAsync("spare", 1);
+        await EndOfAsync(await dev.Admin.PostAsync("vaults/spare/copy", new { from = "broken" }));
+        File.Delete(Directory.GetFiles(Path.Combine(vault.Location, "data"), "*", SearchOption.AllDirectories)[0]);
         var damaged = await EndOfAsync(await dev.Admin.PostAsync("vaults/broken/check", new { }), state: "failed");
         Assert.StartsWith("the vault is damaged", damaged.GetProperty("reason").GetString(), StringComparison.Ordinal);
+        await EndOfAsync(await dev.Admin.PostAsync("vaults/broken/repair", new { part = "heal", from = "spare" }));
         var found = await dev.Admin.PostAsync("vaults/broken/repair", new { part = "index", dryRun = true });
         Assert.NotEmpty(found.GetProperty("found").EnumerateArray());
         await EndOfAsync(await dev.Admin.PostAsync("vaults/broken/repair", new { part = "index" }));

@@ -79,9 +79,14 @@ public sealed class SelfHealingTests : IDisposable
 
     [Fact]
     [Slow]
-    public async Task A_step_refuses_an_option_before_its_name()
+    public async Task A_step_never_ignores_an_option_before_its_name()
     {
-        var result = await Tools.HoldfastAsync("vault", "repair", "--vault", _site.Near, "index", "--apply");
+        await PrepareAsync();
+        string[] words = ["vault", "repair", "--vault", _site.Near, "index"];
+        await Tools.SucceedAsync(words);
+        await File.WriteAllLinesAsync($"{_site.Source}/words", words);
+
+        var result = await Tools.HoldfastAsync($"@{_site.Source}/words");
 
         Assert.Contains("--vault cannot come before 'index'", result.Errors, StringComparison.Ordinal);
     }

@@ -411,15 +411,15 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
         }
 
         var again = await RunAsync("backup", Job("far"), name => new WorkerAnswer(name, Granted: true), Later);
-        var looked = await RunAsync("check", Job("look") with { Properties = Job("look").Properties.Remove("paths") });
         string[] byHand = ["--vault", vault, "--password-file", folder.PasswordFile, "--cache-dir", VaultCache.FolderIn(folder.In("cache"))!];
         var read = await BuiltProgram.RunAsync(["snapshots", .. byHand]);
         var checkedByHand = await BuiltProgram.RunAsync(["vault", "check", .. byHand]);
         var repaired = await BuiltProgram.RunAsync(["vault", "repair", "index", .. byHand]);
+        var looked = await RunAsync("check", Job("look") with { Properties = Job("look").Properties.Remove("paths") });
 
         Assert.True(again.Completed, again.Reason);
         Assert.Equal(0, again.Figures!["bytesRead"]);
-        Assert.False(looked.Completed);
+        Assert.StartsWith("healed ", looked.Reason, StringComparison.Ordinal);
         Assert.Equal((0, 4), (read.Exit, checkedByHand.Exit));
         Assert.Contains("is damaged: remove it", repaired.Out, StringComparison.Ordinal);
     }
