@@ -109,6 +109,9 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         var listed = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
         var names = listed.Select(id => id.ToString()).Concat(_removed.Keys).ToHashSet();
         names.ExceptWith(_written.Keys);
+
+        // A cache may still have a replaced snapshot. The rules must not keep it in place of its replacement.
+        names.ExceptWith((await DamageRecords.LoadAsync(vault, token)).Damage.ReplacedSnapshots);
         var before = Inventory;
         var damaged = before.Damaged.Where(file => names.Remove(file.Name)).ToList();
         var snapshots = before.Readable.Where(snapshot => names.Remove(snapshot.Id)).ToList();
@@ -116,25 +119,12 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         await Parallel.ForEachAsync(
             names,
             new ParallelOptions { MaxDegreeOfParallelism = vault.Locking.ChangesAtOnce, CancellationToken = token },
-            AddAsync
+            async (name, stop) => added.Enqueue(await SnapshotFiles.LoadAsync(vault, name, stop))
         );
         if (!added.IsEmpty)
             snapshots = [.. snapshots.Concat(added).OrderBy(one => one.Time).ThenBy(IdOf, StringComparer.Ordinal)];
         Inventory = await SnapshotInventory.WithPinsAsync(vault, snapshots, damaged, token);
         return before.Damaged.Count > 0 || !StateOf(before).SequenceEqual(StateOf(Inventory));
-
-        async ValueTask AddAsync(string name, CancellationToken stop)
-        {
-            try
-            {
-                added.Enqueue(await SnapshotFiles.LoadAsync(vault, name, stop));
-            }
-            catch (HoldfastException error) when (error.Kind == ErrorKind.Conflict)
-            {
-                if (!(await DamageRecords.LoadAsync(vault, stop)).Damage.ReplacedSnapshots.Contains(name))
-                    throw;
-            }
-        }
 
         static string IdOf(Snapshot snapshot) => snapshot.Id;
 

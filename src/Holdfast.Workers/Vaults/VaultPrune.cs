@@ -12,7 +12,7 @@ internal sealed class VaultPrune(VaultRepository vault, Action<string> report, A
     /// <param name="gone">The snapshots that count as forgotten.</param>
     public async Task<PruneStatistics> PreviewAsync(PruneOptions options, Snapshot[] gone, CancellationToken token)
     {
-        var statistics = await new Pruner(vault, time).PreviewAsync(options, gone, token);
+        var statistics = await new Pruner(vault, time) { Warn = warn }.PreviewAsync(options, gone, token);
         return statistics with { WalSnapshotsMerged = await new WalMerge(vault, warn, time).PreviewAsync(gone, token) };
     }
 

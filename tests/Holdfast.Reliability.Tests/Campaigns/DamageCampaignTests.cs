@@ -143,7 +143,14 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
         foreach (var (vault, location) in new[] { (_site.Near, _site.Near), (_site.Far, CoverageWorld.Far) })
         {
             var page = await _site.ListAsync(vault);
-            world.Vaults.Add(new(location, Path.GetFileName(vault)) { ListedOn = ["a"], Listed = CoverageWorld.Now });
+            world.Vaults.Add(
+                new(location, Path.GetFileName(vault))
+                {
+                    ListedOn = ["a"],
+                    Listed = CoverageWorld.Now,
+                    Damage = page.Damage,
+                }
+            );
             foreach (var line in page.Decompress())
             {
                 var hours = (now - line.Time).TotalHours;

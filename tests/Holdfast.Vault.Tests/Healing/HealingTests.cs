@@ -3,6 +3,7 @@ using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Healing;
+using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repairing;
@@ -145,6 +146,19 @@ public sealed class HealingTests : IAsyncLifetime
             await repair.RunAsync(await repair.PlanAsync(readAllPacks: true, default), held, default);
 
         Assert.False(await _vault.CanReuseAllAsync(_snapshot.Tree, default));
+    }
+
+    [Fact]
+    public async Task Retention_does_not_count_on_a_replaced_snapshot_that_a_cache_still_has()
+    {
+        var replacement = await CopiedSnapshot.SaveAsync(_vault, _snapshot, default);
+        await DamageRecords.AddAsync(_vault, new() { ReplacedSnapshots = [_snapshot.Id] }, default);
+
+        var plan = await new Forgetter(_vault, KeepOne, _clock).RunAsync(default);
+
+        Assert.Empty(plan.Forget);
+
+        ForgetPlan KeepOne(SnapshotInventory found) => new([], found.Readable.Count > 1 ? [replacement] : [], [], null);
     }
 
     [Fact]
