@@ -42,7 +42,7 @@ internal static class FleetErrors
         new(
             ErrorKind.Unavailable,
             "fleet.vault-busy",
-            $"The vault of {machine} is being pruned or deleted.",
+            $"The vault of {machine} is being pruned, repaired or deleted.",
             "Try again later."
         );
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
@@ -46,6 +47,18 @@ public abstract class OffsiteTest : FleetServerTest
             new() { KeyDerivation = Cheap },
             default
         );
+    }
+
+    /// <summary>Copies to the vault's directory instead, which is faster.</summary>
+    protected async Task<FleetJob> DeclareDirectoryAsync()
+    {
+        Folder.CreateSubdirectory("offsite");
+        await CreateAsync();
+        var reference = SealedPassword.NewReference();
+        var job = Job() with { Copies = [new(Folder["offsite/site"], reference)] };
+        await PutJobsAsync(job);
+        Server.Services.Jobs.Accept(new([], new Dictionary<string, VaultLogin> { [reference] = new("", Password) }));
+        return job;
     }
 
     protected async Task DeclareAsync(VaultServer server)

@@ -59,20 +59,16 @@ public sealed class OffsiteTests : OffsiteTest
     }
 
     [Fact]
-    public async Task A_damaged_vault_is_reported_and_nothing_is_removed_from_it()
+    public async Task A_vault_that_cannot_be_healed_is_reported_and_nothing_is_removed_from_it()
     {
         await using var server = await StartAsync();
         var snapshots = await BackUpAsync(await EnrollAsync(), days: 2);
-        File.Delete(Packs()[0]);
+        Array.ForEach(Packs(), File.Delete);
 
         await PruneAsync();
         await Server.Maintenance.CopyAsync(default);
 
-        Assert.StartsWith(
-            "Off-site vault: ",
-            Assert.Single((await StatusAsync()).VaultErrors!),
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("Off-site vault: ", (await StatusAsync()).VaultErrors![0], StringComparison.Ordinal);
         Assert.Equal(snapshots, await CopiedAsync());
     }
 

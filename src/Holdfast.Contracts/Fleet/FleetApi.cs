@@ -81,6 +81,18 @@ public static class FleetApi
             "Has a machine restore files at its next poll, if it allows that."
         );
 
+    public static Contract<Done> Check =>
+        new(Group, "POST /fleet/machines/{name}/check", Controls, [], "Queues a full check of a machine's vault.");
+
+    public static Contract<Done> Repair =>
+        new(Group, "POST /fleet/machines/{name}/repair", Controls, [], "Queues a repair of a machine's vault.");
+
+    public static Contract<Done> Prune =>
+        new(Group, "POST /fleet/machines/{name}/prune", Controls, [], "Queues a prune by the machine's policies.");
+
+    public static Contract<Done> Copy =>
+        new(Group, "POST /fleet/machines/{name}/copy", Controls, [], "Queues a machine's off-site copies.");
+
     public static Contract<Done> CompleteRecovery =>
         new(Group, "POST /fleet/recovery/complete", Configures, [], "Resumes the fleet's retention after a recovery.");
 

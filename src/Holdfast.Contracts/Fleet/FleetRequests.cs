@@ -33,13 +33,17 @@ public sealed record FleetSnapshotList(IReadOnlyList<FleetSnapshot> Snapshots);
 /// <param name="ClaimedTime">The time that the machine wrote into it.</param>
 /// <param name="Job">The job whose run reported it; null if none did.</param>
 /// <param name="State">The outcome of that run.</param>
+/// <param name="Damaged">Whether the last check found that it cannot be restored in full.</param>
+/// <param name="Expired">Whether retention no longer keeps it.</param>
 public sealed record FleetSnapshot(
     string Id,
     DateTimeOffset Arrived,
     DateTimeOffset ClaimedTime,
     IReadOnlyList<string> Paths,
     string? Job,
-    FleetRunState? State
+    FleetRunState? State,
+    bool Damaged = false,
+    bool Expired = false
 );
 
 /// <param name="DisplayPath">The directory as its machine writes it, such as C:\Users.</param>

@@ -43,6 +43,7 @@ public enum FleetMachineState
 /// <param name="FailedRestore">The last restore, for a day after it ended without success.</param>
 /// <param name="QuotaBytes">Its own quota, or else the server's default.</param>
 /// <param name="LastCheck">When the last check of its vault ended.</param>
+/// <param name="CheckFailed">Whether a check found damage that may affect the newest backup of a job.</param>
 /// <param name="LastCopy">When one of its snapshots was last copied off site.</param>
 public sealed record FleetMachine(
     string Name,
@@ -122,6 +123,10 @@ public sealed record FleetRun(
     long? BytesTotal = null
 );
 
-public sealed record FleetMachineDetail(FleetMachine Machine, IReadOnlyList<FleetRun> Runs);
+public sealed record FleetMachineDetail(
+    FleetMachine Machine,
+    IReadOnlyList<FleetRun> Runs,
+    FleetVaultStatus? Vault = null
+);
 
 public sealed record FleetLog(string Text);

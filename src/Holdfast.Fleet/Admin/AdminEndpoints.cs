@@ -24,7 +24,12 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
     public void Map()
     {
         Map(FleetApi.Get, _ => _status.Describe(url()));
-        Map(FleetApi.GetMachine, http => _status.Detail(MachineOf(http)));
+        Map(FleetApi.GetMachine, http =>
+            _status.Detail(MachineOf(http)) with
+            {
+                Vault = new VaultReport(fleet, MachineOf(http)).Detail(),
+            }
+        );
         Map(FleetApi.GetLog, http => new(MachineOf(http).ReadLog(Part(http, "run"))));
         MapAsync(FleetApi.CreateEnrollment, async http =>
             await fleet.Enrollment.CreateTokenAsync(await ReadAsync<FleetEnrollmentRequest>(http), url())
@@ -41,7 +46,13 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
             await fleet.Enrollment.DeleteAsync(Part(http, "name"));
             return new Done($"Machine {Part(http, "name")} and its vault were deleted. Off-site copies are kept.");
         });
-        MapAsync(FleetApi.ListSnapshots, http => _browser.ListSnapshotsAsync(MachineOf(http), http.RequestAborted));
+        MapAsync(FleetApi.ListSnapshots, http =>
+            _browser.ListSnapshotsAsync(
+                MachineOf(http),
+                VaultPruning.Expired(fleet, MachineOf(http)),
+                http.RequestAborted
+            )
+        );
         MapAsync(FleetApi.ListFiles, http =>
             _browser.ListFilesAsync(MachineOf(http), Part(http, "id"), PathOf(http), http.RequestAborted)
         );
@@ -53,6 +64,10 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         Map(FleetApi.Restore, (http, request) =>
             new(fleet.Runs.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
         );
+        Map(FleetApi.Check, http => new MaintenanceRequests(fleet, MachineOf(http)).Check());
+        Map(FleetApi.Repair, http => new MaintenanceRequests(fleet, MachineOf(http)).Repair());
+        Map(FleetApi.Prune, http => new MaintenanceRequests(fleet, MachineOf(http)).Prune());
+        Map(FleetApi.Copy, http => new MaintenanceRequests(fleet, MachineOf(http)).Copy());
         Map(FleetApi.CompleteRecovery, _ => new(fleet.Recovery.Complete()));
         Map(FleetApi.ReplaceAuthority, _ => ReplaceAuthority());
         MapAsync(FleetApi.RotateSecret, async http =>

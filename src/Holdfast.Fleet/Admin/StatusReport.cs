@@ -8,7 +8,6 @@ namespace Holdfast.Fleet.Admin;
 internal sealed class StatusReport(FleetServices fleet)
 {
     private static readonly TimeSpan RestoreShown = TimeSpan.FromDays(1);
-    private static readonly TimeSpan RebuildShown = TimeSpan.FromDays(7);
     private readonly DateTimeOffset _started = fleet.Options.Time.GetUtcNow();
 
     public FleetStatus Describe(string url)
@@ -59,28 +58,12 @@ internal sealed class StatusReport(FleetServices fleet)
             ? $"{run.Job}: {run.Reason}"
             : null;
 
-    private static List<string> VaultErrors(Machine machine, List<CopyRecord> copies, DateTimeOffset now)
-    {
-        var state = machine.Record.Maintenance;
-        string?[] errors =
-        [
-            machine.Damage,
-            now - state.Rebuild?.Time < RebuildShown ? state.Rebuild?.Error : null,
-            machine.Vault.UploadError,
-            state.Prune?.Error is { } prune ? $"Retention: {prune}" : null,
-            state.Check?.Error is { } check ? $"Check: {check}" : null,
-            .. copies.Select(copy => copy.Copy?.Error is { } error ? $"Off-site copy: {error}" : null),
-            .. copies.Select(copy => copy.Check?.Error is { } error ? $"Off-site vault: {error}" : null),
-        ];
-        return [.. errors.OfType<string>()];
-    }
-
     private FleetMachine Describe(Machine machine)
     {
         var (record, claims, now) = (machine.Record, machine.Claims, fleet.Options.Time.GetUtcNow());
         var jobs = fleet.Jobs.For(machine);
-        var copies = JobCatalog.OffsiteOf(jobs).Select(machine.CopyAt).ToList();
-        var vaultErrors = VaultErrors(machine, copies, now);
+        var vault = new VaultReport(fleet, machine);
+        var vaultErrors = vault.Errors();
         var failedRestore =
             record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown
                 ? run
@@ -113,10 +96,10 @@ internal sealed class StatusReport(FleetServices fleet)
             failedRestore,
             record.Settings.QuotaBytes ?? fleet.Options.QuotaBytes,
             record.Maintenance.Check?.Time,
-            record.Maintenance.Check?.Error is not null
+            vault.CheckFailed
         )
         {
-            LastCopy = copies.Max(copy => copy.LastCopy),
+            LastCopy = vault.LastCopy,
         };
     }
 
@@ -139,7 +122,7 @@ internal sealed class StatusReport(FleetServices fleet)
                     copy.Backups?.ContainsKey(job.Name) == true ? copy.Backups[job.Name] : null,
                     copy.LastCopy,
                     copy.Check?.Time,
-                    copy.Check?.Error is not null,
+                    copy.IsDamaged,
                     copy.Copy?.Error ?? copy.Check?.Error
                 ),
             ]

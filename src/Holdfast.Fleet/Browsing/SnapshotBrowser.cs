@@ -26,14 +26,16 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
             : string.Join('\\', names);
     }
 
-    /// <summary>The full ID for a prefix, or for <c>latest</c>, which is the last backup that completed.</summary>
+    /// <summary>The last backup that completed and is not known to be damaged.</summary>
+    public string? Latest(Machine machine) => vaults.ReconcileArrivals(machine).FindLast(one => one.IsUsable)?.Id;
+
+    /// <summary>The full ID for a prefix, or for <c>latest</c>.</summary>
     public string Resolve(Machine machine, string snapshot)
     {
-        var arrivals = vaults.ReconcileArrivals(machine);
-        var matches =
-            snapshot == "latest"
-                ? arrivals.Where(arrival => arrival.IsUsable).TakeLast(1)
-                : arrivals.Where(arrival => arrival.Id.StartsWith(snapshot, StringComparison.Ordinal));
+        var prefix = snapshot == "latest" ? Latest(machine) ?? snapshot : snapshot;
+        var matches = vaults
+            .ReconcileArrivals(machine)
+            .Where(one => one.Id.StartsWith(prefix, StringComparison.Ordinal));
         return matches.ToList() is [var match] && snapshot.Length >= 4
             ? match.Id
             : throw new HoldfastException(
@@ -47,7 +49,11 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
     /// <summary>The run during which a snapshot arrived, which tells its kind.</summary>
     public static OpenRun? RunOf(Machine machine, string id) => machine.ReadArrivals().Find(one => one.Id == id)?.Run;
 
-    public async Task<FleetSnapshotList> ListSnapshotsAsync(Machine machine, CancellationToken cancellationToken)
+    public async Task<FleetSnapshotList> ListSnapshotsAsync(
+        Machine machine,
+        HashSet<string> expired,
+        CancellationToken cancellationToken
+    )
     {
         using var use = machine.Vault.Enter();
         await using var vault = await vaults.OpenAsync(machine, cancellationToken);
@@ -55,7 +61,11 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
         foreach (var arrival in vaults.ReconcileArrivals(machine).Reverse())
         {
             var job = arrival.State is null ? null : arrival.Run?.Job;
-            var entry = new FleetSnapshot(arrival.Id, arrival.Time, arrival.Time, [], job, arrival.State);
+            var entry = new FleetSnapshot(arrival.Id, arrival.Time, arrival.Time, [], job, arrival.State)
+            {
+                Damaged = arrival.IsDamaged,
+                Expired = expired.Contains(arrival.Id),
+            };
             try
             {
                 var snapshot = await SnapshotFiles.LoadAsync(vault, arrival.Id, cancellationToken);

@@ -42,6 +42,8 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 return $"run {restoring.Id}\n{LinesOf(restore)}";
             }
 
+            if (machine.Record.Maintenance.NeedsRepair)
+                return "";
             var due = catalog.For(machine).Select(job => (Job: job, Start: NextStart(machine, job, now)));
             if (due.Where(one => one.Start <= now).OrderBy(one => one.Start).FirstOrDefault().Job is not { } next)
                 return "";

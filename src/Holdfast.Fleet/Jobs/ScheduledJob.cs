@@ -27,6 +27,7 @@ internal sealed record ScheduledJob(
 )
 {
     private const string Weekly = "every 7d";
+    private const string Daily = "every 1d";
 
     /// <summary>Gets the schedule of prunes and checks for a machine without a job.</summary>
     public static JobSpec DefaultMaintenance { get; } = ReadSchedule(Weekly, null);
@@ -63,7 +64,7 @@ internal sealed record ScheduledJob(
                 job,
                 ReadSpec(job.Schedule),
                 ReadSchedule(job.Retention.When ?? Weekly, zone),
-                ReadSchedule(job.CheckSchedule ?? Weekly, zone),
+                ReadSchedule(job.CheckSchedule ?? Daily, zone),
                 job.Retention.Keep.IsEmpty ? new() : KeepText.Read(job.Retention.Keep),
                 delay,
                 LinesOf(job)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Fleet.Protocol;
 using Holdfast.Fleet.Storage;
 
 namespace Holdfast.Fleet.Machines;
@@ -46,7 +47,7 @@ internal sealed class Machine
     /// <summary>Gets or sets the progress of the open run.</summary>
     public (long? Done, long? Total) Progress { get; set; }
 
-    public bool IsCheckRepeated { get; set; }
+    public DateTimeOffset? RepairWaitsSince { get; set; }
 
     public DateTimeOffset? PruneWaitsSince { get; set; }
 
@@ -74,6 +75,15 @@ internal sealed class Machine
 
     public void UpdateMaintenance(Func<MaintenanceRecord, MaintenanceRecord> change) =>
         Update(record => record with { Maintenance = change(record.Maintenance) });
+
+    /// <summary>Records what a repair did, if anything.</summary>
+    public void NoteRepair(IReadOnlyList<string> actions)
+    {
+        if (actions.Count == 0)
+            return;
+        var note = new RepairNote(_time.GetUtcNow(), UntrustedText.Line(string.Join(' ', actions), 1000));
+        UpdateMaintenance(record => record with { Repairs = [.. (record.Repairs ?? []).TakeLast(9), note] });
+    }
 
     public CopyRecord CopyAt(JobVault vault) => Record.Maintenance.Copies?.GetValueOrDefault(vault.Location) ?? new();
 

@@ -59,10 +59,12 @@ internal sealed record JobProgress(
     DateTimeOffset? LastBackup = null
 );
 
-/// <param name="IsPruning">Set during a prune, so that the lock of a server that crashed is removed.</param>
+/// <param name="IsPruning">Set during a prune or repair, so that the lock of a crashed server is removed.</param>
 /// <param name="Rebuild">The last loss of the machine's arrivals or runs.</param>
 /// <param name="Copies">The state of each off-site vault, by location.</param>
 /// <param name="Lost">The snapshots whose files have vanished, until a repair has looked for their copies.</param>
+/// <param name="ReadUntil">The start of the last check that finished.</param>
+/// <param name="NeedsRepair">Holds backups back, because they could build on lost data.</param>
 internal sealed record MaintenanceRecord(
     bool IsPruning = false,
     TaskResult? Prune = null,
@@ -70,8 +72,29 @@ internal sealed record MaintenanceRecord(
     TaskResult? Rebuild = null,
     bool IsPruneRequested = false,
     ImmutableDictionary<string, CopyRecord>? Copies = null,
-    ImmutableList<Arrival>? Lost = null
+    ImmutableList<Arrival>? Lost = null,
+    bool IsCheckRequested = false,
+    DateTimeOffset? ReadUntil = null,
+    CheckFindings? Findings = null,
+    bool NeedsRepair = false,
+    TaskResult? Repair = null,
+    IReadOnlyList<RepairNote>? Repairs = null
 );
+
+/// <summary>The details of a check that failed.</summary>
+/// <param name="IsNewestIntact">Whether the newest backup of each job restores, and the next one will.</param>
+/// <param name="Change">The machine's last change before the check.</param>
+/// <param name="Packs">The packs that the next check reads again.</param>
+/// <param name="AwaitsBackup">Whether the next backup is to store lost data again.</param>
+internal sealed record CheckFindings(
+    bool IsNewestIntact,
+    DateTimeOffset? Change,
+    IReadOnlyList<string> Packs,
+    IReadOnlyList<string> Losses,
+    bool AwaitsBackup = false
+);
+
+internal sealed record RepairNote(DateTimeOffset Time, string Text);
 
 /// <summary>What the server knows of one off-site vault of a machine.</summary>
 /// <param name="Copy">The last attempt to copy.</param>
@@ -80,13 +103,19 @@ internal sealed record MaintenanceRecord(
 /// <param name="LastCopy">When a snapshot was last copied.</param>
 /// <param name="Backups">When the newest completed backup that it has of each job started.</param>
 /// <param name="Check">The last check and prune.</param>
+/// <param name="Pruned">The time of the prune on the server that its last prune followed.</param>
 internal sealed record CopyRecord(
     TaskResult? Copy = null,
     DateTimeOffset? Change = null,
     string? Revision = null,
     DateTimeOffset? LastCopy = null,
     ImmutableDictionary<string, DateTimeOffset>? Backups = null,
-    TaskResult? Check = null
+    TaskResult? Check = null,
+    bool IsDamaged = false,
+    DateTimeOffset? ReadUntil = null,
+    DateTimeOffset? Pruned = null,
+    bool IsCopyRequested = false,
+    bool IsCheckRequested = false
 );
 
 internal sealed record TaskResult(DateTimeOffset Time, string? Error);

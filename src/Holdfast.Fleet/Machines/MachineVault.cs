@@ -17,12 +17,18 @@ internal sealed class MachineVault(string machine, string directory, long knownB
 
     public string SnapshotDirectory => Path.Join(directory, "snapshots");
 
+    /// <summary>Gets where a repair keeps damaged packs. They count towards the quota.</summary>
+    public string QuarantineDirectory => Path.Join(directory, "damaged");
+
     public long Bytes => _quota?.Used ?? knownBytes;
 
     public long Files => Interlocked.Read(ref _files);
 
     /// <summary>Gets or sets why the last pack was refused; null if it was accepted.</summary>
     public string? UploadError { get; set; }
+
+    /// <summary>Gets or sets whether a run was refused space since the last prune.</summary>
+    public bool WasFull { get; set; }
 
     public bool IsExclusive => _drained is not null;
 
@@ -51,6 +57,15 @@ internal sealed class MachineVault(string machine, string directory, long knownB
     /// <summary>Estimates the arrival of a snapshot of which the server has no record.</summary>
     public Arrival RecoverArrival(string id) =>
         new(id, File.GetLastWriteTimeUtc(Path.Join(SnapshotDirectory, id)), IsRecovered: true);
+
+    public void EmptyQuarantine()
+    {
+        foreach (var file in new DirectoryInfo(QuarantineDirectory) is { Exists: true } kept ? kept.GetFiles() : [])
+        {
+            _quota?.Give(file.Length);
+            file.Delete();
+        }
+    }
 
     public void CountFile() => Interlocked.Increment(ref _files);
 

@@ -4,6 +4,7 @@ using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.IndexCaching;
 using Holdfast.Vault.Repository;
 
 namespace Holdfast.Fleet.Machines;
@@ -21,15 +22,12 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
         await using var vault = await VaultRepository.InitAsync(backend, password, InitOptions, CancellationToken.None);
     }
 
-    public async Task<VaultRepository> OpenAsync(Machine machine, CancellationToken cancellationToken)
-    {
-        if (machine.Record.Id.Length == 0)
-            throw FleetErrors.MachineDamaged(machine.Name);
-        using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
-        var backend = new DirectoryBackend(machine.Vault.Directory);
-        VaultOptions options = new() { ReadLimits = limits, IndexCache = new(cacheDirectory) };
-        return await VaultRepository.OpenAsync(backend, password, options, cancellationToken);
-    }
+    public Task<VaultRepository> OpenAsync(Machine machine, CancellationToken stop) =>
+        OpenAsync(machine, new(cacheDirectory), stop);
+
+    /// <summary>Opens it for maintenance, from which a cache would hide damage.</summary>
+    public Task<VaultRepository> OpenUncachedAsync(Machine machine, CancellationToken stop) =>
+        OpenAsync(machine, cache: null, stop);
 
     /// <summary>Creates or opens a vault with an interim password, because a recovery has no master key.</summary>
     public static async Task<VaultRepository> OpenForRecoveryAsync(
@@ -90,7 +88,8 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
     /// Returns the arrivals of the snapshots that the vault has. One that is missing, as after a crash, is estimated.
     /// A snapshot that is gone no longer counts as a backup.
     /// </summary>
-    public ImmutableList<Arrival> ReconcileArrivals(Machine machine)
+    /// <param name="removed">The snapshots that were deleted on purpose. Any other is recorded as lost.</param>
+    public ImmutableList<Arrival> ReconcileArrivals(Machine machine, IEnumerable<string>? removed = null)
     {
         lock (machine.Sync)
         {
@@ -109,7 +108,9 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
             if (machine.Damage is not null)
                 return arrivals;
             var last = present.Count > 0 ? now : machine.Record.LastArrival;
-            machine.Update(record => WithLastBackups(record with { LastArrival = last }, arrivals));
+            var lost = known.Except(arrivals).ExceptBy(removed ?? [], arrival => arrival.Id);
+            var state = machine.Record.Maintenance with { Lost = [.. machine.Record.Maintenance.Lost ?? [], .. lost] };
+            machine.Update(old => WithLastBackups(old with { LastArrival = last, Maintenance = state }, arrivals));
             machine.WriteArrivals(arrivals);
             return arrivals;
         }
@@ -123,6 +124,16 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
                 job => job.Value with { LastBackup = LastBackup(arrivals, job.Key) }
             ),
         };
+
+    private async Task<VaultRepository> OpenAsync(Machine machine, IndexCacheOptions? cache, CancellationToken stop)
+    {
+        if (machine.Record.Id.Length == 0)
+            throw FleetErrors.MachineDamaged(machine.Name);
+        using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
+        var backend = new DirectoryBackend(machine.Vault.Directory);
+        VaultOptions options = new() { ReadLimits = limits, IndexCache = cache };
+        return await VaultRepository.OpenAsync(backend, password, options, stop);
+    }
 
     private static string InterimPasswordPath(Machine machine) => Path.Join(machine.Directory, "interim-password");
 

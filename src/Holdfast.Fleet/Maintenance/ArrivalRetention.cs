@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Keeping;
@@ -40,10 +39,10 @@ internal static class ArrivalRetention
         return expired.FindAll(arrival => !(arrival.State is null && arrival.Time >= oldestBase));
     }
 
-    // The rules also apply to the completed backups alone, so that failed ones do not displace them.
+    // The rules also apply to the usable backups alone, so that failed or damaged ones do not displace them.
     private static IEnumerable<Arrival> Kept(List<Arrival> arrivals, ScheduledJob job)
     {
-        var completed = arrivals.FindAll(arrival => arrival.State == FleetRunState.Completed);
+        var completed = arrivals.FindAll(arrival => arrival.IsUsable);
         var kept = Match(arrivals, job.Keep, job.Backup.Zone).Concat(Match(completed, job.Keep, job.Backup.Zone));
         if (job.Job.Kind != "database" || job.Keep.Within.IsZero || completed.Count == 0)
             return kept;

@@ -17,7 +17,6 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     private DateTimeOffset Now => fleet.Options.Time.GetUtcNow();
 
-    // Without a snapshot there is nothing to do, and a prune would discard the progress of a long first backup.
     private IEnumerable<Machine> WithBackups => fleet.Machines.All.Where(one => one.Record.LastArrival is not null);
 
     /// <param name="leftovers">The directories of creations and deletions that a crash interrupted.</param>
@@ -28,6 +27,7 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
             RepeatAsync(Interval, token => Task.Run(Housekeep, token), stop),
             RepeatAsync(Interval, PruneAsync, stop),
             RepeatAsync(Interval, CheckAsync, stop),
+            RepeatAsync(Interval, RepairAsync, stop),
             RepeatCopiesAsync(stop)
         );
 
@@ -47,19 +47,23 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public async Task PruneAsync(CancellationToken stop)
     {
-        foreach (var machine in WithBackups.Where(_schedule.IsPruneDue))
+        foreach (var machine in fleet.Machines.All)
         {
-            // A machine that was overdue only because the server was down still gets time to finish its backup.
-            var since = machine.PruneWaitsSince ??= Now;
-            var result = await _runner.RunAsync(
-                $"Prune of {machine.Name}",
-                () => new VaultPruning(fleet, logger).TryRunAsync(machine, since, stop),
-                stop
-            );
-            if (result is null)
+            var (isDue, wasRequested) = (_schedule.IsPruneDue(machine), machine.Record.Maintenance.IsPruneRequested);
+            if (!isDue && !MaintenanceSchedule.HasLeftovers(machine))
                 continue;
-            machine.PruneWaitsSince = null;
-            Save(machine, record => record with { Prune = result });
+            var prune = new VaultPruning(fleet, machine, logger) { AppliesRetention = isDue };
+            if (await _runner.RunAsync($"Prune of {machine.Name}", () => prune.TryRunAsync(stop), stop) is not { } done)
+                continue;
+            (machine.PruneWaitsSince, machine.Vault.WasFull) = (null, false);
+            if (isDue)
+                Save(machine, old =>
+                    old with
+                    {
+                        Prune = done,
+                        IsPruneRequested = old.IsPruneRequested && !wasRequested,
+                    }
+                );
         }
     }
 
@@ -67,9 +71,32 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
     {
         foreach (var machine in WithBackups.Where(_schedule.IsCheckDue))
         {
-            var (check, task) = (new VaultCheck(fleet), $"Check of {machine.Name}");
-            if (await _runner.RunAsync(task, () => check.TryRunAsync(machine, stop), stop) is { } result)
-                Save(machine, record => record with { Check = result });
+            var (check, before) = (new VaultCheck(fleet, machine), machine.Record.Maintenance);
+            if (await _runner.RunAsync($"Check of {machine.Name}", () => check.RunAsync(stop), stop) is not { } done)
+                continue;
+            if (done.Error is not null)
+            {
+                var change = OffsiteCopy.LastChange(machine.Record);
+                var unknown = new CheckFindings(IsNewestIntact: false, change, before.Findings?.Packs ?? [], []);
+                Save(machine, record => record with { Check = done, Findings = unknown, NeedsRepair = true });
+            }
+
+            if (before.IsCheckRequested)
+                Save(machine, record => record with { IsCheckRequested = false });
+        }
+    }
+
+    public async Task RepairAsync(CancellationToken stop)
+    {
+        foreach (var machine in fleet.Machines.All.Where(one => one.Record.Maintenance.NeedsRepair))
+        {
+            var (repair, task) = (new VaultRepair(fleet, machine, logger), $"Repair of {machine.Name}");
+            if (await _runner.RunAsync(task, () => repair.TryRunAsync(stop), stop) is not { } done)
+                continue;
+
+            // Backups continue even if it failed. They count only once a check has confirmed them.
+            machine.RepairWaitsSince = null;
+            Save(machine, record => record with { Repair = done, NeedsRepair = false });
         }
     }
 

@@ -1,6 +1,5 @@
 using Holdfast.Fleet.Machines;
 using Holdfast.Linux.Files;
-using Holdfast.Vault.Backends;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 
@@ -42,15 +41,17 @@ internal sealed class SnapshotRemoval(VaultOpener vaults)
             );
         }
 
-        await RemoveAsync(machine, vault, [id], stop);
+        Remove(machine, [id]);
         machine.UpdateMaintenance(record => record with { IsPruneRequested = true });
     }
 
-    public async Task RemoveAsync(Machine machine, VaultRepository vault, List<string> ids, CancellationToken stop)
+    public void Remove(Machine machine, List<string> ids)
     {
-        foreach (var id in ids)
-            await vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, id), stop);
-        DurableFolder.Sync(machine.Vault.SnapshotDirectory, ifSupported: true);
-        vaults.ReconcileArrivals(machine);
+        lock (machine.Sync)
+        {
+            ids.ForEach(id => File.Delete(Path.Join(machine.Vault.SnapshotDirectory, id)));
+            DurableFolder.Sync(machine.Vault.SnapshotDirectory, ifSupported: true);
+            vaults.ReconcileArrivals(machine, removed: ids);
+        }
     }
 }

@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
-using Holdfast.Fleet.Protocol;
+using Holdfast.Fleet.Offsite;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
@@ -10,110 +10,107 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Fleet.Maintenance;
 
 /// <summary>Applies retention to a machine's vault and prunes it, while the machine is kept out.</summary>
-internal sealed class VaultPruning(FleetServices fleet, ILogger logger)
+internal sealed class VaultPruning(FleetServices fleet, Machine machine, ILogger logger)
 {
     /// <summary>How long a machine can delay a prune with runs, locks and requests.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromDays(7);
 
     private const int MaxNamed = 10;
-    private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
 
-    /// <returns>False if the vault is in use, so that the prune must wait.</returns>
-    public async Task<bool> TryRunAsync(Machine machine, DateTimeOffset waitingSince, CancellationToken stop)
-    {
-        var now = fleet.Options.Time.GetUtcNow();
-        Task drained;
-        lock (machine.Sync)
-        {
-            var record = machine.Record;
+    /// <summary>Gets whether snapshots expire. Otherwise, only data that no snapshot needs is removed.</summary>
+    public required bool AppliesRetention { get; init; }
 
-            // A prune would discard the data from which an interrupted backup resumes.
-            var willResume = record.Jobs.Values.Any(job =>
-                job.LastRun is { State: FleetRunState.Interrupted } run && now - run.Ended < MaxDelay
-            );
-            var isBusy =
-                record.Run is not null
-                || (willResume && !record.Maintenance.IsPruneRequested)
-                || machine.Vault.IsInUse
-                || record.Locks.Values.Any(arrived => now - arrived < FleetLimits.LockLifetime);
-            if (machine.Vault.IsExclusive || (isBusy && now - waitingSince < MaxDelay && !record.Maintenance.IsPruning))
-                return false;
-            drained = machine.Vault.BeginExclusive();
-        }
-
-        try
-        {
-            await drained.WaitAsync(DrainLimit, stop);
-
-            // The run's packs are about to go, so its result must not count.
-            fleet.Runs.Interrupt(machine, "The run was stopped for a prune that was overdue.");
-            await PruneAsync(machine, stop);
-            return true;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
-        finally
-        {
-            machine.Vault.EndExclusive();
-        }
-    }
-
-    private async Task PruneAsync(Machine machine, CancellationToken stop)
-    {
-        var hasCrashed = machine.Record.Maintenance.IsPruning;
-        machine.UpdateMaintenance(record => record with { IsPruning = true, IsPruneRequested = false });
-        try
-        {
-            VaultGateway.RemoveLocks(machine, _ => true);
-            await using var vault = await fleet.Vaults.OpenAsync(machine, stop);
-            if (hasCrashed)
-                await VaultLock.UnlockAsync(vault, all: true, TimeProvider.System, stop);
-            await using var held = await VaultLock.ExcludeAsync(vault, TimeProvider.System, stop);
-            await IndexRebuild.RunAsync(vault, held, stop);
-            if (fleet.Recovery.IsPaused)
-                return;
-            await ForgetAsync(machine, vault, stop);
-            await FreeSpaceAsync(vault, held, stop);
-            machine.Vault.UploadError = null;
-        }
-        finally
-        {
-            // If the server is stopping, the next one removes its lock and finishes the prune.
-            if (!stop.IsCancellationRequested)
-                machine.UpdateMaintenance(record => record with { IsPruning = false });
-            machine.Vault.Recount();
-        }
-    }
-
-    private async Task ForgetAsync(Machine machine, VaultRepository vault, CancellationToken stop)
+    /// <summary>The snapshots that the next prune forgets, unless a restore or a pin needs them.</summary>
+    public static HashSet<string> Expired(FleetServices fleet, Machine machine)
     {
         // A machine is often revoked because it was compromised, and then its older backups are the valuable ones.
-        if (machine.Record.IsRevoked)
-            return;
-        var inUse = await SnapshotRemoval.FindInUseAsync(machine, vault, stop);
+        if (machine.Record.IsRevoked || fleet.Recovery.IsPaused)
+            return [];
         var expired = ArrivalRetention.Expired(
             fleet.Vaults.ReconcileArrivals(machine),
             fleet.Jobs.For(machine),
             fleet.Options.MinimumRetention,
             fleet.Options.Time.GetUtcNow()
         );
-        var ids = expired.Select(arrival => arrival.Id).Except(inUse).ToList();
-        await new SnapshotRemoval(fleet.Vaults).RemoveAsync(machine, vault, ids, stop);
-        ids.ForEach(id => ServerLog.Forgot(logger, id, machine.Name));
+        return [.. expired.Select(arrival => arrival.Id)];
     }
 
-    /// <summary>Prunes, or names the snapshots that prevent it.</summary>
-    private static async Task FreeSpaceAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
+    /// <returns>False if the vault is in use, so that the prune must wait.</returns>
+    public async Task<bool> TryRunAsync(CancellationToken stop)
     {
+        // A machine that was overdue only because the server was down still gets time to finish its backup.
+        var (now, record) = (fleet.Options.Time.GetUtcNow(), machine.Record);
+        var isOverdue = now - (machine.PruneWaitsSince ??= now) >= MaxDelay;
+
+        // A prune would discard the data from which an interrupted backup resumes.
+        var willResume = record.Jobs.Values.Any(job =>
+            job.LastRun is { State: FleetRunState.Interrupted } run && now - run.Ended < MaxDelay
+        );
+        var isUrgent = record.Maintenance.IsPruneRequested || record.Maintenance.IsPruning || machine.Vault.WasFull;
+        if (willResume && !isUrgent && !isOverdue)
+            return false;
+        var access = new ExclusiveAccess(fleet, machine);
+        return await access.TryRunAsync(isOverdue, (vault, held) => PruneAsync(vault, held, stop), stop);
+    }
+
+    private async Task PruneAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
+    {
+        var removal = new DamageRemoval(machine, vault, held);
+        await removal.RebuildIndexAsync(stop);
+        await ReportAsync(vault, removal, stop);
+        if (AppliesRetention)
+        {
+            var ids = Expired(fleet, machine)
+                .Except(await SnapshotRemoval.FindInUseAsync(machine, vault, stop))
+                .ToList();
+            new SnapshotRemoval(fleet.Vaults).Remove(machine, ids);
+            ids.ForEach(id => ServerLog.Forgot(logger, id, machine.Name));
+        }
+
         try
         {
-            await new Pruner(vault, TimeProvider.System).PruneAsync(new(), held, stop);
+            await FreeSpaceAsync(vault, held, stop);
         }
         catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
-            var report = await new Checker(vault, TimeProvider.System).CheckAsync(new(), stop);
+            await SalvageAndRetryAsync(vault, held, stop);
+        }
+
+        if (AppliesRetention)
+            machine.Vault.UploadError = null;
+    }
+
+    private async Task FreeSpaceAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
+    {
+        var pruner = new Pruner(vault, TimeProvider.System) { Warn = Log };
+        var freed = (await pruner.PruneAsync(new(), held, stop)).Freed;
+        ServerLog.Pruned(logger, machine.Name, freed);
+    }
+
+    // Retention must know which snapshots are damaged, or it could keep only those.
+    private async Task ReportAsync(VaultRepository vault, DamageRemoval removal, CancellationToken stop)
+    {
+        removal.Actions.ForEach(Log);
+        if (!removal.HasDroppedBlobs)
+            return;
+        var report = await new Checker(vault, TimeProvider.System).CheckAsync(VaultCheck.Suspects(machine), stop);
+        new VaultCheck(fleet, machine).Record(report, OffsiteCopy.LastChange(machine.Record), isRepairWanted: true);
+    }
+
+    private void Log(string action) => ServerLog.Repaired(logger, machine.Name, action);
+
+    /// <summary>Removes a forged or damaged pack that stopped the prune, or names the snapshots that do.</summary>
+    private async Task SalvageAndRetryAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
+    {
+        var removal = new DamageRemoval(machine, vault, held);
+        var report = await removal.SalvageSuspectsAsync(stop);
+        await ReportAsync(vault, removal, stop);
+        try
+        {
+            await FreeSpaceAsync(vault, held, stop);
+        }
+        catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+        {
             var ids = (
                 from problem in report.Problems
                 where problem.Code is "check.snapshot-damaged" or "check.snapshot-affected"

@@ -4,7 +4,9 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Copying;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Offsite;
@@ -37,6 +39,18 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
     // Archived WAL arrives without a report.
     private static bool Covers(ScheduledJob job, Arrival arrival) =>
         arrival.State is null ? job.Job.Kind == "database" && !arrival.IsRecovered : arrival.Run?.Job == job.Name;
+
+    // A new copy takes the first free one of its possible names, so the files before it are damaged copies.
+    private static Task RecordReplacementsAsync(VaultRepository vault, List<CopyOutcome> done, CancellationToken stop)
+    {
+        var damaged =
+            from outcome in done
+            where !outcome.WasThere
+            let names = CopiedSnapshot.FilesOf(vault, outcome.Source).Select(copy => copy.File.Name)
+            from name in names.TakeWhile(name => name != outcome.Copy.Id)
+            select name;
+        return DamageRecords.AddAsync(vault, new() { ReplacedSnapshots = [.. damaged] }, stop);
+    }
 
     private Dictionary<string, Arrival> Wanted()
     {
@@ -75,6 +89,7 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
 
         var copier = new Copier(source, vault) { OnDamaged = (snapshot, error) => Skip(arrivals[snapshot.Id], error) };
         var outcomes = await copier.CopyAsync(snapshots, held, stop).ToListAsync(stop);
+        await RecordReplacementsAsync(vault, outcomes, stop);
         var backups = outcomes
             .Select(outcome => arrivals[outcome.Source.Id])
             .Where(arrival => arrival is { State: FleetRunState.Completed, Run.Job: not null })

@@ -2,6 +2,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
 using Holdfast.Vault.Checking;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Pruning;
@@ -11,39 +12,81 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Fleet.Offsite;
 
-/// <summary>Checks a machine's off-site vault, and applies retention to it if it is sound.</summary>
+/// <summary>Checks and heals a machine's off-site vault, and applies retention to it if it is sound.</summary>
 internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, JobVault target, ILogger logger)
 {
     public async Task<bool> RunAsync(CancellationToken stop)
     {
-        // The next copy then compares all snapshots, and replaces any that the off-site vault has lost.
-        machine.UpdateCopy(target, record => record with { Change = null });
+        if (machine.Vault.IsExclusive)
+            return false;
         await using var offsite = OffsiteVault.Of(fleet, target, machine.Name);
-        var vault = await offsite.OpenAsync(create: null, stop);
-        CheckReport report;
-        await using (await VaultLock.ShareAsync(vault, TimeProvider.System, stop))
-            report = await new VaultCheck(fleet).CheckAsync(machine, vault, stop);
-        if (!report.IsSound)
-        {
-            var error = VaultCheck.ErrorOf(report);
-            throw new HoldfastException(error.Kind, error.Code, $"{vault.Backend.Location}: {error.Message}");
-        }
-
-        if (!machine.Record.IsRevoked && !fleet.Recovery.IsPaused)
-            await PruneAsync(vault, report, stop);
+        var (vault, report) = await VerifyAsync(offsite, stop);
+        if (!new MaintenanceSchedule(fleet).IsOffsitePruneDue(machine, target))
+            return true;
+        var follows = machine.Record.Maintenance.Prune?.Time;
+        await PruneAsync(vault, report, stop);
+        machine.UpdateCopy(target, record => record with { Pruned = follows });
         return true;
     }
 
+    private async Task<(VaultRepository, CheckReport)> VerifyAsync(OffsiteVault offsite, CancellationToken stop)
+    {
+        var (state, now) = (machine.CopyAt(target), fleet.Options.Time.GetUtcNow());
+        try
+        {
+            var vault = await offsite.OpenAsync(create: null, stop);
+            var since = state.ReadUntil ?? state.LastCopy;
+            var options = new CheckScope(fleet, machine).OptionsFor(vault, state.IsCheckRequested, since, now);
+            var report = await HealAsync(vault, options, stop);
+            if (report.DamagedSnapshots.Count > 0 && await new OffsiteCopy(fleet, machine, target).RunAsync(stop))
+                report = await HealAsync(vault, new(), stop);
+
+            // The copy compares all snapshots, and replaces any that the off-site vault has lost.
+            machine.UpdateCopy(target, record =>
+                record with
+                {
+                    IsDamaged = !report.IsSound,
+                    ReadUntil = now,
+                    IsCopyRequested = true,
+                }
+            );
+            return VaultCheck.ErrorOf(report) is { } error
+                ? throw new HoldfastException(ErrorKind.Conflict, "vault.damaged", $"{vault.Backend.Location}: {error}")
+                : (vault, report);
+        }
+        catch (HoldfastException error)
+            when (VaultErrors.IsLoss(error) && error.Code is not ("lock.held" or "lock.lost"))
+        {
+            machine.UpdateCopy(target, old => old with { IsDamaged = old.LastCopy is not null, Change = null });
+            throw;
+        }
+    }
+
+    private async Task<CheckReport> HealAsync(VaultRepository vault, CheckOptions options, CancellationToken stop)
+    {
+        // Snapshots come only from a copy, which replaces the machine's times and tags.
+        var healer = new VaultHealer(vault, fleet.Options.Time) { Warn = Log, RestoresSnapshots = false };
+        var others = HealSources.Offsite(fleet, machine).Where(source => source.Name != target.Location);
+        await using var held = await VaultLock.ShareAsync(vault, TimeProvider.System, stop);
+        var healed = await healer.RunAsync(options, [HealSources.Server(fleet, machine), .. others], held, stop);
+        healed.Lines().ToList().ForEach(Log);
+        machine.NoteRepair([.. healed.Actions.Select(action => $"In {target.Location}: {action}")]);
+        return healed.After;
+    }
+
+    private void Log(string text) => ServerLog.Repaired(logger, machine.Name, $"In {target.Location}: {text}");
+
     private async Task PruneAsync(VaultRepository vault, CheckReport report, CancellationToken stop)
     {
+        var hasDamage = report.Known.Names.Count > 0;
         var forgetter = new Forgetter(vault, found => PlanForget(found.Readable), TimeProvider.System)
         {
             OnRemoved = (copy, _) => ServerLog.ForgotCopy(logger, copy.Id, vault.Backend.Location),
         };
         try
         {
-            if ((await forgetter.RunAsync(stop)).Forget.Count > 0 || report.UnusedBlobs != 0)
-                await new Pruner(vault, TimeProvider.System).PruneAsync(new(), stop);
+            if ((await forgetter.RunAsync(stop)).Forget.Count > 0 || report.UnusedBlobs != 0 || hasDamage)
+                await new Pruner(vault, TimeProvider.System) { Warn = Log }.PruneAsync(new(), stop);
         }
         catch (HoldfastException error) when (error.Code == "vault.read-only")
         {

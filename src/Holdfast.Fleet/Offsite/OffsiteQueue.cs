@@ -24,18 +24,30 @@ internal sealed class OffsiteQueue(FleetServices fleet, JobVault target, ILogger
         {
             var copy = new OffsiteCopy(fleet, machine, target);
             if (await TryAsync($"Copy of {machine.Name}", () => copy.RunAsync(stop), stop) is { } result)
-                Save(machine, record => record with { Copy = result });
+                Save(machine, record => AfterCopy(record, result));
             await CopyRecordsAsync(stop);
         }
 
         // In this queue, so that a prune never locks a copy out; one machine a round, so that copies do not wait long.
         var due = Machines.Where(machine => _schedule.IsOffsiteCheckDue(machine, target));
-        if (due.MinBy(machine => machine.CopyAt(target).Check?.Time ?? default) is not { } next)
+        if (due.MinBy(Urgency) is not { } next)
             return;
+        var wasRequested = next.CopyAt(target).IsCheckRequested;
         var upkeep = new OffsiteMaintenance(fleet, next, target, logger);
         if (await TryAsync($"Off-site check of {next.Name}", () => upkeep.RunAsync(stop), stop) is { } outcome)
-            Save(next, record => record with { Check = outcome });
+            Save(next, old => old with { Check = outcome, IsCheckRequested = old.IsCheckRequested && !wasRequested });
     }
+
+    // A check that failed during an outage is due again as soon as the vault is back.
+    private static CopyRecord AfterCopy(CopyRecord record, TaskResult result)
+    {
+        var isBack =
+            result.Error is null && record is { Copy.Error: not null, Check.Error: not null, IsDamaged: false };
+        return record with { Copy = result, IsCopyRequested = false, Check = isBack ? null : record.Check };
+    }
+
+    private DateTimeOffset Urgency(Machine machine) =>
+        machine.CopyAt(target) is { IsCheckRequested: false, Check: { } last } ? last.Time : default;
 
     private async Task CopyRecordsAsync(CancellationToken stop)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text;
 using Holdfast.Contracts.Http;
+using Holdfast.Fleet.Browsing;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Trust;
 using Holdfast.Hosting;
@@ -115,6 +116,16 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 break;
             case ("GET", ["", "v1", "ca"]):
                 await WriteAsync(http, fleet.Authority.State.Pem);
+                break;
+            case ("GET", ["", "v1", "latest"]):
+                await ExchangeAsync(
+                    http,
+                    () => ReadKeysAsync(http),
+                    (machine, _) =>
+                        new MessageWriter()
+                            .Add("snapshot", new SnapshotBrowser(fleet.Vaults).Latest(machine))
+                            .ToString()
+                );
                 break;
             case ("POST", ["", "v1", "enroll"]):
                 await WriteAsync(http, Enroll(await ReadKeysAsync(http)));

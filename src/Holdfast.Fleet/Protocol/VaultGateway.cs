@@ -128,6 +128,7 @@ internal sealed class VaultGateway(FleetServerOptions options, VaultOpener vault
         catch (HoldfastException error) when (error.Code == "vault.full")
         {
             machine.Vault.UploadError = isDiskFull ? ReserveReached : "The vault has reached its quota.";
+            machine.Vault.WasFull |= machine.Record.Run is not null;
             throw;
         }
     }

@@ -15,7 +15,7 @@ internal static class RecoveredRecord
             Restore = null,
             Run = null,
             Locks = [],
-            Maintenance = new(Lost: lost),
+            Maintenance = new(Lost: lost, NeedsRepair: !lost.IsEmpty),
             LastArrival = arrivals.LastOrDefault()?.Time ?? saved.LastArrival,
 
             // Every job is due at once, because its newest backup may not have been copied.

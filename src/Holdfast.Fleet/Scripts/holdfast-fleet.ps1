@@ -321,6 +321,17 @@ function Assert-InSnapshot([string] $Snapshot, [string] $Path) {
     if (-not $found) { throw "$Path is not in snapshot $Snapshot. Nothing was restored." }
 }
 
+# Only the server knows which backups completed.
+function Resolve-Snapshot([string] $Snapshot) {
+    if ($Snapshot -cnotmatch '^latest(:|$)') { return $Snapshot }
+    $response = Send-Request '/v1/latest'
+    if ($response.Status -eq 404) { return $Snapshot }
+    if ($response.Problem) { throw $response.Problem }
+    $id = Get-Value $response.Body 'snapshot'
+    if (-not $id) { throw "No backup has completed intact. Give a snapshot's ID." }
+    $id + $Snapshot.Substring('latest'.Length)
+}
+
 function Get-RestoreArgument([string] $Snapshot, [string] $Target, [string[]] $Paths) {
     'restore', "--target=$Target"
     foreach ($path in $Paths) {
@@ -556,7 +567,8 @@ try {
             if ($Operands.Count -lt 2 -or $Operands -contains '') { throw 'Usage: restore SNAPSHOT TARGET [PATH...]' }
             # restic starts in the directory of the process, often System32, and not at PowerShell's location.
             $target = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath($Operands[1])
-            Invoke-Restic (Get-RestoreArgument $Operands[0] $target @($Operands | Select-Object -Skip 2))
+            $snapshot = Resolve-Snapshot $Operands[0]
+            Invoke-Restic (Get-RestoreArgument $snapshot $target @($Operands | Select-Object -Skip 2))
         }
         'uninstall' { Uninstall-Client }
         default { throw 'Give one of: install, run, snapshots, restore, uninstall.' }

@@ -90,14 +90,16 @@ lock() {
   trap 'signalled=yes' HUP INT TERM
 }
 
-# request PATH [BODY_FILE [SECONDS]]: sets status, and leaves the body in the file "response".
+response=$dir/response
+
+# request PATH [BODY_FILE [SECONDS]]: sets status, and leaves the body in the file $response.
 request() {
-  : >"$dir/response"
+  : >"$response"
   status=$(
     { [ -z "$machine" ] || printf 'user = "%s:%s"\n' "$machine" "$credential"; } |
       curl -q --config - --silent --show-error --proto =https --max-time "${3:-120}" \
         --cacert "$dir/ca.pem" --capath "$dir/cache" --header 'Content-Type: text/plain' \
-        ${2:+--data-binary "@$2"} --output "$dir/response" --write-out '%{http_code}' --url "$url$1"
+        ${2:+--data-binary "@$2"} --output "$response" --write-out '%{http_code}' --url "$url$1"
   ) || status=000
   case $status in 2??) ;; *) return 1 ;; esac
 }
@@ -106,7 +108,7 @@ refusal() {
   if [ "$status" = 000 ]; then
     echo "no trusted connection to $url."
   else
-    echo "$url answered $status: $(value message "$dir/response" | LC_ALL=C tr -d '\000-\037')"
+    echo "$url answered $status: $(value message "$response" | LC_ALL=C tr -d '\000-\037')"
   fi
 }
 
@@ -388,10 +390,26 @@ run_due_jobs() {
   [ -z "$failed" ] || fail "a job did not complete. Its log is in the console."
 }
 
+# Only the server knows which backups completed. A running job may be using the file "response".
+find_latest() {
+  response=$dir/latest.$$
+  trap 'rm -f "$response"' EXIT
+  if request /v1/latest; then
+    value snapshot "$response" | grep . || fail "no backup has completed intact. Give a snapshot's ID."
+  elif [ "$status" = 404 ]; then
+    echo latest
+  else
+    fail "$(refusal)"
+  fi
+}
+
 restore() {
   if [ $# -lt 2 ] || [ -z "$2" ]; then fail "usage: restore SNAPSHOT TARGET [PATH...]"; fi
   load
-  exec_restore --json=false "$@"
+  snapshot=$1
+  shift
+  case $snapshot in latest | latest:*) snapshot=$(find_latest)${snapshot#latest} || exit 1 ;; esac
+  exec_restore --json=false "$snapshot" "$@"
 }
 
 uninstall() {

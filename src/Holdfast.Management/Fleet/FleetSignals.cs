@@ -48,6 +48,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 Hint = "Run 'holdfast fleet authority replace' while they still can.",
                 Value = (server.AuthorityExpires - now).TotalSeconds,
             },
+            .. RecoverySignals(server),
             .. Limited(fleet.Expected.Select(Silent), "are silent"),
             .. Limited(fleet.Expected.Select(RpoMissed), "miss their RPO"),
             .. Limited(fleet.Expected.Select(FailedRun), "had a failed or incomplete backup"),
@@ -80,6 +81,27 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
 
     private AlertSignal? FindOpen(AlertTrigger trigger, string subject) =>
         open.FirstOrDefault(signal => signal.Trigger == trigger && signal.Subject == subject);
+
+    private IEnumerable<AlertSignal> RecoverySignals(FleetServerInfo server)
+    {
+        if (server.RecordsCopyError is { } error)
+        {
+            yield return OfServer("cannot copy its records off site", error) with
+            {
+                Subject = "fleet-records",
+                Hint = "Fix the off-site vault. A lost fleet server is recovered from those records.",
+            };
+        }
+
+        if (server.RetentionPausedSince is { } since && now - since > TimeSpan.FromDays(7))
+        {
+            yield return OfServer("still has its retention paused", $"It was recovered at {Words.Time(since)}.") with
+            {
+                Subject = "fleet-retention",
+                Hint = "Run 'holdfast fleet complete-recovery', or its disk will fill.",
+            };
+        }
+    }
 
     private static AlertSignal OfServer(string problem, string cause) =>
         new()

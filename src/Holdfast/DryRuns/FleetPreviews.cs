@@ -43,6 +43,17 @@ internal static class FleetPreviews
         CancellationToken stop
     ) => [$"Would delete {await DescribeSnapshotAsync(agent, name, id, minimumDigits: 8, stop)}."];
 
+    public static async Task<string[]> PruneAsync(NodeApiClient agent, string name, CancellationToken stop)
+    {
+        var all = (await agent.CallAsync(FleetApi.ListSnapshots.At(name), stop)).Snapshots;
+        var expired = all.Where(one => one.Expired).Select(one => $"{one.Id[..8]} {Phrases.Instant(one.Arrived)}");
+        return
+        [
+            $"Would delete the data that no snapshot of machine {name} needs, and its expired off-site copies.",
+            .. DryRun.List("Would forget these snapshots, unless a restore or a pin needs them", [.. expired]),
+        ];
+    }
+
     public static async Task<string[]> RestoreAsync(
         NodeApiClient agent,
         string name,
@@ -77,7 +88,9 @@ internal static class FleetPreviews
         var all = (await agent.CallAsync(FleetApi.ListSnapshots.At(machine), stop)).Snapshots;
         var matches =
             id == "latest"
-                ? all.Where(one => one.State == FleetRunState.Completed).OrderBy(one => one.Arrived).TakeLast(1)
+                ? all.Where(one => one is { State: FleetRunState.Completed, Damaged: false })
+                    .OrderBy(one => one.Arrived)
+                    .TakeLast(1)
                 : all.Where(one => one.Id.StartsWith(id, StringComparison.Ordinal));
         return id.Length >= minimumDigits && matches.ToList() is [var snapshot]
             ? $"snapshot {snapshot.Id[..8]} of machine {machine}, from {Phrases.Instant(snapshot.Arrived)}"

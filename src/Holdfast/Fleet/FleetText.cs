@@ -21,6 +21,10 @@ internal static class FleetText
 
     public static void WriteList(FleetStatus fleet, Report report)
     {
+        if (fleet.Server?.RetentionPausedSince is not null)
+            report.Warn("Retention is paused after a recovery. Resume it: holdfast fleet complete-recovery");
+        if (fleet.Server?.RecordsCopyError is { } error)
+            report.Warn($"The fleet server's records were not copied off site: {Escape(error)}");
         if (fleet.Machines.Count == 0)
         {
             report.Line(
@@ -33,7 +37,7 @@ internal static class FleetText
 
         Table(
             report,
-            ["MACHINE", "STATE", "LAST BACKUP", "RPO", "SIZE", "VERSION", "LAST CONTACT", "ERRORS"],
+            ["MACHINE", "STATE", "LAST BACKUP", "RPO", "SIZE", "VERSION", "LAST CONTACT", "LAST COPY", "ERRORS"],
             fleet.Machines.Select(machine =>
                 new[]
                 {
@@ -44,6 +48,7 @@ internal static class FleetText
                     SizeText.Format(machine.VaultBytes),
                     $"{machine.Client} {machine.Version}".Trim(),
                     Instant(machine.LastContact),
+                    Instant(machine.LastCopy),
                     string.Join(' ', machine.Errors),
                 }
             )
@@ -67,6 +72,13 @@ internal static class FleetText
         );
         Field("Vault size", SizeText.Format(machine.VaultBytes));
         Field("Quota", machine.Settings.QuotaBytes is { } quota ? SizeText.Format(quota) : "default");
+        Field("Last check", Instant(machine.LastCheck));
+        foreach (var copy in machine.Jobs.SelectMany(job => job.Copies ?? []).DistinctBy(copy => copy.Location))
+            Field("Last copy", $"{Instant(copy.LastCopy)} to {copy.Location}");
+        foreach (var task in detail.Vault?.Tasks.Where(task => task.IsPending) ?? [])
+            Field("Pending", task.Name);
+        foreach (var loss in detail.Vault?.Losses ?? [])
+            Field("Damage", loss);
         foreach (var error in machine.Errors)
             Field("Error", error);
 
@@ -106,7 +118,9 @@ internal static class FleetText
                     Short(snapshot.Id),
                     Instant(snapshot.Arrived),
                     snapshot.Job,
-                    snapshot.State is { } state ? Phrases.Word(state) : "unreported",
+                    snapshot.Damaged ? "damaged"
+                    : snapshot.State is { } state ? Phrases.Word(state)
+                    : "unreported",
                     string.Join(", ", snapshot.Paths),
                 }
             )

@@ -62,7 +62,7 @@ public sealed class CommandClassificationTests
         console second-factor: set
         coverage: accept protect withdraw
         database: backup dump log prove
-        fleet: add backup complete-recovery download enroll recover
+        fleet: add backup check complete-recovery copy download enroll recover repair
         history: move
         iscsi: serve
         job: pause resume

@@ -105,6 +105,31 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
         Assert.False(Path.Exists(machine.Temp["back"]));
     }
 
+    [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
+    public async Task Latest_is_the_last_completed_backup_as_on_the_server(string client)
+    {
+        using var machine = await EnrolledAsync(client);
+        (await machine.RunAsync("restore", "latest", "back")).FailedWith("snapshot's ID");
+        await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+        File.CreateSymbolicLink(machine.Temp["link"], machine.Data);
+        await machine.BackUpAsync(machine.Job() with { Paths = [machine.Temp["link"]] });
+
+        (await machine.RunAsync("restore", "latest", "back")).Succeeded();
+
+        Assert.Equal("data", File.ReadAllText($"{machine.Temp["back"]}{machine.Data}/file"));
+    }
+
+    [Theory, ClientData("holdfast")]
+    public async Task A_check_and_a_prune_run_on_demand(string client)
+    {
+        using var machine = await EnrolledAsync(client);
+        await machine.CompletedAsync(await machine.BackUpAsync(machine.Job()));
+
+        Assert.Contains("Would delete", await site.AdminAsync("prune", machine.Name, "--dry-run"));
+        Assert.Contains("succeeded", await site.AdminAsync("check", machine.Name));
+        Assert.Contains("succeeded", await site.AdminAsync("prune", machine.Name));
+    }
+
     [Theory, ClientData("powershell")]
     public async Task A_typed_target_is_relative_to_the_location_of_PowerShell(string client)
     {

@@ -4,7 +4,6 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Volumes;
-using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.FleetClient;
 using Holdfast.Workers.Vaults;
 
@@ -88,7 +87,8 @@ internal static class MachineCommands
                     var (directory, worker) = (MachineDirectory.Find(run.Variable), run.Surroundings.ForWorker());
                     var (config, warn) = (directory.ReadConfig(), (Action<string>)display.Warn);
                     await using var opened = await directory.OpenVaultAsync(config, worker, warn, default, null, token);
-                    var (vault, choice) = (await opened.LockedAsync(token), SnapshotChoice.Parse(run.Get(snapshot)));
+                    var choice = await LatestSnapshot.ResolveAsync(directory, run.Get(snapshot), token);
+                    var vault = await opened.LockedAsync(token);
                     var any = SnapshotSelection.Any(time);
                     var restore = await SnapshotRestore.FindAsync(vault, choice, any, display, time, token);
                     var options = new SnapshotRestoreOptions

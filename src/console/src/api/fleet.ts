@@ -6,8 +6,11 @@ export type {
   FleetMachineSettingsInput as FleetSettings,
   FleetRestoreCommands,
   FleetRun,
+  FleetServerInfo,
   FleetSnapshot,
   FleetSummary,
+  FleetVaultStatus,
+  FleetVaultTask,
   PolicyFleetItemInput as FleetItem,
 } from '../../generated/api';
 

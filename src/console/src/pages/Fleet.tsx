@@ -8,6 +8,7 @@ import { State } from '../parts/Badge';
 import { DataTable, type Column } from '../parts/DataTable';
 import { EnrollDialog } from '../parts/fleet/EnrollDialog';
 import { lastBackupOf, rpoOf, rpoTones, stateTones, versionOf } from '../parts/fleet/fleetText';
+import { RecoveryNotes } from '../parts/fleet/RecoveryNotes';
 import { ServerSetup } from '../parts/fleet/ServerSetup';
 import { bytes, some } from '../parts/format';
 import { PlusIcon } from '../parts/icons';
@@ -131,6 +132,7 @@ export function Fleet() {
         )
       }
     >
+      {server && <RecoveryNotes server={server} />}
       {!!server?.awaitingAuthority?.length && (
         <Alert color="yellow" variant="outline">
           The CA is being replaced. This waits for {some(server.awaitingAuthority)}.

@@ -10,6 +10,7 @@ import { Facts } from '../parts/Facts';
 import { rpoOf, rpoTones, stateTones, versionOf } from '../parts/fleet/fleetText';
 import { MachineActions } from '../parts/fleet/MachineActions';
 import { RunTable } from '../parts/fleet/RunTable';
+import { VaultPanel } from '../parts/fleet/VaultPanel';
 import { bytes, some } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
@@ -67,6 +68,7 @@ export function FleetMachine({ name }: { name: string }) {
             />
           </Panel>
           {can('GET /fleet/machines/{name}/snapshots') && <Snapshots machine={name} />}
+          {data.vault && <VaultPanel machine={machine} vault={data.vault} />}
           <Panel title="Runs" flush>
             <RunTable machine={name} runs={data.runs} />
           </Panel>
@@ -110,7 +112,11 @@ function Snapshots({ machine }: { machine: string }) {
           { title: 'Arrived', cell: (row) => <When at={row.arrived} absolute />, look: 'tight' },
           { title: 'ID', cell: (row) => <span className="mono">{row.id.slice(0, 8)}</span>, look: 'tight' },
           { title: 'Job', cell: (row) => row.job ?? '–', look: 'tight' },
-          { title: 'Result', cell: (row) => <State of={row.state ?? 'unreported'} />, look: 'tight' },
+          {
+            title: 'Result',
+            cell: (row) => <State of={row.damaged ? 'damaged' : (row.state ?? 'unreported')} />,
+            look: 'tight',
+          },
           { title: 'Paths', cell: (row) => <bdi className="mono">{some(row.paths, 3)}</bdi>, look: 'wide' },
           {
             title: '',
