@@ -140,7 +140,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             _listings.TryRemove(source.Location, out _); // It is listed again once the database is back.
             return;
         }
-        catch (HoldfastException slow) when (slow.Code == "look.timeout" && _listings.ContainsKey(source.Location))
+        catch (HoldfastException error) when (IsTimeout(error) && _listings.ContainsKey(source.Location))
         {
             return; // The last listing stands, and the request stays unanswered.
         }
@@ -160,6 +160,10 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             failedTests
         );
         _unanswered.TryRemove(source.Location, out _);
+
+        // A back end that gives up on a silent server has its own error.
+        bool IsTimeout(HoldfastException error) =>
+            error.Code == "look.timeout" || source.Access.Any(access => probes.SlowSince(access) is not null);
 
         async IAsyncEnumerable<CatalogDelta> ListOnEachNodeAsync(IReadOnlyList<CatalogRange> known)
         {

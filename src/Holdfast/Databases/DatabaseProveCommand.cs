@@ -4,6 +4,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Databases;
 
@@ -27,6 +28,16 @@ internal static class DatabaseProveCommand
                 var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken);
                 var proof = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).ProveAsync(chain, wanted, point.Base(run), run.Get(scratch), cancellationToken);
                 if (wanted is RecoveryTarget.End) proof = proof.WithUnreadable(unreadable);
+
+                // A mistyped target or base says nothing about the backup.
+                if (wanted is RecoveryTarget.End && (proof.Base != "" || point.Base(run) is null))
+                {
+                    var tested = chain.FirstOrDefault(entry => entry.Snapshot.LastingId == proof.Base)
+                        ?? chain.LastOrDefault(entry => entry.IsBase) ?? chain[0];
+                    var verification = new ManualVerification(repository, run.Report.Warn, run.Surroundings.Time);
+                    await verification.RecordAsync(tested.Snapshot, proof.IsProven, cancellationToken);
+                }
+
                 run.Report.WarnAll(proof.Warnings);
                 run.Report.Result(proof, DatabasesJson.Default.DatabaseProof, done => Draw(run, done));
                 return (int)(proof.IsProven ? ExitCode.Ok : ExitCode.Conflict);

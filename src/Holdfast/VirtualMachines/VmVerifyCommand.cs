@@ -112,6 +112,8 @@ internal sealed class VmVerifyCommand
         );
 
         var (booted, reason) = result.Verdict;
+        var verification = new ManualVerification(vault, run.Report.Warn, run.Surroundings.Time);
+        await verification.RecordAsync(snapshots[0], booted, cancellationToken);
         var seconds = Math.Round(result.Last.Elapsed.TotalSeconds, 1);
         run.Report.Result(
             new BootReport(snapshots[0].Id, booted, reason, seconds, result.Last.ReadBytes, result.Last.WrittenBytes),
