@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Offsite;
@@ -21,7 +22,10 @@ internal sealed class FleetServices : IDisposable
         Jobs = new(options.DataDirectory, options.Time, StartupWarnings);
         Vaults = new(Secret, new(options.MaxBlobBytes), Path.Join(options.DataDirectory, "cache"), options.Time);
         Runs = new(Jobs, Vaults, options.Time);
-        Enrollment = new(Machines, Vaults, Authority, Runs, options.Time);
+        Activities = new(Jobs, Runs, options.Time);
+        Clones = new(options, Runs);
+        Tokens = new(options.DataDirectory, options.Time, StartupWarnings);
+        Enrollment = new(Machines, Tokens, Vaults, Authority, Runs, options.Time);
     }
 
     public FleetServerOptions Options { get; }
@@ -50,6 +54,12 @@ internal sealed class FleetServices : IDisposable
     public VaultOpener Vaults { get; }
 
     public RunService Runs { get; }
+
+    public ActivityService Activities { get; }
+
+    public CloneGuard Clones { get; }
+
+    public MultiUseTokenStore Tokens { get; }
 
     public EnrollmentService Enrollment { get; }
 

@@ -137,7 +137,7 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         fleet.WriteFile("drives/C/Users/report.txt", "text");
         var script = """
             cd "$1/../drives"; export HOLDFAST_FLEET="$1"; eval "$("$0" fleet env)"; "$0" backup C
-            printf 'hostname <b>pc</b>\nos windows\nclient restic\nversion 0.18.1\n' |
+            printf 'os windows\nclient restic\nversion <b>pc</b>\n' |
               curl -fsS --cacert "$1/ca.pem" -u "web1:$RESTIC_REST_PASSWORD" --data-binary @- "$2/v1/poll"
             """;
         var program = Path.Join(DevService.Root(), "dist", "holdfast");

@@ -85,11 +85,11 @@ public sealed class RunTests : FleetServerTest
         var files = new DirectoryInfo(Folder["data"]).EnumerateFiles("*", SearchOption.AllDirectories);
         var written = files.Max(file => file.LastWriteTimeUtc);
 
-        machine.Claims = machine.Claims.Replace("hostname pc", "hostname \e[2J", StringComparison.Ordinal);
+        machine.Claims = machine.Claims.Replace("version 1", "version \e[2J", StringComparison.Ordinal);
         Assert.Empty((await machine.PollAsync())["run"]);
 
         var status = await StatusAsync();
-        Assert.Equal((FleetMachineState.Active, "?[2J"), (status.State, status.Hostname));
+        Assert.Equal((FleetMachineState.Active, "?[2J"), (status.State, status.Version));
         Assert.Equal(Now.AddHours(14), status.Jobs[0].NextDue);
         Assert.Equal(
             written,

@@ -19,7 +19,28 @@ public static class FleetApi
         new(Group, "/fleet/machines/{name}/runs/{run}/log", "Returns the output that a machine reported.", Reveals);
 
     public static Contract<FleetEnrollmentRequest, FleetEnrollment> CreateEnrollment =>
-        new(Data, "POST /fleet/enrollments", Configures | Reveals, [], "Creates a single-use enrollment token.");
+        new(Data, "POST /fleet/enrollments", Configures | Reveals, [], "Creates an enrollment token.");
+
+    public static Contract<FleetTokenList> ListTokens =>
+        new(Group, "/fleet/tokens", "Lists the multi-use enrollment tokens that have not expired.");
+
+    public static Contract<Done> RevokeToken =>
+        new(Group, "DELETE /fleet/tokens/{name}", Configures, [], "Revokes a multi-use enrollment token.");
+
+    public static Contract<Done> AcceptClone =>
+        new(
+            Data,
+            "POST /fleet/machines/{name}/clones/{id}/accept",
+            Configures,
+            [],
+            "Gives a machine's jobs to a computer that was refused as its clone."
+        );
+
+    public static Contract<FleetActivityList> ListActivities =>
+        new(Group, "/fleet/activities", "Lists the waiting and running backups and restores of all fleet machines.");
+
+    public static Contract<FleetCancelRequest, Done> Cancel =>
+        new(Group, "POST /fleet/machines/{name}/cancel", Controls, [], "Cancels a waiting or running job.");
 
     public static Contract<FleetMachineSettings, Done> PutMachine =>
         new(Group, "PUT /fleet/machines/{name}", Configures, [DeclarationChange], "Sets a machine's labels and quota.");

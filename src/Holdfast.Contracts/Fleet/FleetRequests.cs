@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Fleet;
 
 /// <param name="Name">A new machine, or an existing one whose replacement takes over its vault.</param>
@@ -6,6 +8,7 @@ namespace Holdfast.Contracts.Fleet;
 /// <param name="Restic">For a script: the path or URL of restic on the machine.</param>
 /// <param name="ResticSha256">The hash of that file.</param>
 /// <param name="Replace">Confirms that an existing machine's credential is revoked when the token is used.</param>
+/// <param name="Count">Makes it a multi-use token for so many new machines. The name is then the token's.</param>
 public sealed record FleetEnrollmentRequest(
     string Name,
     string Client = "holdfast",
@@ -13,8 +16,24 @@ public sealed record FleetEnrollmentRequest(
     int? LifetimeSeconds = null,
     string? Restic = null,
     string? ResticSha256 = null,
-    bool Replace = false
+    bool Replace = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? Count = null
 );
+
+public sealed record FleetTokenList(IReadOnlyList<FleetToken> Tokens);
+
+/// <summary>A multi-use enrollment token, without its secret.</summary>
+/// <param name="Settings">What each machine gets when it enrolls.</param>
+public sealed record FleetToken(string Name, int Count, int Used, DateTimeOffset Expires, FleetMachineSettings Settings)
+{
+    public static HoldfastException NotFound(string name) =>
+        new(
+            ErrorKind.NotFound,
+            "fleet.token-not-found",
+            $"There is no enrollment token {name}.",
+            "It may have expired. See 'holdfast fleet token list'."
+        );
+}
 
 /// <param name="Command">What to run on the machine.</param>
 /// <param name="ScriptName">The file name under which <paramref name="Command"/> expects the script.</param>

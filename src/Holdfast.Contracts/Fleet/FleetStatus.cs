@@ -45,6 +45,7 @@ public enum FleetMachineState
 /// <param name="LastCheck">When the last check of its vault ended.</param>
 /// <param name="CheckFailed">Whether a check found damage that may affect the newest backup of a job.</param>
 /// <param name="LastCopy">When one of its snapshots was last copied off site.</param>
+/// <param name="Clones">The other computers that used its credential in the last day.</param>
 public sealed record FleetMachine(
     string Name,
     FleetMachineState State,
@@ -63,15 +64,20 @@ public sealed record FleetMachine(
     long? QuotaBytes = null,
     DateTimeOffset? LastCheck = null,
     bool CheckFailed = false,
-    DateTimeOffset? LastCopy = null
+    DateTimeOffset? LastCopy = null,
+    IReadOnlyList<FleetClone>? Clones = null
 );
 
 /// <param name="QuotaBytes">Null for the server's default.</param>
 /// <param name="SilentAfterSeconds">Null for the default of one day.</param>
+/// <param name="Vss">Whether Windows reads files from a shadow copy. Null means yes.</param>
+/// <param name="DefaultExcludes">Whether the default exclusions of Windows and macOS apply. Null means yes.</param>
 public sealed record FleetMachineSettings(
     IReadOnlyList<string>? Labels = null,
     long? QuotaBytes = null,
-    int? SilentAfterSeconds = null
+    int? SilentAfterSeconds = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? Vss = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? DefaultExcludes = null
 );
 
 /// <param name="LastBackup">When the server handed out the last run that reported success and left a snapshot.</param>
@@ -123,10 +129,13 @@ public sealed record FleetRun(
     long? BytesTotal = null
 );
 
+/// <param name="Notes">What its jobs exclude by default, and whether they read files without VSS.</param>
 public sealed record FleetMachineDetail(
     FleetMachine Machine,
     IReadOnlyList<FleetRun> Runs,
-    FleetVaultStatus? Vault = null
+    FleetVaultStatus? Vault = null,
+    IReadOnlyList<FleetActivity>? Activities = null,
+    IReadOnlyList<string>? Notes = null
 );
 
 public sealed record FleetLog(string Text);

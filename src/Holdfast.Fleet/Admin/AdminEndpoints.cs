@@ -34,6 +34,21 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         MapAsync(FleetApi.CreateEnrollment, async http =>
             await fleet.Enrollment.CreateTokenAsync(await ReadAsync<FleetEnrollmentRequest>(http), url())
         );
+        Map(FleetApi.ListTokens, _ => new(fleet.Tokens.List()));
+        Map(FleetApi.RevokeToken, http =>
+        {
+            fleet.Tokens.Revoke(Part(http, "name"));
+            return new($"Token {Part(http, "name")} is revoked. The machines that used it stay enrolled.");
+        });
+        Map(FleetApi.AcceptClone, http => new(fleet.Clones.Accept(MachineOf(http), Part(http, "id"))));
+        Map(FleetApi.ListActivities, _ =>
+            new([
+                .. fleet
+                    .Machines.All.OrderBy(one => one.Name, StringComparer.Ordinal)
+                    .SelectMany(fleet.Activities.List),
+            ])
+        );
+        Map(FleetApi.Cancel, (http, request) => new(fleet.Activities.Cancel(MachineOf(http), request)));
         Map(FleetApi.PutMachine, (http, settings) => PutMachine(MachineOf(http), settings));
         Map(FleetApi.Run, http => new(fleet.Runs.RequestRun(MachineOf(http))));
         Map(FleetApi.Revoke, http =>

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 
@@ -36,7 +37,17 @@ internal sealed class StatusReport(FleetServices fleet)
         lock (machine.Sync)
         {
             var runs = machine.Damage is null ? machine.ReadRuns() : [];
-            return new(Describe(machine), [.. runs.Prepend(Running(machine)).OfType<FleetRun>()]);
+            var notes =
+                from job in fleet.Jobs.For(machine)
+                let note = FileDefaults.Of(job.Job, machine.Record.Settings, machine.Claims).Describe()
+                where note is not null
+                select $"{job.Name}: {note}";
+            return new(
+                Describe(machine),
+                [.. runs.Prepend(Running(machine)).OfType<FleetRun>()],
+                Activities: [.. fleet.Activities.List(machine)],
+                Notes: [.. notes]
+            );
         }
     }
 
@@ -68,8 +79,13 @@ internal sealed class StatusReport(FleetServices fleet)
             record.LastRestore is { State: not FleetRunState.Completed } run && now - run.Ended < RestoreShown
                 ? run
                 : null;
+        var clones = CloneGuard.RecentClones(record, now);
         List<string?> errors =
         [
+            .. clones.Select(clone => clone.Describe()),
+            record.Settings.Vss == false && claims is { Os: "windows", CanDisableVss: false }
+                ? "Its script is too old to turn VSS off. Update the script."
+                : null,
             .. jobs.Select(job =>
                 fleet.Jobs.ObstacleOf(job, machine) is { } obstacle ? $"{job.Name}: {obstacle}"
                 : record.IsRevoked ? null
@@ -100,6 +116,7 @@ internal sealed class StatusReport(FleetServices fleet)
         )
         {
             LastCopy = vault.LastCopy,
+            Clones = clones,
         };
     }
 

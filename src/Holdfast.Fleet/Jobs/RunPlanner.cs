@@ -40,12 +40,22 @@ internal static class RunPlanner
         return progress with { Handled = handled, IsRequested = false, Failures = 0 };
     }
 
-    public static JobProgress End(JobProgress progress, FleetRun run) =>
+    /// <summary>Drops the run that is requested or due, and any retry.</summary>
+    public static JobProgress Skip(JobSpec job, JobProgress progress, DateTimeOffset now, CalendarBook calendars) =>
+        Start(job, progress, now, calendars) with
+        {
+            Failures = 0,
+        };
+
+    public static JobProgress End(JobProgress progress, FleetRun run, bool isCancelled) =>
         progress with
         {
             LastRun = run,
             LastBackup = run.State == FleetRunState.Completed ? run.Started : progress.LastBackup,
-            Failures = run.State is FleetRunState.Failed or FleetRunState.Interrupted ? progress.Failures + 1 : 0,
+            Failures =
+                !isCancelled && run.State is FleetRunState.Failed or FleetRunState.Interrupted
+                    ? progress.Failures + 1
+                    : 0,
         };
 
     private static DateTimeOffset? Scheduled(

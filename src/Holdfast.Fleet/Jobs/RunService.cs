@@ -38,7 +38,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
             if (machine.Record.Restore is { } restore)
             {
                 var restoring = new OpenRun(NewRunId(), null, now, IsManual: true);
-                machine.Update(record => record with { Run = restoring, Restore = null });
+                machine.Update(record => record with { Run = restoring, RunNote = Describe(restore), Restore = null });
                 return $"run {restoring.Id}\n{LinesOf(restore)}";
             }
 
@@ -59,8 +59,16 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 next.Job.AllowEmpty
             );
             var started = RunPlanner.Start(SpecOf(machine, next), progress, now, catalog.Calendars);
-            machine.Update(record => record with { Run = run, Jobs = record.Jobs.SetItem(next.Name, started) });
-            return $"run {run.Id}\nhost {machine.Name}\n{next.Lines}";
+            var defaults = FileDefaults.Of(next.Job, machine.Record.Settings, machine.Claims);
+            machine.Update(record =>
+                record with
+                {
+                    Run = run,
+                    RunNote = defaults.Describe(),
+                    Jobs = record.Jobs.SetItem(next.Name, started),
+                }
+            );
+            return $"run {run.Id}\nhost {machine.Name}\n{defaults.Lines}{next.Lines}";
         }
     }
 
@@ -74,6 +82,9 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 return false;
             if (progress != default)
                 machine.Progress = progress;
+            machine.Pollers.NoteProgress(time.GetUtcNow());
+            if (run.IsCancelled)
+                return false;
             var job = catalog.For(machine).FirstOrDefault(one => one.Name == run.Job);
             return run.IsManual || job?.Backup.Hours?.IsOpen(time.GetUtcNow(), catalog.Calendars) != false;
         }
@@ -132,6 +143,24 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
         }
     }
 
+    /// <summary>Cancels the waiting restore, if there is one. This is no failure, so it raises no alert.</summary>
+    public void WithdrawRestore(Machine machine)
+    {
+        lock (machine.Sync)
+        {
+            if (machine.Record is not { Restore: { } restore, RestoreRequested: var since })
+                return;
+            const string Reason = "An administrator cancelled the restore before it started.";
+            var now = time.GetUtcNow();
+            machine.Update(record => record with { Restore = null });
+            var run = new FleetRun(NewRunId(), RestoreJob, FleetRunState.Interrupted, Reason, since ?? now, now);
+            machine.AddRun(run, Describe(restore));
+        }
+    }
+
+    public static string Describe(FleetRestoreRequest restore) =>
+        $"Restore of snapshot {restore.Snapshot[..8]} into '{restore.Target}'.";
+
     public string RequestRun(Machine machine)
     {
         var jobs = catalog.For(machine).Where(job => !job.Job.Suspended && catalog.ObstacleOf(job, machine) is null);
@@ -175,7 +204,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 ErrorKind.Conflict,
                 "fleet.restore-pending",
                 $"Machine {machine.Name} has not started its previous restore yet.",
-                "Wait for its next poll."
+                $"Wait for its next poll, or run 'holdfast fleet cancel {machine.Name} restore'."
             );
         }
     }
@@ -221,21 +250,24 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
             open.Id,
             open.Job ?? RestoreJob,
             outcome.State,
-            outcome.Reason,
+            open.IsCancelled && outcome.State != FleetRunState.Completed
+                ? $"An administrator cancelled the run. {outcome.Reason}"
+                : outcome.Reason,
             open.Started,
             time.GetUtcNow(),
             outcome.Snapshot,
             outcome.Bytes ?? machine.Progress.Done,
             outcome.Bytes ?? machine.Progress.Total
         );
-        machine.AddRun(run, output);
+        machine.AddRun(run, machine.Record.RunNote is { } note ? $"{note}\n{output}" : output);
         machine.Update(record =>
             record with
             {
                 Run = null,
+                RunNote = null,
                 LastRestore = open.Job is null ? run : record.LastRestore,
                 Jobs = open.Job is { } job
-                    ? record.Jobs.SetItem(job, RunPlanner.End(ProgressOf(record, job), run))
+                    ? record.Jobs.SetItem(job, RunPlanner.End(ProgressOf(record, job), run, open.IsCancelled))
                     : record.Jobs,
             }
         );

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Scripts;
 using Holdfast.Fleet.Trust;
@@ -10,6 +11,7 @@ namespace Holdfast.Fleet.Machines;
 /// <summary>Creates and redeems enrollment tokens, and revokes and deletes machines.</summary>
 internal sealed class EnrollmentService(
     MachineRegistry machines,
+    MultiUseTokenStore tokens,
     VaultOpener vaults,
     FleetAuthority authority,
     RunService runs,
@@ -34,11 +36,16 @@ internal sealed class EnrollmentService(
 
     public async Task<FleetEnrollment> CreateTokenAsync(FleetEnrollmentRequest request, string url)
     {
-        var name = EntityName.Require(request.Name, "machine");
+        var name = EntityName.Require(request.Name, request.Count is null ? "machine" : "token");
+        if (request.Count is < 1 or > FleetLimits.Machines)
+            throw FleetErrors.Invalid($"count: must be from 1 to {FleetLimits.Machines}.");
+        if (request is { Count: not null, Replace: true })
+            throw FleetErrors.Invalid("replace: a multi-use token never replaces a machine.");
         if (request.Client is not ("holdfast" or "powershell" or "shell"))
             throw FleetErrors.Invalid("client: must be holdfast, powershell or shell.");
-        if (request.LifetimeSeconds is < 1 or > 30 * Day)
-            throw FleetErrors.Invalid("lifetimeSeconds: must be from 1 second to 30 days.");
+        var maxDays = request.Count is null ? 30 : 366;
+        if (request.LifetimeSeconds < 1 || request.LifetimeSeconds > maxDays * Day)
+            throw FleetErrors.Invalid($"lifetimeSeconds: must be from 1 second to {maxDays} days.");
         Validate(request.Settings ?? new());
 
         await _gate.WaitAsync();
@@ -53,10 +60,16 @@ internal sealed class EnrollmentService(
                 request.Restic,
                 request.ResticSha256
             );
+            var expires = time.GetUtcNow().AddSeconds(request.LifetimeSeconds ?? Day);
+            if (request.Count is { } count)
+            {
+                tokens.Add(FleetSecret.Hash(secret), new(name, count, 0, expires, request.Settings ?? new()));
+                return new(name, token, expires, command, scriptName, script);
+            }
+
             var machine = machines.Find(name) ?? await machines.CreateAsync(name, vaults.CreateAsync);
             if (request.Replace)
                 machine.DiscardDamagedRecord();
-            var expires = time.GetUtcNow().AddSeconds(request.LifetimeSeconds ?? Day);
             machine.Update(record =>
                 record.Enrolled is not null && !request.Replace
                     ? throw new HoldfastException(
@@ -79,11 +92,13 @@ internal sealed class EnrollmentService(
         }
     }
 
-    public Machine Enroll(string secret, string credential, MachineClaims claims)
+    public async Task<Machine> EnrollAsync(string secret, string credential, MachineClaims claims)
     {
         if (credential.Length != 64 || !credential.All(char.IsAsciiHexDigit))
             throw FleetErrors.Invalid("credential: must be 64 hexadecimal digits.");
         var (secretHash, credentialHash) = (FleetSecret.Hash(secret), FleetSecret.Hash(credential));
+        if (tokens.Find(secretHash) is not null)
+            return await EnrollNewAsync(secretHash, credentialHash, claims);
         var machine = machines.All.FirstOrDefault(one => one.Record.Token?.SecretHash == secretHash);
         lock ((machine ?? throw TokenRefused()).Sync)
         {
@@ -106,9 +121,11 @@ internal sealed class EnrollmentService(
                     Claims = claims,
                     Restore = null,
                     TrustedAuthorities = null,
+                    Identity = MachineIdentity.Of(claims.Ids),
                 }
             );
             (machine.LastContact, machine.Claims) = (now, claims);
+            machine.Pollers = new(claims.Hostname, now);
             machine.Vault.AbortRequests();
             return machine;
         }
@@ -166,20 +183,87 @@ internal sealed class EnrollmentService(
         Directory.Delete(removed, recursive: true);
     }
 
-    /// <summary>The machines that would be locked out if the CA were replaced now.</summary>
+    /// <summary>The machines and multi-use tokens that would be locked out if the CA were replaced now.</summary>
     public IEnumerable<string> AwaitingAuthority()
     {
         var (hash, now) = (authority.State.PemSha256, time.GetUtcNow());
-        return from machine in machines.All
+        var waiting =
+            from machine in machines.All
             let record = machine.Record
             where
                 machine.Damage is not null
                 || (record.CredentialHash is not null && record.TrustedAuthorities != hash)
                 || (record.Token is { IsUsed: false } token && now < token.Expires)
             select machine.Name;
+        return waiting.Concat(from token in tokens.List() where token.Used < token.Count select $"token {token.Name}");
     }
 
     public void Dispose() => _gate.Dispose();
+
+    private async Task<Machine> EnrollNewAsync(string secretHash, string credentialHash, MachineClaims claims)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            var token = tokens.Find(secretHash) ?? throw TokenRefused();
+            if (machines.All.FirstOrDefault(one => one.Record.CredentialHash == credentialHash) is { } enrolled)
+            {
+                // Either the first response was lost, or an image has the credential of an enrollment that failed.
+                var (used, first) = (enrolled.Record.Token, enrolled.Record.Claims);
+                return used?.SecretHash == secretHash && first?.Hostname == claims.Hostname && first.Ids == claims.Ids
+                    ? enrolled
+                    : throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "fleet.credential-in-use",
+                        "A machine has already enrolled with this computer's credential.",
+                        "Run the client's 'leave' or 'uninstall' command, and enroll again."
+                    );
+            }
+
+            if (token.Used >= token.Count)
+                throw TokenRefused();
+
+            // Counted first, so that a crash cannot admit one machine too many.
+            var name = FreeName(claims.Hostname);
+            tokens.AddUses(secretHash, 1);
+            try
+            {
+                return await machines.CreateAsync(name, vaults.CreateAsync, record =>
+                    record with
+                    {
+                        Settings = token.Settings,
+                        Token = new(secretHash, token.Expires, claims.Client, IsUsed: true),
+                        CredentialHash = credentialHash,
+                        Enrolled = time.GetUtcNow(),
+                        Claims = claims,
+                        Identity = MachineIdentity.Of(claims.Ids),
+                    }
+                );
+            }
+            catch when (machines.Find(name) is null)
+            {
+                tokens.AddUses(secretHash, -1);
+                throw;
+            }
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    /// <summary>The host name without its domain, with a number if a machine already has that name.</summary>
+    private string FreeName(string hostname)
+    {
+        const int MaxLength = 63 - 6; // Leaves room for "-10000".
+        var label = hostname.Split('.')[0].Take(MaxLength);
+        var stem = string.Concat(label.Select(c => char.IsAsciiLetterOrDigit(c) ? char.ToLowerInvariant(c) : '-'));
+        stem = stem.Trim('-') is { Length: > 0 } trimmed ? trimmed : "machine";
+        var name = stem;
+        for (var number = 2; machines.Find(name) is not null; number++)
+            name = $"{stem}-{number}";
+        return name;
+    }
 
     private static HoldfastException TokenRefused() =>
         new(

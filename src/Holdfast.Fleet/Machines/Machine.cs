@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Fleet.Storage;
 
@@ -24,6 +25,7 @@ internal sealed class Machine
         (Name, Directory, Record) = (Path.GetFileName(directory), directory, record);
         var isCurrent = contact?.Time >= record.Enrolled;
         (LastContact, Claims) = isCurrent ? (contact!.Time, contact.Claims) : (record.Enrolled, record.Claims);
+        Pollers = new(Claims?.Hostname ?? "", LastContact ?? default);
         Vault = new(Name, Path.Join(directory, "vault"), contact?.VaultBytes ?? 0);
     }
 
@@ -43,6 +45,8 @@ internal sealed class Machine
     public DateTimeOffset? LastContact { get; set; }
 
     public MachineClaims? Claims { get; set; }
+
+    public PollTracker Pollers { get; set; }
 
     /// <summary>Gets or sets the progress of the open run.</summary>
     public (long? Done, long? Total) Progress { get; set; }

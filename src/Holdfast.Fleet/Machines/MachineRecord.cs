@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Clones;
 
 namespace Holdfast.Fleet.Machines;
 
@@ -9,6 +10,7 @@ namespace Holdfast.Fleet.Machines;
 /// <param name="Locks">The locks that the machine uploaded, with their arrival times.</param>
 /// <param name="CredentialHash">Null before the enrollment and after a revocation.</param>
 /// <param name="TrustedAuthorities">The hash of the list of CAs that the machine has fetched in a replacement.</param>
+/// <param name="RunNote">What the open run restores or skips. It becomes the first line of its log.</param>
 internal sealed record MachineRecord(
     string Id,
     FleetMachineSettings Settings,
@@ -25,13 +27,24 @@ internal sealed record MachineRecord(
     DateTimeOffset? RestoreRequested = null,
     FleetRun? LastRestore = null,
     DateTimeOffset? LastArrival = null,
-    string? TrustedAuthorities = null
+    string? TrustedAuthorities = null,
+    MachineIdentity? Identity = null,
+    string? RunNote = null
 );
 
 internal sealed record EnrollmentToken(string SecretHash, DateTimeOffset Expires, string Client, bool IsUsed = false);
 
 /// <summary>What a machine says about itself.</summary>
-internal sealed record MachineClaims(string Hostname, string Os, string Client, string Version, bool AllowsRestores);
+internal sealed record MachineClaims(
+    string Hostname,
+    string Os,
+    string Client,
+    string Version,
+    bool AllowsRestores,
+    SystemIds? Ids = null,
+    bool CanDisableVss = false,
+    bool CanExcludeCloudFiles = false
+);
 
 /// <summary>What changes with each poll. It is saved for all machines together, every few minutes.</summary>
 internal sealed record MachineContact(DateTimeOffset? Time, MachineClaims? Claims, long VaultBytes);
@@ -46,7 +59,8 @@ internal sealed record OpenRun(
     bool IsManual,
     string? Kind = null,
     string? DataName = null,
-    bool AllowEmpty = false
+    bool AllowEmpty = false,
+    bool IsCancelled = false
 );
 
 /// <param name="Handled">The time up to which scheduled runs have been started.</param>

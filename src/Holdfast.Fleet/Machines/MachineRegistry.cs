@@ -53,12 +53,17 @@ internal sealed class MachineRegistry
     public Machine Get(string name) => Find(name) ?? throw FleetErrors.MachineNotFound(name);
 
     /// <summary>Creates a machine atomically. The callback gets its ID and the path for its vault.</summary>
-    public async Task<Machine> CreateAsync(string name, Func<string, string, Task> createVault)
+    public async Task<Machine> CreateAsync(
+        string name,
+        Func<string, string, Task> createVault,
+        Func<MachineRecord, MachineRecord>? initialize = null
+    )
     {
         if (_machines.Count >= FleetLimits.Machines)
             throw FleetErrors.Invalid($"The fleet already has {FleetLimits.Machines} machines, which is the limit.");
         var id = RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
         var record = new MachineRecord(id, new FleetMachineSettings(), [], [], new());
+        record = initialize?.Invoke(record) ?? record;
         var (staging, directory) = (Path.Join(TemporaryPath, id), Path.Join(MachinesPath, name));
         RecordFile.CreateDirectory(staging);
         await createVault(id, Path.Join(staging, "vault"));

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using Holdfast.Contracts.Http;
 using Holdfast.Fleet.Browsing;
+using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Trust;
 using Holdfast.Hosting;
@@ -16,6 +17,10 @@ namespace Holdfast.Fleet.Protocol;
 /// <summary>The machine protocol of <c>docs/design/fleet.md</c>.</summary>
 internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
 {
+    private const string WaitNotice =
+        "This computer may have been rolled back, renamed or cloned. "
+        + "Its jobs resume after a few poll intervals, unless another computer polls with its credential.";
+
     private readonly VaultGateway _gateway = new(fleet.Options, fleet.Vaults);
     private readonly RateLimit _failureLog = new(20, TimeSpan.FromSeconds(10));
 
@@ -93,6 +98,8 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
     {
         string Claim(string key) => UntrustedText.Line(keys[key].FirstOrDefault() ?? "", FleetLimits.ClaimLength);
 
+        string? Id(string key) => Claim(key) is { Length: > 0 } id ? FleetSecret.Hash(id.ToUpperInvariant()) : null;
+
         return Claim("os") is not ("linux" or "windows" or "macos")
                 ? throw FleetErrors.Invalid("os: must be linux, windows or macos.")
             : Claim("client") is not ("holdfast" or "restic")
@@ -102,7 +109,10 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 Claim("os"),
                 Claim("client"),
                 Claim("version"),
-                keys["allow"].Contains("restores")
+                keys["allow"].Contains("restores"),
+                new(Id("machine-id"), Id("hardware-id")),
+                keys["feature"].Contains("vss"),
+                keys["feature"].Contains("exclude-cloud-files")
             );
     }
 
@@ -128,10 +138,14 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 );
                 break;
             case ("POST", ["", "v1", "enroll"]):
-                await WriteAsync(http, Enroll(await ReadKeysAsync(http)));
+                await WriteAsync(http, await EnrollAsync(await ReadKeysAsync(http)));
                 break;
             case ("POST", ["", "v1", "poll"]):
-                await ExchangeAsync(http, () => ReadKeysAsync(http), Poll);
+                await ExchangeAsync(
+                    http,
+                    () => ReadKeysAsync(http),
+                    (machine, keys) => Poll(machine, keys, $"{http.Connection.RemoteIpAddress}")
+                );
                 break;
             case ("POST", ["", "v1", "runs", var run, "progress"]):
                 await ExchangeAsync(
@@ -198,14 +212,17 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             throw FleetErrors.Unauthenticated();
         if (machine.Record.CredentialHash != FleetSecret.Hash(credential))
             throw machine.Damage is null ? FleetErrors.Unauthenticated() : FleetErrors.MachineDamaged(name);
-        machine.LastContact = Now;
+
+        // The polls of a clone must not hide that the machine is silent.
+        if (http.Request.Path != "/v1/poll")
+            machine.LastContact = Now;
         return machine;
     }
 
-    private string Enroll(ILookup<string, string> keys)
+    private async Task<string> EnrollAsync(ILookup<string, string> keys)
     {
         var (secret, credential) = (keys["secret"].FirstOrDefault(), keys["credential"].FirstOrDefault());
-        var machine = fleet.Enrollment.Enroll(secret ?? "", credential ?? "", ClaimsOf(keys));
+        var machine = await fleet.Enrollment.EnrollAsync(secret ?? "", credential ?? "", ClaimsOf(keys));
         return new MessageWriter()
             .Add("machine", machine.Name)
             .Add("vault", $"/vaults/{machine.Name}/")
@@ -213,16 +230,24 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
             .ToString();
     }
 
-    private string Poll(Machine machine, ILookup<string, string> keys)
+    private string Poll(Machine machine, ILookup<string, string> keys, string address)
     {
-        machine.Claims = ClaimsOf(keys);
+        var (claims, token) = (ClaimsOf(keys), keys["poll-token"].Select(PollToken.Parse).FirstOrDefault());
+        var (isServed, next) = fleet.Clones.Admit(machine, claims, token, address);
         var authority = fleet.Authority.State;
         var hash = authority.PemSha256;
+        var response = new MessageWriter()
+            .Add("poll-seconds", (long)fleet.Options.PollInterval.TotalSeconds)
+            .Add("ca-sha256", hash)
+            .Add("poll-token", next?.ToString());
+        if (!isServed)
+            return response.Add("notice", WaitNotice).ToString();
+
+        (machine.Claims, machine.LastContact) = (claims, Now);
         var isUpdated = authority.Record.Next is not null && keys["ca-sha256"].Contains(hash);
         if (isUpdated && machine.Record.TrustedAuthorities != hash)
             machine.Update(record => record with { TrustedAuthorities = hash });
 
-        var seconds = (long)fleet.Options.PollInterval.TotalSeconds;
-        return new MessageWriter().Add("poll-seconds", seconds).Add("ca-sha256", hash) + fleet.Runs.Poll(machine);
+        return response + fleet.Runs.Poll(machine);
     }
 }

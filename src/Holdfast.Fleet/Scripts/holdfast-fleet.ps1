@@ -42,6 +42,19 @@ $SnapshotOptions = @(if ($OnWindows) { '--use-fs-snapshot' })
 $AbsolutePath = if ($OnWindows) { '^([A-Za-z]:[\\/]|\\\\)' } else { '^/' }
 $ExcludeOption = if ($OnWindows) { '--iexclude' } else { '--exclude' }
 
+# The server compares only the IDs that it gets, so one that cannot be read is left out.
+function Get-SystemId([string] $Key) {
+    try {
+        if (-not $OnWindows) {
+            $path = if ($Key -eq 'machine-id') { '/etc/machine-id' } else { '/sys/class/dmi/id/product_uuid' }
+            [IO.File]::ReadAllText($path).Trim()
+        }
+        elseif ($Key -eq 'machine-id') { (Get-ItemProperty 'HKLM:\SOFTWARE\Microsoft\Cryptography').MachineGuid }
+        else { (Get-CimInstance Win32_ComputerSystemProduct -OperationTimeoutSec 20).UUID }
+    }
+    catch { '' }
+}
+
 function Protect-Path([string] $Path) {
     if (-not $OnWindows) { & chmod 700 $Path }
     elseif ($Path -ne $Directory) { return }
@@ -129,10 +142,11 @@ function Get-Setting([string] $Key) { (Get-Value $State.Config $Key).Trim() }
 function Get-Allowed { Get-List $State.Config 'allow' | ForEach-Object { $_.Trim() } }
 
 # Windows PowerShell lacks Get-FileHash if it inherits the module path of PowerShell 7.
-function Get-Sha256([string] $Name) {
-    $hash = [Security.Cryptography.SHA256]::Create().ComputeHash([IO.File]::ReadAllBytes((Get-Path $Name)))
-    -join ($hash | ForEach-Object { $_.ToString('x2') })
+function Get-Digest([byte[]] $Bytes) {
+    -join ([Security.Cryptography.SHA256]::Create().ComputeHash($Bytes) | ForEach-Object { $_.ToString('x2') })
 }
+
+function Get-Sha256([string] $Name) { Get-Digest ([IO.File]::ReadAllBytes((Get-Path $Name))) }
 
 function Import-Config {
     if (-not (Test-File 'config')) {
@@ -220,7 +234,17 @@ function Send-Request([string] $Path, $Body, [int] $Seconds = 120) {
 function Get-ResticVersion { ("$(& $Restic version)" -split ' ')[1] }
 
 function Get-Description {
-    $lines = "hostname $([Net.Dns]::GetHostName())", "os $Os", 'client restic', "version $(Get-ResticVersion)"
+    $version = Get-ResticVersion
+    $lines = "hostname $([Net.Dns]::GetHostName())", "os $Os", 'client restic', "version $version"
+    foreach ($key in 'machine-id', 'hardware-id') {
+        # Hashed, because other programs derive keys from the machine ID.
+        $id = "$(Get-SystemId $key)"
+        if ($id.Length -ge 32) { $lines += "$key " + (Get-Digest $Utf8.GetBytes("holdfast $id")) }
+    }
+    if ($Os -eq 'windows') {
+        $lines += 'feature vss'
+        if ($version -notlike '0.17.*') { $lines += 'feature exclude-cloud-files' }
+    }
     ($lines + @(Get-Allowed | ForEach-Object { "allow $_" }) -join "`n") + "`n"
 }
 
@@ -250,6 +274,7 @@ function Install-Restic {
 
 function Install-Client {
     if (Test-File 'config') { throw "This machine is already enrolled. Run 'uninstall' first." }
+    if (-not $Token) { throw 'The installed script has no token. Run the one that you copied to this machine.' }
     $created = [IO.Directory]::CreateDirectory($Directory)
     # The credential outlasts a failed attempt, so that a lost response does not waste the token.
     if (-not (Test-File 'credential')) {
@@ -260,7 +285,8 @@ function Install-Client {
         Write-File 'credential' (-join ($random | ForEach-Object { $_.ToString('x2') }))
     }
     Install-Restic
-    Write-File 'holdfast-fleet.ps1' ([IO.File]::ReadAllText($PSCommandPath))
+    # A multi-use token must not stay on every machine.
+    Write-File 'holdfast-fleet.ps1' ([IO.File]::ReadAllText($PSCommandPath).Replace($Token, ''))
     Write-File 'ca.pem' "$Authority`n"
     $parts = $Token -split ','
     $State.Config = "format 1`nurl $($parts[1])`n"
@@ -414,7 +440,8 @@ function Test-Link([string] $Path) {
 # Every value from the server follows "=" or "--", so that restic cannot take it for an option.
 function Invoke-Backup([string] $Job) {
     $arguments = 'backup', '--json'
-    foreach ($key in 'host', 'tag', 'exclude') { $arguments += @(Get-List $Job $key | ForEach-Object { "--$key=$_" }) }
+    foreach ($key in 'host', 'tag') { $arguments += @(Get-List $Job $key | ForEach-Object { "--$key=$_" }) }
+    $arguments += @(Get-List $Job 'exclude' | ForEach-Object { "$ExcludeOption=$_" })
     $arguments += @(Get-List $Job 'bandwidth-kib' | ForEach-Object { "--limit-upload=$_" })
     if ((Get-Value $Job 'kind') -eq 'command') {
         $arguments += "--stdin-filename=$(Get-Value $Job 'name')", '--stdin-from-command', '--'
@@ -423,7 +450,9 @@ function Invoke-Backup([string] $Job) {
     else {
         # A restore must not bring back a revoked credential.
         $arguments += "$ExcludeOption=$(Get-LiteralPattern $Directory)"
-        $arguments += $SnapshotOptions + '--' + @(Get-List $Job 'path')
+        if ((Get-Value $Job 'exclude-cloud-files') -eq 'yes') { $arguments += '--exclude-cloud-files' }
+        if ((Get-Value $Job 'vss') -ne 'no') { $arguments += $SnapshotOptions }
+        $arguments += @('--') + @(Get-List $Job 'path')
         foreach ($path in Get-List $Job 'path') {
             if (-not ([IO.Directory]::Exists($path) -or [IO.File]::Exists($path))) { Add-Log "$path does not exist." }
             elseif ((Test-Link $path) -and (Get-Value $Job 'allow-empty') -ne 'yes') {
@@ -497,9 +526,28 @@ function Send-Result {
     [IO.File]::Delete((Get-Path 'result'))
 }
 
+# The server notices clones by the token that each poll returns. Backups work without it.
+$PollTokenFile = Join-Path 'cache' 'poll-token-v1'
+
+function Read-PollToken {
+    $saved = try { (Read-File $PollTokenFile).Trim() } catch { '' }
+    if ($saved -match '^[A-Za-z0-9-]{1,100}\z') { $saved } else { 'none' }
+}
+
+function Save-PollToken([string] $Value) {
+    try {
+        [void] [IO.Directory]::CreateDirectory((Get-Path 'cache'))
+        Write-File $PollTokenFile $Value
+    }
+    catch { Write-Warning "The poll token could not be saved. $_" }
+}
+
 function Request-Job {
-    $answer = Send-Request '/v1/poll' "$(Get-Description)ca-sha256 $(Get-Sha256 'ca.pem')`n"
+    $body = "$(Get-Description)ca-sha256 $(Get-Sha256 'ca.pem')`npoll-token $(Read-PollToken)`n"
+    $answer = Send-Request '/v1/poll' $body
     if ($answer.Problem) { throw $answer.Problem }
+    Get-List $answer.Body 'poll-token' | ForEach-Object { Save-PollToken $_ }
+    Get-List $answer.Body 'notice' | ForEach-Object { Write-Warning ($_ -replace '\p{Cc}') }
     if ((Get-Value $answer.Body 'ca-sha256') -ne (Get-Sha256 'ca.pem')) {
         $authorities = Send-Request '/v1/ca' $null
         if ($authorities.Body -like '*END CERTIFICATE*') { Write-File 'ca.pem' $authorities.Body }

@@ -58,8 +58,21 @@ remove_schedule() {
   rm $plist
 }
 
-sha256() {
-  if [ $os = macos ]; then shasum -a 256; else sha256sum; fi <"$1" | cut -d' ' -f1
+digest() { if [ $os = macos ]; then shasum -a 256; else sha256sum; fi | cut -d' ' -f1; }
+sha256() { digest <"$1"; }
+
+# id_line KEY ID. It is hashed, because other programs derive keys from the machine ID.
+id_line() { [ ${#2} -lt 32 ] || echo "$1 $(printf 'holdfast %s' "$2" | digest)"; }
+
+# describe_system RESTIC_VERSION
+describe_system() {
+  if [ $os = macos ]; then
+    id_line hardware-id "$(/usr/sbin/ioreg -rd1 -c IOPlatformExpertDevice | awk -F'"' '/IOPlatformUUID/ { print $4 }')"
+    case $1 in 0.19.* | 0.[2-9][0-9].* | [1-9]*) echo 'feature exclude-cloud-files' ;; esac
+  else
+    id_line machine-id "$(cat /etc/machine-id 2>/dev/null)"
+    id_line hardware-id "$(cat /sys/class/dmi/id/product_uuid 2>/dev/null)"
+  fi
 }
 
 # values KEY FILE, value KEY FILE
@@ -113,7 +126,9 @@ refusal() {
 }
 
 describe() {
-  printf 'hostname %s\nos %s\nclient restic\nversion %s\n' "$(uname -n)" $os "$(restic_version)"
+  version=$(restic_version)
+  printf 'hostname %s\nos %s\nclient restic\nversion %s\n' "$(uname -n)" $os "$version"
+  describe_system "$version"
 }
 
 restic_version() { "$dir/restic" version | cut -d' ' -f2; }
@@ -142,6 +157,7 @@ enroll() {
     case $option in --allow-commands | --allow-restores) ;; *) fail "unknown option '$option'." ;; esac
   done
   [ ! -e "$dir/config" ] || fail "this machine is already enrolled. Run 'uninstall' first."
+  [ "$token" ] || fail "the installed script has no token. Run the one that you copied to this machine."
   mkdir -p "$dir" || fail "cannot create $dir. Run this as root."
   # The credential outlasts a failed attempt, so that a lost response does not waste the token.
   if [ ! -s "$dir/credential" ]; then
@@ -151,7 +167,8 @@ enroll() {
   fi
   mkdir -p "$dir/cache"
   install_restic
-  cp "$0" "$dir/download"
+  # A multi-use token must not stay on every machine.
+  LC_ALL=C sed "s/^token=.*/token=''/" <"$0" >"$dir/download"
   mv "$dir/download" "$dir/holdfast-fleet.sh"
   printf '%s\n' "$authority" >"$dir/ca.pem"
   url=$(echo "$token" | cut -d, -f2) machine=
@@ -252,6 +269,7 @@ back_up() {
   while IFS= read -r line; do
     case $line in
       'host '* | 'tag '* | 'exclude '*) set -- "$@" "--${line%% *}=${line#* }" ;;
+      'exclude-cloud-files yes') set -- "$@" --exclude-cloud-files ;;
       'bandwidth-kib '*) set -- "$@" "--limit-upload=${line#* }" ;;
     esac
   done <"$dir/job"
@@ -356,14 +374,25 @@ report() {
   rm "$dir/result"
 }
 
+# The server notices clones by the token that each poll returns. Backups work without it.
+poll_token=$dir/cache/poll-token-v1
+save_poll_token() {
+  [ "$(job poll-token)" ] || return 0
+  mkdir -p "$dir/cache" && job poll-token >"$poll_token.new" && mv "$poll_token.new" "$poll_token"
+}
+
 poll() {
+  saved=$(head -c 100 "$poll_token" 2>/dev/null | LC_ALL=C tr -cd 'A-Za-z0-9-')
   {
     describe
+    echo "poll-token ${saved:-none}"
     echo "ca-sha256 $(sha256 "$dir/ca.pem")"
     for what in commands restores; do if allows $what; then echo "allow $what"; fi; done
   } >"$dir/request"
   request /v1/poll "$dir/request" || fail "$(refusal)"
   mv "$dir/response" "$dir/job"
+  save_poll_token || echo "warning: the poll token could not be saved." >&2
+  [ -z "$(job notice)" ] || printf 'warning: %s\n' "$(job notice | LC_ALL=C tr -d '\000-\037')" >&2
   [ "$(job ca-sha256)" != "$(sha256 "$dir/ca.pem")" ] || return 0
   if request /v1/ca && [ "$(job ca-sha256)" = "$(sha256 "$dir/response")" ]; then
     replace response ca.pem

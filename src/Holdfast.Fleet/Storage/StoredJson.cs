@@ -15,6 +15,7 @@ namespace Holdfast.Fleet.Storage;
 [JsonSerializable(typeof(RecoveryRecord))]
 [JsonSerializable(typeof(ServerRecord))]
 [JsonSerializable(typeof(MachineRecord))]
+[JsonSerializable(typeof(ImmutableList<MultiUseToken>))]
 [JsonSerializable(typeof(ImmutableList<Arrival>))]
 [JsonSerializable(typeof(ImmutableList<FleetRun>))]
 [JsonSerializable(typeof(Dictionary<string, MachineContact>))]

@@ -68,6 +68,15 @@ internal static class FleetPolicyReport
             if (machines.Count == 0)
                 yield return new($"fleet[{index}]", "matches no machine yet, so it currently protects nothing.");
 
+            var excluding = machines.FindAll(one =>
+                one is { Os: "windows" or "macos", Settings.DefaultExcludes: not false }
+            );
+            if (excluding.Count > 0 && !item.Paths.IsEmpty)
+                yield return new(
+                    $"fleet[{index}]",
+                    $"is subject to the default exclusions on {MachineNames.Of(excluding)}. See 'holdfast fleet show'."
+                );
+
             var needsHoldfast = FleetJobCompiler.KindOf(item) is not ("files" or "command");
             if (machines.FindAll(machine => needsHoldfast && machine.Client == "restic") is [_, ..] unable)
                 yield return new(

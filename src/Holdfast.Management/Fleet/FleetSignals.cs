@@ -53,7 +53,10 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
             .. Limited(fleet.Expected.Select(RpoMissed), "miss their RPO"),
             .. Limited(fleet.Expected.Select(FailedRun), "had a failed or incomplete backup"),
             .. Limited(fleet.Expected.Select(FailedRestore), "had a failed or incomplete restore"),
-            .. Limited(fleet.Machines.Select(VaultProblem), "have a problem with their vault"),
+            .. Limited(
+                fleet.Machines.Select(machine => Cloned(machine) ?? VaultProblem(machine)),
+                "have a problem with their vault, or a clone"
+            ),
         ];
     }
 
@@ -189,6 +192,20 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 "did not complete a restore",
                 run.Reason,
                 $"See its runs with 'holdfast fleet show {machine.Name}'."
+            )
+            : null;
+
+    // It shares the trigger of the vault's errors, so that existing alert rules cover it.
+    private AlertSignal? Cloned(FleetMachine machine) =>
+        machine.Clones is [var clone, ..]
+            ? Signal(
+                machine,
+                machine.Jobs,
+                AlertTrigger.FleetVaultProblem,
+                "shares its credential with a clone",
+                string.Join(' ', machine.Clones.Select(one => one.Describe()).Concat(machine.VaultErrors ?? [])),
+                "Enroll the clone under its own name. "
+                    + $"If it is the real machine, run 'holdfast fleet accept {machine.Name} {clone.Id}'."
             )
             : null;
 

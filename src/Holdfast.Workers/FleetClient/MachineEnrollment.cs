@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Holdfast.Contracts.Fleet;
 
 namespace Holdfast.Workers.FleetClient;
@@ -71,5 +73,22 @@ internal static class MachineEnrollment
     /// <summary>Returns the body of a poll.</summary>
     public static string Describe(IEnumerable<string> allowed) =>
         $"hostname {Dns.GetHostName()}\nos linux\nclient holdfast\nversion {Version}\n"
+        + IdLine("machine-id", "/etc/machine-id")
+        + IdLine("hardware-id", "/sys/class/dmi/id/product_uuid")
         + string.Concat(allowed.Select(what => $"allow {what}\n"));
+
+    // Hashed, because other programs derive keys from the machine ID.
+    private static string IdLine(string key, string path)
+    {
+        try
+        {
+            return File.Exists(path) && File.ReadAllText(path).Trim() is { Length: >= 32 } id
+                ? $"{key} {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"holdfast {id}")))}\n"
+                : "";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return ""; // The server compares only the IDs that it gets.
+        }
+    }
 }

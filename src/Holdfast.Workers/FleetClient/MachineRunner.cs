@@ -18,6 +18,8 @@ internal sealed class MachineRunner(
     private TimeSpan _pollInterval = TimeSpan.FromMinutes(1);
     private string? _unsentResult;
 
+    private PollTokenFile PollToken => field ??= new(directory, warn);
+
     private TimeProvider Time => environment.Time;
 
     /// <summary>Polls until cancelled. An error is logged once, and again only when it changes.</summary>
@@ -86,8 +88,13 @@ internal sealed class MachineRunner(
     )
     {
         var trusted = Sha256(directory.Read(MachineDirectory.Authorities));
-        var request = $"{MachineEnrollment.Describe(config.Allowed)}ca-sha256 {trusted}\n";
+        var request =
+            $"{MachineEnrollment.Describe(config.Allowed)}ca-sha256 {trusted}\npoll-token {PollToken.Read()}\n";
         var answer = new KeyValueLines(await connection.SendAsync("/v1/poll", request, cancellationToken));
+        if (answer["poll-token"] is { } token)
+            PollToken.Write(token);
+        if (answer["notice"] is { } notice)
+            warn(notice);
         if (answer.Number("poll-seconds") is { } seconds)
             _pollInterval = TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600));
         if (answer["ca-sha256"] == trusted)

@@ -19,6 +19,25 @@ internal static class FleetPreviews
         ];
     }
 
+    public static async Task<string[]> RevokeTokenAsync(NodeApiClient agent, string name, CancellationToken stop) =>
+        (await agent.CallAsync(FleetApi.ListTokens, stop)).Tokens.FirstOrDefault(one => one.Name == name) is { } token
+            ? [$"Would revoke token {name} ({token.Used} of {token.Count} used). Its machines would stay enrolled."]
+            : throw FleetToken.NotFound(name);
+
+    public static async Task<string[]> CancelAsync(NodeApiClient agent, string name, string job, CancellationToken stop)
+    {
+        var detail = await agent.CallAsync(FleetApi.GetMachine.At(name), stop);
+        var found = new FleetCancelRequest(job).Select(name, detail.Activities ?? []);
+        return [.. found.Select(one => $"Would cancel {one.Job} ({Phrases.Word(one.State)}). {one.Details}")];
+    }
+
+    public static async Task<string[]> AcceptAsync(NodeApiClient agent, string name, string id, CancellationToken stop)
+    {
+        var machine = (await agent.CallAsync(FleetApi.GetMachine.At(name), stop)).Machine;
+        var clone = machine.Clones?.FirstOrDefault(one => one.Id == id) ?? throw FleetClone.NotFound(name, id);
+        return [$"Would back up the computer at {clone.Address} as {name}, and cancel any run and waiting restore."];
+    }
+
     public static async Task<string[]> DeleteAsync(NodeApiClient agent, string name, CancellationToken stop)
     {
         var machine = (await agent.CallAsync(FleetApi.GetMachine.At(name), stop)).Machine;

@@ -8,12 +8,18 @@ using Holdfast.Fleet.Scripts;
 
 namespace Holdfast.Cli.Fleet;
 
-/// <summary><c>holdfast fleet add</c></summary>
+/// <summary><c>holdfast fleet add</c> and <c>holdfast fleet token create</c></summary>
 internal static class FleetAddCommand
 {
-    public static Verb Create()
+    public static Verb Create(bool isMultiUse = false)
     {
-        var name = FleetCommands.Name();
+        var name = isMultiUse ? FleetTokenCommands.Name() : FleetCommands.Name();
+        var count = new Option<int>("--count")
+        {
+            Description = "How many machines may use it.",
+            HelpName = "N",
+            Required = true,
+        };
         var client = new Option<string>("--client")
         {
             Description = "holdfast for Linux, powershell for Windows, or shell for macOS.",
@@ -35,21 +41,22 @@ internal static class FleetAddCommand
                 "Let another machine take over this name and its backups. Using the token revokes the old machine.",
         };
         var settings = new FleetSettingsOptions();
-        var verb = new Verb(
-            "add",
-            "Add a machine, and print the command that enrolls it.",
-            "holdfast fleet add web1 --label servers --quota 200G",
-            "holdfast fleet add pc7 --client powershell --restic https://files.example/restic.zip --restic-sha256 HASH"
-        )
-        {
-            name,
-            client,
-            restic,
-            hash,
-            file,
-            lifetime,
-            replace,
-        };
+        var verb = isMultiUse
+            ? new Verb(
+                "create",
+                "Create a token that enrolls many new machines under their host names.",
+                "holdfast fleet token create office --count 200 --lifetime 14d --label laptops"
+            )
+            : new Verb(
+                "add",
+                "Add a machine, and print the command that enrolls it.",
+                "holdfast fleet add web1 --label servers --quota 200G",
+                "holdfast fleet add pc7 --client powershell --restic https://files.example/restic.zip "
+                    + "--restic-sha256 HASH"
+            );
+        verb.Add(name);
+        foreach (var option in (Option[])[client, restic, hash, file, lifetime, isMultiUse ? count : replace])
+            verb.Add(option);
         return settings
             .AddTo(verb)
             .Does(
@@ -65,19 +72,23 @@ internal static class FleetAddCommand
                         FleetSettingsOptions.Seconds(run.Get(lifetime), lifetime.Name),
                         run.Get(restic),
                         run.Get(hash),
-                        run.Get(replace)
+                        !isMultiUse && run.Get(replace),
+                        isMultiUse ? run.Get(count) : null
                     );
                     var path = run.Get(file) ?? (run.Json ? null : scriptName);
                     FleetEnrollment? enrollment = null;
                     await (path is null ? CreateAsync(Stream.Null) : NewFile.WriteAsync(path, CreateAsync));
                     run.Report.Result(enrollment!, created =>
                     {
+                        var expires = Phrases.Instant(created.Expires);
                         if (path is not null)
                             run.Report.Line(
                                 $"Saved the script as {path}. Copy it to the machine as {created.ScriptName}."
                             );
                         run.Report.Line(
-                            $"Run this on {created.Name} before {Phrases.Instant(created.Expires)}. It works once:"
+                            isMultiUse
+                                ? $"Run this on each machine before {expires}:"
+                                : $"Run this on {created.Name} before {expires}. It works once:"
                         );
                         run.Report.Line($"  {created.Command}");
                     });
@@ -93,7 +104,7 @@ internal static class FleetAddCommand
         // A replacement keeps the settings that are not given.
         async Task<FleetMachineSettings?> SettingsAsync(Invocation run, CancellationToken cancellationToken) =>
             !settings.AreGiven(run) ? null
-            : !run.Get(replace) ? settings.Apply(run, new())
+            : isMultiUse || !run.Get(replace) ? settings.Apply(run, new())
             : settings.Apply(
                 run,
                 (await run.Agent.CallAsync(FleetApi.GetMachine.At(run.Get(name)), cancellationToken)).Machine.Settings

@@ -25,6 +25,10 @@ internal static class FleetCommands
             List(),
             Show(),
             Set(),
+            FleetTokenCommands.Create(),
+            FleetJobCommands.Activity(),
+            FleetJobCommands.Cancel(),
+            FleetJobCommands.Accept(),
             Act("backup", () => FleetApi.Run, "Back a machine up at its next poll."),
             Act(
                 "revoke",
@@ -92,7 +96,7 @@ internal static class FleetCommands
         var (name, options) = (Name(), new FleetSettingsOptions());
         var verb = new Verb(
             "set",
-            "Change a machine's labels, quota or silence limit.",
+            "Change a machine's labels, quota or other settings.",
             "holdfast fleet set pc7 --label laptops,sales --silent-after 14d"
         )
         {
@@ -108,7 +112,7 @@ internal static class FleetCommands
                         throw new UsageException(
                             "option-missing",
                             "No setting was given.",
-                            "Use --label, --quota or --silent-after."
+                            "Use --label, --quota, --silent-after, --vss or --default-excludes."
                         );
                     var detail = await run.Agent.CallAsync(FleetApi.GetMachine.At(run.Get(name)), cancellationToken);
                     var settings = options.Apply(run, detail.Machine.Settings);

@@ -81,6 +81,17 @@ internal static class FleetText
             Field("Damage", loss);
         foreach (var error in machine.Errors)
             Field("Error", error);
+        if (machine.Clones is [_, ..])
+            Field("Note", $"If a clone is the real machine, run: holdfast fleet accept {machine.Name} CLONE");
+        if (machine.Settings.DefaultExcludes == false)
+            Field("Note", "The default exclusions are off.");
+        foreach (var note in detail.Notes ?? [])
+            Field("Note", note);
+        if (detail.Activities is [_, ..] activities)
+        {
+            report.Line();
+            WriteActivities(activities, report);
+        }
 
         report.Line();
         if (machine.Jobs.Count == 0)
@@ -103,6 +114,27 @@ internal static class FleetText
         );
 
         void Field(string name, string? value) => report.Line($"{name + ":", -14}{Escape(Phrases.OrNothing(value))}");
+    }
+
+    public static void WriteActivities(IReadOnlyList<FleetActivity> activities, Report report)
+    {
+        if (activities.Count == 0)
+            report.Line("No backup or restore is waiting or running.");
+        var rows =
+            from one in activities
+            select new[] { one.Machine, one.Job, Phrases.Word(one.State), Instant(one.Since), one.Details };
+        Table(report, ["MACHINE", "JOB", "STATE", "SINCE", "DETAILS"], rows);
+    }
+
+    public static void WriteTokens(FleetTokenList list, Report report)
+    {
+        if (list.Tokens.Count == 0)
+            report.Line("No multi-use tokens. Create one: holdfast fleet token create NAME --count 200");
+        var rows =
+            from token in list.Tokens
+            let labels = string.Join(", ", token.Settings.Labels ?? [])
+            select new[] { token.Name, $"{token.Used} of {token.Count}", Instant(token.Expires), labels };
+        Table(report, ["TOKEN", "USED", "EXPIRES", "LABELS"], rows);
     }
 
     public static void WriteSnapshots(FleetSnapshotList list, Report report)

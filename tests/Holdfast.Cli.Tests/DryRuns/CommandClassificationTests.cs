@@ -24,8 +24,9 @@ public sealed class CommandClassificationTests
         console: address
         console second-factor: show
         database: credentials list status
-        fleet: env list log ls show snapshots
+        fleet: activity env list log ls show snapshots
         fleet authority: show
+        fleet token: list
         history: status
         job: calendar history list show
         key: list
@@ -63,6 +64,7 @@ public sealed class CommandClassificationTests
         coverage: accept protect withdraw
         database: backup dump log prove
         fleet: add backup check complete-recovery copy download enroll recover repair
+        fleet token: create
         history: move
         iscsi: serve
         job: pause resume

@@ -62,6 +62,17 @@ public sealed class FleetWatchTests
     }
 
     [Fact]
+    public void A_clone_raises_an_alert_that_keeps_the_errors_of_the_vault()
+    {
+        var machine = Machine("pc", Job) with { Clones = [new("c1", "test", "::1", default)], VaultErrors = ["Full."] };
+
+        var signal = Assert.Single(Signals(View(machine)));
+
+        Assert.Matches("Clone c1.* Full", signal.Because);
+        Assert.Contains("holdfast fleet accept pc c1", signal.Hint, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_incomplete_backup_does_not_hide_the_failure_of_another_job()
     {
         var incomplete = Job with { LastRun = Run(FleetRunState.Incomplete) };

@@ -1,4 +1,6 @@
 export type {
+  FleetActivity,
+  FleetClone,
   FleetEnrollment,
   FleetFile,
   FleetJobStatus,
@@ -11,6 +13,7 @@ export type {
   FleetSummary,
   FleetVaultStatus,
   FleetVaultTask,
+  FleetToken,
   PolicyFleetItemInput as FleetItem,
 } from '../../generated/api';
 

@@ -6,10 +6,12 @@ import type { FleetMachine } from '../api/fleet';
 import { useGet } from '../api/hooks';
 import { State } from '../parts/Badge';
 import { DataTable, type Column } from '../parts/DataTable';
+import { ActivityPanel } from '../parts/fleet/ActivityPanel';
 import { EnrollDialog } from '../parts/fleet/EnrollDialog';
 import { lastBackupOf, rpoOf, rpoTones, stateTones, versionOf } from '../parts/fleet/fleetText';
 import { RecoveryNotes } from '../parts/fleet/RecoveryNotes';
 import { ServerSetup } from '../parts/fleet/ServerSetup';
+import { TokenPanel } from '../parts/fleet/TokenPanel';
 import { bytes, some } from '../parts/format';
 import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
@@ -157,7 +159,18 @@ export function Fleet() {
           />
         </div>
       )}
+      {server && !error && (
+        <>
+          <Activities />
+          <TokenPanel />
+        </>
+      )}
       {adding && <EnrollDialog onClose={() => setAdding(false)} />}
     </PageFrame>
   );
+}
+
+function Activities() {
+  const { data, error } = useGet('/fleet/activities', {}, 5_000);
+  return error ? <ProblemNote error={error} /> : <ActivityPanel activities={data?.activities ?? []} />;
 }

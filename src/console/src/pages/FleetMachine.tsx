@@ -7,6 +7,8 @@ import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
 import { DataTable, type Column } from '../parts/DataTable';
 import { Facts } from '../parts/Facts';
+import { ActivityPanel } from '../parts/fleet/ActivityPanel';
+import { ClonePanel } from '../parts/fleet/ClonePanel';
 import { rpoOf, rpoTones, stateTones, versionOf } from '../parts/fleet/fleetText';
 import { MachineActions } from '../parts/fleet/MachineActions';
 import { RunTable } from '../parts/fleet/RunTable';
@@ -49,7 +51,14 @@ export function FleetMachine({ name }: { name: string }) {
               <bdi>{text}</bdi>
             </Alert>
           ))}
+          <ClonePanel machine={name} clones={machine.clones ?? []} />
+          <ActivityPanel activities={data.activities ?? []} />
           <Details of={machine} />
+          {data.notes?.map((note) => (
+            <Alert key={note} variant="outline" role="note" style={{ overflowWrap: 'anywhere' }}>
+              {note}
+            </Alert>
+          ))}
           <Panel
             title="Jobs"
             flush

@@ -1,4 +1,4 @@
-import { Button, Group, Modal, Radio, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, Modal, NumberInput, Radio, SimpleGrid, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { executed } from '../../api/acts';
 import { touches, type FleetEnrollment, type FleetMachine, type FleetSettings } from '../../api/fleet';
@@ -16,7 +16,7 @@ const clients = [
   { value: 'shell', label: 'macOS or another Unix, with restic' },
 ];
 
-/** Creates an enrollment token for a new machine, or for the replacement of an existing one. */
+/** Creates an enrollment token for new machines, or for the replacement of an existing one. */
 export function EnrollDialog({ replaces, onClose }: { replaces?: FleetMachine; onClose: () => void }) {
   const [name, setName] = useState(replaces?.name ?? '');
   const [client, setClient] = useState(
@@ -24,12 +24,16 @@ export function EnrollDialog({ replaces, onClose }: { replaces?: FleetMachine; o
   );
   const [restic, setRestic] = useState({ source: '', hash: '' });
   const [settings, setSettings] = useState<FleetSettings>({});
+  const [isMultiUse, setMultiUse] = useState(false);
+  const [count, setCount] = useState<string | number>(100);
+  const [days, setDays] = useState<string | number>(7);
   const create = useChange('POST /fleet/enrollments', touches);
   const enrollment = create.data && executed(create.data);
   const submit = () => {
     const script =
       client === 'holdfast' ? {} : { restic: restic.source.trim() || null, resticSha256: restic.hash.trim() || null };
-    const body = { name: name.trim(), client, ...script, ...(replaces ? { replace: true } : { settings }) };
+    const limits = isMultiUse ? { count: Number(count), lifetimeSeconds: Number(days) * 86_400 } : {};
+    const body = { name: name.trim(), client, ...script, ...limits, ...(replaces ? { replace: true } : { settings }) };
     create.mutate(
       { body },
       {
@@ -48,7 +52,7 @@ export function EnrollDialog({ replaces, onClose }: { replaces?: FleetMachine; o
       title={<Text fw={600}>{replaces ? `Enroll ${replaces.name} again` : 'Add a fleet machine'}</Text>}
     >
       {enrollment ? (
-        <Instructions of={enrollment} onClose={onClose} />
+        <Instructions of={enrollment} isMultiUse={isMultiUse} onClose={onClose} />
       ) : (
         <form
           onSubmit={(event) => {
@@ -64,14 +68,36 @@ export function EnrollDialog({ replaces, onClose }: { replaces?: FleetMachine; o
               </Text>
             ) : (
               <TextInput
-                label="Name"
+                label={isMultiUse ? 'Token name' : 'Name'}
                 required
                 data-autofocus
                 spellCheck={false}
-                placeholder="laptop-17"
+                placeholder={isMultiUse ? 'office' : 'laptop-17'}
                 value={name}
                 onChange={(event) => setName(event.currentTarget.value)}
               />
+            )}
+            {!replaces && (
+              <Checkbox
+                label="Enroll many machines with one token"
+                description="Each is named after its host name, and never replaces an existing machine."
+                checked={isMultiUse}
+                onChange={(event) => setMultiUse(event.currentTarget.checked)}
+              />
+            )}
+            {isMultiUse && (
+              <SimpleGrid cols={2}>
+                <NumberInput required label="Machines" min={1} allowDecimal={false} value={count} onChange={setCount} />
+                <NumberInput
+                  required
+                  label="Valid for (days)"
+                  min={1}
+                  max={366}
+                  allowDecimal={false}
+                  value={days}
+                  onChange={setDays}
+                />
+              </SimpleGrid>
             )}
             <Radio.Group label="System" value={client} onChange={setClient}>
               <Stack gap={8} mt={6}>
@@ -117,7 +143,7 @@ export function EnrollDialog({ replaces, onClose }: { replaces?: FleetMachine; o
   );
 }
 
-function Instructions({ of, onClose }: { of: FleetEnrollment; onClose: () => void }) {
+function Instructions({ of, isMultiUse, onClose }: { of: FleetEnrollment; isMultiUse: boolean; onClose: () => void }) {
   const { script, scriptName } = of;
   return (
     <Stack gap="sm">
@@ -127,10 +153,11 @@ function Instructions({ of, onClose }: { of: FleetEnrollment; onClose: () => voi
           <Text size="sm">Copy it to the machine.</Text>
         </Group>
       )}
-      <Text size="sm">Run this on {of.name} as root or administrator:</Text>
+      <Text size="sm">Run this on {isMultiUse ? 'each machine' : of.name} as root or administrator:</Text>
       <CommandText text={of.command} />
       <Text size="sm">
-        The token works once, until {moment(of.expires)}. Keep it secret. It will not be shown again.
+        The token works{isMultiUse ? '' : ' once,'} until {moment(of.expires)}. Keep it secret. It will not be shown
+        again.
       </Text>
       <Group justify="flex-end">
         <Button variant="default" onClick={onClose}>

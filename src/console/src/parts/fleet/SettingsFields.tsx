@@ -1,4 +1,4 @@
-import { NumberInput, SimpleGrid, TagsInput } from '@mantine/core';
+import { Checkbox, NumberInput, SimpleGrid, TagsInput } from '@mantine/core';
 import type { FleetSettings } from '../../api/fleet';
 
 export function SettingsFields({
@@ -27,6 +27,17 @@ export function SettingsFields({
         <NumberInput label="Quota (GiB)" placeholder="The server's default" {...amount('quotaBytes', 2 ** 30)} />
         <NumberInput label="Alert if silent for (hours)" placeholder="24" {...amount('silentAfterSeconds', 3600)} />
       </SimpleGrid>
+      <Checkbox
+        label="Use the default exclusions"
+        description="Online-only cloud files, and the app aliases and temporary files of Windows, are not backed up."
+        checked={value.defaultExcludes !== false}
+        onChange={(event) => onChange({ ...value, defaultExcludes: event.currentTarget.checked })}
+      />
+      <Checkbox
+        label="Use a shadow copy (VSS) on Windows"
+        checked={value.vss !== false}
+        onChange={(event) => onChange({ ...value, vss: event.currentTarget.checked })}
+      />
     </>
   );
 }
