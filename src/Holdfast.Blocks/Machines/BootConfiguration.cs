@@ -58,6 +58,7 @@ internal sealed record BootConfiguration(string Kernel, string? Initrd, IReadOnl
     public string ToGrub(Guid root, bool addsDrivers = false) =>
         $"linux '/boot/{Kernel}' root={(Initrd is null ? "PARTUUID" : "UUID")}={root} ro noresume console=tty0 console=ttyS0"
         + string.Concat(Arguments.Select(argument => $" '{argument}'"))
+        + (addsDrivers ? " rd.hostonly=0" : "") // Otherwise dracut waits for the original's devices.
         + (Initrd is null ? "" : $"\ninitrd {(addsDrivers ? $"{DriverInitrd.Location} " : "")}'/boot/{Initrd}'")
         + "\nboot\n";
 

@@ -20,6 +20,9 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
 
     private const string Root = "holdfast-drivers";
 
+    // initramfs-tools sources the first, and dracut the second.
+    private static readonly string[] Scripts = [$"conf/conf.d/{Root}", $"etc/conf.d/{Root}.conf"];
+
     // The checksums come first: ext4 and sd_mod need them, although modules.dep does not say so.
     private static readonly string[] Drivers =
     [
@@ -41,16 +44,16 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
         "xen-blkfront",
     ];
 
-    /// <summary>Returns null unless initramfs-tools built the initrd, and the backup has the modules.</summary>
+    /// <summary>Returns null unless the backup has initramfs-tools or dracut, and the modules.</summary>
     public static async Task<DriverInitrd?> FindAsync(
         MachineSnapshot machine,
         BootConfiguration boot,
         CancellationToken token
     )
     {
-        if (boot.Initrd is null || await machine.ReadTextAsync("/etc/initramfs-tools/initramfs.conf", token) is null)
-            return null;
-        if ((await machine.ListFilesAsync("/etc/kernel/postinst.d", token)).Contains("dracut"))
+        var builder = await machine.ReadTextAsync("/etc/initramfs-tools/initramfs.conf", token)
+            ?? await machine.ReadTextAsync("/usr/bin/dracut", token);
+        if (boot.Initrd is null || builder is null)
             return null;
         foreach (var path in (string[])[$"/usr/lib/modules/{boot.Release}", $"/lib/modules/{boot.Release}"])
         {
@@ -80,9 +83,10 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
         // kmod looks in lib or in usr/lib, depending on its build.
         archive.AddLink($"{Root}/usr", ".");
 
-        // The init script sources this directory. The drivers of other hypervisors refuse to load, which is harmless.
+        // The drivers of other hypervisors refuse to load, which is harmless.
         var script = $"/sbin/modprobe -d /{Root} -qab {string.Join(' ', modules)} 2>/dev/null || true\n";
-        archive.AddFile($"conf/conf.d/{Root}", Encoding.UTF8.GetBytes(script));
+        foreach (var path in Scripts)
+            archive.AddFile(path, Encoding.UTF8.GetBytes(script));
         return archive.Finish();
     }
 }

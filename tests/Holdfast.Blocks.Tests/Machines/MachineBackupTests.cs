@@ -97,7 +97,8 @@ public sealed class MachineBackupTests
 
         Assert.Contains(": /etc/data.mount (/dev/loop", Assert.Single(await disk.InspectAsync(default)));
         Assert.Matches(
-            @"initrd /\.holdfast-boot/drivers\.cpio '/boot/initrd.*\nboot\next4\njbd2\n/sbin/modprobe .* ext4 ",
+            @"rd\.hostonly=0\ninitrd /\.holdfast-boot/drivers\.cpio '/boot/initrd.*\nboot\next4\njbd2\n"
+                + @"(/sbin/modprobe .* ext4 .*\n){2}",
             await machine.InDiskAsync("disk.raw", "cd .holdfast-boot; cat grub.cfg; cpio -i --to-stdout <drivers.cpio")
         );
     }
