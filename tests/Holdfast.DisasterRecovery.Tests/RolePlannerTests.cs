@@ -94,6 +94,11 @@ public sealed class RolePlannerTests
             LeavesStopped(Facts(new("dd,ee"), [all[1], all[2] with { Tags = [SafetyCopies.NoFileSystemTag] }]))
         );
 
+        var undo = Facts(new("dd,ee"), all).First;
+        undo = undo with { Content = undo.Content! with { ImageUuid = "other" } };
+        Assert.False(undo.RestoresUnusableDisk);
+        Assert.True((undo with { Volume = undo.Volume with { ForeignUuid = "other" } }).RestoresUnusableDisk);
+
         static bool LeavesStopped(RoleFacts facts) => RolePlanner.RecoveryOf(RolePlanner.Plan(facts))!.LeaveStopped;
     }
 

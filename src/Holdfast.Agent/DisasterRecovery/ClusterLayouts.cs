@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Volumes;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -53,6 +54,7 @@ internal static class ClusterLayouts
             ? nodes.Where(node => node.Kind == NodeKind.Member).Select(node => node.Name)
             : role.PossibleOwners;
         var path = VolumeSettings.Find(role)?.Path ?? disk.Text("target") ?? "";
+        var data = view.ExpectedData(role.Name, disk);
         return new(role.Name.Value, disk.Name.Value, disk.Text("device") ?? "", path.TrimEnd('/'))
         {
             IsClusterSharedVolume = role.Volume is not null,
@@ -60,6 +62,8 @@ internal static class ClusterLayouts
             FileSystem = disk.Text("filesystem"),
             MountOptions = disk.Text("options"),
             Recoveries = role.Recoveries,
+            ExpectedUuid = data is { Ids: [var uuid] } ? uuid : null,
+            ForeignUuid = data?.ForeignId,
             Owners = [.. owners.OrderBy(node => node != owner).Select(node => node.Value)],
             Dependents = [.. view.DependentsOf(role.Name).Select(dependent => dependent.Name.Value)],
         };

@@ -36,6 +36,7 @@ internal sealed partial class JobLoop
             && PruneScope.HasBackupJob(resource, roles.Values.Select(role => role.Value)),
         ReadUntil = ledger.Runs.FirstOrDefault(run => run.Figures.ContainsKey(CheckJob.ReadUntilFigure))
             ?.Figures[CheckJob.ReadUntilFigure],
+        ExpectedVault = _resource.DataGuard?.ExpectVault(resource),
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

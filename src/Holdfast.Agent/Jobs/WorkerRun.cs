@@ -46,6 +46,9 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
     /// <summary>Gets or sets what removes secrets from the worker's output.</summary>
     public Func<string, string> Redact { get; set; } = output => output;
 
+    /// <summary>Gets or sets what records its vault. An adopted worker has none: its job may have changed.</summary>
+    public Func<string, Task>? RecordVault { get; set; }
+
     /// <summary>Gets whether there is a worker to stop: it was started, or found.</summary>
     public bool HasBegun { get; private set; }
 
@@ -173,6 +176,9 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 var isOver = AttemptName.TryParse(name, out var other) && other.Cluster == desk.Feed.Current?.View.Settings?.Id && await desk.Jobs.IsOverAsync(other, abandoned);
                 if (isOver) Note($"removing a stale vault lock left by run {other!.Run} of job {other.Job}");
                 Answer(new WorkerAnswer(null, isOver, Party: name));
+                break;
+            case WorkerMessage.VaultFound vault:
+                if (RecordVault is { } record) await record(vault.Id);
                 break;
             case WorkerMessage.Freeze freeze:
                 Answer(await Freezes.AnswerAsync(freeze, abandoned));

@@ -27,9 +27,11 @@ internal static class DataAcceptance
             );
         }
 
+        // Jobs share their vaults, so one job cannot give a vault up.
+        var keep = request.Keep || record.Kind == DataKind.JobVault;
         var placement = view.Placements.GetValueOrDefault(record.Role);
         if (
-            !request.Keep
+            !keep
             && placement.Value is { IsFree: false, Owner: { } owner }
             && record.Mismatches.All(mismatch => mismatch.Node != owner)
         )
@@ -42,7 +44,7 @@ internal static class DataAcceptance
         }
 
         var isDatabase = record.Kind == DataKind.Database;
-        var next = isDatabase ? null : record.Accept([.. problem.Found], request.Keep);
+        var next = isDatabase ? null : record.Accept([.. problem.Found], keep);
         var (conditions, writes) = DataWrites.Replace(view, record.Role, resource, next);
         conditions = conditions.Add(new(RegistryKeys.Placement(record.Role), placement.Revision));
         if (isDatabase)

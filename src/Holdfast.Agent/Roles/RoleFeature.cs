@@ -147,7 +147,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         loops.AddCritical(_runner.RunAsync);
         loops.Add("live migrations", _migrations.RunAsync);
         loops.Add("device claims", _claimKeeper.RunAsync);
-        loops.Add("data records", _dataGuard.RemoveUnusedAsync);
+        loops.Add("data records", _dataGuard.MaintainAsync);
         // A development node would remove the lines of a real node on the same machine, and leave its own behind.
         if (Environment.IsPrivilegedProcess && !_node.Options.Development)
             loops.Add("/etc/hosts", new HostsFile("/etc/hosts", _node.Feed, _node.Logger<HostsFile>()).RunAsync);

@@ -1,71 +1,20 @@
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Logs;
-using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
-using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
-using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Roles;
-
-/// <summary>What every run on this node shares.</summary>
-internal sealed record RoleRunContext(
-    NodeName Node, ILeash Leash, IPeers Peers, ProbeRunner Probes, string LogDirectory, INodeClock Clock, TimeProvider Time, EventJournal Journal, ILogger Logger, IJobDesk? Jobs = null, string RunDirectory = "/run/holdfast", Rehearsals.DiskFreezes? Freezes = null)
-{
-    /// <summary>Gets whether the node's roles may have been suspended at any time since an instant.</summary>
-    public Func<ClockReading, bool> WasSuspendedSince { get; init; } = _ => false;
-
-    /// <summary>Gets what finds the saved logins of vault servers.</summary>
-    public FindVaultLogins? Logins { get; init; }
-
-    /// <summary>Gets what decrypts the secrets of environment variables.</summary>
-    public OpenSecret? Secrets { get; init; }
-
-    /// <summary>Gets where the output of commands is logged; null discards it.</summary>
-    public LogKeeper? Logs { get; init; }
-
-    /// <summary>Gets what runs the members of replicated databases.</summary>
-    public IDatabaseMembers? Databases { get; init; }
-
-    /// <inheritdoc cref="ResourceContext.IsVolumeInUse"/>
-    public Func<RoleName, bool> IsVolumeInUse { get; init; } = _ => false;
-
-    /// <summary>Gets what this node's mount of a shared volume last reported, if anything.</summary>
-    public Func<RoleName, MountReport?> MountReportOf { get; init; } = _ => null;
-
-    /// <summary>Gets where write-backs are recorded.</summary>
-    public IWriteBackRecords? WriteBacks { get; init; }
-
-    /// <summary>Gets where devices are claimed.</summary>
-    public DeviceClaims? DeviceClaims { get; init; }
-
-    /// <summary>Gets what verifies and records the data of resources.</summary>
-    public DataGuard? DataGuard { get; init; }
-
-    /// <summary>Gets this node's live migrations.</summary>
-    public LiveMigrations? Migrations { get; init; }
-}
-
-/// <summary>How a role came to this node, to be measured.</summary>
-/// <param name="Kind">Why; null when it is not to be measured, because it runs already or is only to be ended.</param>
-/// <param name="Since">Since when it has been on its way, if that was seen here.</param>
-/// <param name="Earlier">What was measured before, newest first.</param>
-internal sealed record Arrival(ChangeKind? Kind, ClockReading? Since, ImmutableArray<TakeoverMeasure> Earlier);
 
 /// <summary>
 /// One role on this node at one epoch: carries out what <see cref="RoleMachine"/> decides. Inputs are taken one at a time;
@@ -82,11 +31,9 @@ internal sealed class RoleRun
     private readonly Channel<RoleInput> _inputs = Channel.CreateUnbounded<RoleInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _abandoned = new();
     private readonly Signal _offline = new();
-    private readonly ClockReading _begun;
     private readonly bool _handedOver;
-    private readonly Arrival _arrival;
+    private readonly RoleReporter _reporter;
     private RoleMachine _machine;
-    private (OnlineState State, string Reason) _told = (OnlineState.Offline, "");
 
     /// <summary>Begins a run.</summary>
     /// <param name="held">What the leash holds of it from an agent before this one.</param>
@@ -94,13 +41,12 @@ internal sealed class RoleRun
     /// <param name="leaving">The role is being released: what is left of it is ended, and nothing is started for that.</param>
     public RoleRun(RoleSpec spec, Epoch epoch, long incarnation, IEnumerable<HeldUnit> held, bool leaving, bool handedOver, Arrival arrival, RoleRunContext context)
     {
-        (_context, Epoch, _handedOver, _arrival) = (context, epoch, handedOver, arrival);
+        (_context, Epoch, _handedOver) = (context, epoch, handedOver);
         _warrant = new Warrant(spec.Name.Value, incarnation, epoch.ToLeash());
         _held = [.. held];
         _machine = RoleMachine.For(spec, name => _held.Exists(unit => unit.Unit == UnitOf(spec, name)));
         _watch = new ResourceWatch(context, _warrant, _inputs.Writer, () => _machine);
-        _begun = context.Clock.Now;
-        Status = Describe();
+        _reporter = new RoleReporter(context, epoch, arrival, _machine);
         _ = LoopAsync();
         _inputs.Writer.TryWrite(leaving ? new RoleInput.Leave() : new RoleInput.Begin());
     }
@@ -112,7 +58,7 @@ internal sealed class RoleRun
     public RoleSpec Spec => _machine.Spec;
 
     /// <summary>Gets what there is to report.</summary>
-    public RoleStatus Status { get; private set; }
+    public RoleStatus Status => _reporter.Status;
 
     /// <summary>Gets whether everything of it is online.</summary>
     public bool IsWhole => _machine.IsWhole;
@@ -173,7 +119,7 @@ internal sealed class RoleRun
 
             foreach (var action in actions) Carry(action);
             if (_held.Count > 0 && _machine is { Observing: false, Leaving: false }) _ = EndUndeclaredAsync();
-            Report();
+            if (_reporter.Update(_machine, IsReserved())) Changed?.Invoke();
             if (_machine is { Leaving: true, IsOffline: true })
             {
                 foreach (var left in _held.OrderBy(unit => unit.Kind)) await EndAsync(left);
@@ -321,7 +267,7 @@ internal sealed class RoleRun
             }
 
             _inputs.Writer.TryWrite(new RoleInput.CameOnline(name));
-            _ = WatchDataAsync(run.Spec, stopped);
+            _ = _context.DataGuard?.WatchAsync(Spec.Name, run.Spec, (kind, text) => Tell(kind, name, text), stopped);
             while (!await _watch.WatchAsync(run, run.Changed, stopped))
             {
             }
@@ -340,23 +286,6 @@ internal sealed class RoleRun
             // Also what nobody thought of: a resource that is neither online nor failed could never be stopped or moved.
             var local = exception is HoldfastException { Code: "resource.interface-down" or "resource.data-different" };
             _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.'), WorksElsewhere: local));
-        }
-    }
-
-    /// <summary>Runs beside an online resource. It can neither delay its stop nor make it fail.</summary>
-    private async Task WatchDataAsync(ResourceSpec resource, CancellationToken stopped)
-    {
-        if (_context.DataGuard is not { } guard) return;
-        try
-        {
-            await guard.WatchAsync(Spec.Name, resource, (kind, message) => Tell(kind, resource.Name, message), stopped);
-        }
-        catch (OperationCanceledException) when (stopped.IsCancellationRequested)
-        {
-        }
-        catch (Exception error)
-        {
-            Tell("resource.problem", resource.Name, $"The data of {resource.Name} cannot be checked: {error.Message}");
         }
     }
 
@@ -448,53 +377,9 @@ internal sealed class RoleRun
         _ => UnitKind.Process,
     };
 
-    private void Report()
-    {
-        var status = Describe();
-        if (status == Status) return;
-        if ((status.State != _told.State || (status.State != OnlineState.Online && status.Reason != _told.Reason)) && status.State is OnlineState.Online or OnlineState.Failed or OnlineState.Offline)
-        {
-            _told = (status.State, status.Reason);
-            var text = status.State == OnlineState.Online ? $"Role {Spec.Name} is online on {_context.Node} at epoch {Epoch}." : $"Role {Spec.Name} is {status.State.ToString().ToLowerInvariant()} on {_context.Node}: {status.Reason}.";
-            _context.Journal.Add($"role.{status.State.ToString().ToLowerInvariant()}", text, Spec.Name.Value, epoch: Epoch.ToString(), data: status.State == OnlineState.Online ? OwnerOf(status) : null);
-        }
-
-        Status = status;
-        Changed?.Invoke();
-    }
-
-    /// <summary>What history keeps of an owner: that it has the role, why, and how long nobody had.</summary>
-    private JournalData OwnerOf(RoleStatus status)
-    {
-        var away = _arrival.Kind is not (null or ChangeKind.FirstStart) && status.Takeovers is [{ Whole: { } whole }, ..] ? whole.TotalSeconds : (double?)null;
-        return new JournalData(Owner: new OwnerEntry(Spec.Name.Value, _context.Node.Value, Epoch.ToString(), Ended: false, _arrival.Kind, away));
-    }
-
-    private RoleStatus Describe()
-    {
-        var (state, reason) = _machine.Summary();
-        var now = _context.Clock.Now;
-        var took = Status?.LastStartTook ?? (state == OnlineState.Online ? now.ObservedSince(_begun) : null);
-        return new RoleStatus
-        {
-            Role = Spec.Name, Node = _context.Node, Epoch = Epoch, State = state, Reason = reason, GivenUp = _machine.GivenUp is not null, Idle = _machine.IsIdle, IsReserved = IsReserved(),
-            Resources = [.. _machine.Spec.Resources.Where(r => _machine.Cells.ContainsKey(r.Name)).Select(r => StatusOf(r.Name, _machine.Cells[r.Name]))],
-            LastStartTook = took,
-            Takeovers = Status?.LastStartTook is not null ? Status.Takeovers : took is { } start ? Measured(start, now) : _arrival.Earlier,
-        };
-    }
-
     /// <summary>Whether every disk that would make the role wait for a word is reserved, and may do without it then.</summary>
     private bool IsReserved() => _machine.Spec.Resources.Where(SpecCompiler.NeedsConfirmedEnd).ToList() is { Count: > 0 } disks // A role that needs it for a reason unknown here has none.
         && disks.TrueForAll(disk => DiskResourceType.TrustsReservation(disk) && _runs.TryGetValue(disk.Name, out var run) && run.IsReserved);
-
-    private static ResourceStatus StatusOf(ResourceName name, ResourceCell cell) =>
-        cell is { State: OnlineState.Online, Problem: { } problem } ? new(name, OnlineState.Failed, problem)
-        : cell is { State: OnlineState.Online, Impairment: { } impairment } ? new(name, OnlineState.Online, impairment)
-        : new(name, cell.Abandoned ? OnlineState.Failed : cell.State, cell.Reason);
-
-    private ImmutableArray<TakeoverMeasure> Measured(TimeSpan start, ClockReading now) => _arrival.Kind is not { } kind ? _arrival.Earlier
-        : [new(_context.Node, kind, start, _arrival.Since is { } since ? now.ObservedSince(since) : null), .. _arrival.Earlier.Take(RoleStatus.MeasuresKept - 1)];
 
     private void Tell(string kind, ResourceName resource, string message) =>
         _context.Journal.Add(kind, message, Spec.Name.Value, resource.Value, Epoch.ToString());

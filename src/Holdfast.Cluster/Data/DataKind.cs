@@ -17,4 +17,7 @@ public enum DataKind
 
     /// <summary>The paths of a guest's disk images that are not blank.</summary>
     DiskImages,
+
+    /// <summary>The IDs of the vaults that a job has used at its location.</summary>
+    JobVault,
 }

@@ -69,6 +69,10 @@ public static class DataProblems
                 $"its vaults, but {place} has {(found.IsEmpty ? "none" : "only other vaults")}",
                 "Mount its disk, or refill it from another vault with 'holdfast vault copy'."
             ),
+            DataKind.JobVault => (
+                Compare("vault", $"node {node} finds"),
+                "Mount the right storage, or refill the new vault with 'holdfast vault copy' before you accept it."
+            ),
             _ => (
                 $"data in {(record.Ids.IsEmpty ? record.Location : string.Join(" and ", record.Ids.Except(found)))}, "
                     + $"but node {node} finds a blank image or none",

@@ -27,6 +27,19 @@ public sealed record DataRecord
     /// <summary>Gets the nodes whose last check failed.</summary>
     public ImmutableArray<DataMismatch> Mismatches { get; init; } = [];
 
+    /// <summary>Gets the nodes on which a job has used its vault.</summary>
+    public ImmutableArray<NodeName> Nodes
+    {
+        get;
+        init => field = value.IsDefault ? [] : value;
+    } = [];
+
+    /// <summary>Gets which volume recovery last updated this record.</summary>
+    public string? Recovery { get; init; }
+
+    /// <summary>Gets the UUID of a wrong file system that a recovery overwrote, and that its undo restores.</summary>
+    public string? ForeignId { get; init; }
+
     /// <summary>Returns <c>role/resource</c>.</summary>
     public string Unit() => $"{Role}/{Resource}";
 }

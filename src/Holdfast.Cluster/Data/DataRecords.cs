@@ -33,9 +33,15 @@ public static class DataRecords
             DataKind.FileSystem => "device",
             DataKind.Fleet or DataKind.Vaults => "path",
             DataKind.DiskImages => "disks",
+            DataKind.JobVault => "vault",
             _ => "",
         };
-        return resource.Properties.GetValueOrDefault(key)?.ToString() ?? "";
+        var location = resource.Properties.GetValueOrDefault(key)?.ToString() ?? "";
+
+        // A vault's URL may contain a password.
+        return kind == DataKind.JobVault && location.Split("://", 2) is [var scheme, var rest]
+            ? $"{scheme}://{rest[(rest.LastIndexOf('@') + 1)..]}"
+            : location;
     }
 
     /// <summary>Returns the record that applies to a resource; null if it may start with any data or none.</summary>
@@ -59,12 +65,15 @@ public static class DataRecords
             ? view.ExpectedData(role, resource)
             : null;
 
-    /// <summary>Returns every record that applies. A copy of the configuration must include these.</summary>
+    /// <summary>
+    /// Returns the records that a copy of the configuration must include. Those of jobs are left out, because a
+    /// recovery may put a copy of a vault in its place.
+    /// </summary>
     public static IEnumerable<DataRecord> ExpectedData(this ClusterView view)
     {
         var stored =
             from record in view.Data.Values.Select(one => one.Value)
-            where record.Kind != DataKind.Database
+            where record.Kind is not (DataKind.Database or DataKind.JobVault)
             let resource = view.FindResource(record.Role, record.Resource)
             select resource is null ? null : view.ExpectedData(record.Role, resource);
         return stored.Concat(view.Replicated().Select(role => view.ExpectedDatabase(role.Name))).OfType<DataRecord>();

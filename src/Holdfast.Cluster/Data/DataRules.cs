@@ -42,7 +42,7 @@ public static class DataRules
     {
         if (found.IsEmpty)
             return null;
-        var next = record with { Ids = keep ? [.. found.Union(record.Ids)] : found };
+        var next = record with { Ids = keep ? [.. found.Union(record.Ids)] : found, ForeignId = null };
         return next with { Mismatches = next.Mismatches.RemoveAll(mismatch => next.Matches(mismatch.Found)) };
     }
 }

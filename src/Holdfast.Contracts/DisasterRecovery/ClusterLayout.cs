@@ -57,6 +57,12 @@ public sealed record LayoutVolume(string Role, string Resource, string Device, s
     /// <summary>Gets how many volume recoveries have changed its role's disks since record format 3.</summary>
     public int Recoveries { get; init; }
 
+    /// <summary>Gets the UUID that the cluster has recorded for its file system, if it accepts only one.</summary>
+    public string? ExpectedUuid { get; init; }
+
+    /// <summary>Gets the UUID of a wrong file system that a recovery overwrote. The role does not mount it.</summary>
+    public string? ForeignUuid { get; init; }
+
     /// <summary>Gets the nodes that may attach it, starting with the current owner.</summary>
     public IReadOnlyList<string> Owners
     {

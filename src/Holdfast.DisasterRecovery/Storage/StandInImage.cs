@@ -79,7 +79,7 @@ internal sealed class StandInImage(DisasterRecoveryContext context, StandIn stan
         var format = new WriteBackOrder(volume.Resource, "", "", snapshot.LastingId, volume.Path, Image, standIn.Bytes)
         {
             FileSystem = type,
-            Uuid = volume.Disk?.Uuid,
+            Uuid = volume.Disk?.Uuid ?? volume.ExpectedUuid,
             Label = volume.Disk?.Label,
         };
         await FileSystems.CreateAsync(format, cancellationToken);

@@ -54,7 +54,8 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
     public bool IsUndo => Snapshot is not null && SafetyCopies.IsOf(Snapshot, Volume.Id);
 
     /// <summary>Gets whether an undo brings back a disk that the role cannot mount.</summary>
-    public bool RestoresUnusableDisk => IsUndo && (Snapshot!.HasTag(SafetyCopies.NoFileSystemTag) || HasOtherUuid);
+    public bool RestoresUnusableDisk =>
+        IsUndo && (Snapshot!.HasTag(SafetyCopies.NoFileSystemTag) || HasOtherUuid || HasForeignUuid);
 
     /// <summary>Gets whether the snapshot is an image of another file system than the declaration names.</summary>
     public bool HasOtherUuid =>
@@ -73,7 +74,14 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
 
     /// <summary>Gets the volume's UUID. What the disk says counts last, unless the role has it mounted.</summary>
     public string? Uuid =>
-        DeclaredUuid ?? Unfinished?.Uuid ?? (IsMounted ? Declared?.Uuid : null) ?? Recorded?.Uuid ?? Declared?.Uuid;
+        DeclaredUuid
+        ?? Unfinished?.Uuid
+        ?? (IsMounted ? Declared?.Uuid : null)
+        ?? Recorded?.Uuid
+        ?? Volume.ExpectedUuid
+        ?? Declared?.Uuid;
+
+    private bool HasForeignUuid => Volume.ForeignUuid is { } foreign && Content?.ImageUuid == foreign;
 
     private bool IsMounted =>
         Role.Resources.Any(resource => resource.Name == Volume.Resource && resource.State == "online");

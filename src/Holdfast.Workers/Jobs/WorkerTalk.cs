@@ -78,6 +78,9 @@ internal sealed class WorkerTalk(WorkerEnvironment environment)
         await UntilAsync(() => _late is { } reason ? throw Late("Nothing more was saved", reason) : _recorded >= number || _isOver, stop);
     }
 
+    /// <summary>Reports which vault it has opened.</summary>
+    public void VaultFound(string id) => Say(new WorkerMessage.VaultFound(id));
+
     /// <summary>Tells a line for the job's log.</summary>
     public void Log(string text)
     {

@@ -27,6 +27,8 @@ internal enum VaultUse
 /// <summary>The vault of a job, opened and locked for its worker.</summary>
 internal sealed class WorkerVault : IAsyncDisposable
 {
+    private const int ShortIdLength = 10;
+
     // A lock whose owner lost power is stale after half an hour, where no ledger says so sooner: a worker that gave up before would fail for nothing.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(40);
 
@@ -77,6 +79,8 @@ internal sealed class WorkerVault : IAsyncDisposable
         var opened = await OpenedVault.OpenAsync(backend, password, options, warn, stop);
         try
         {
+            // A restore must work from whichever vault is left.
+            if (use != VaultUse.Read && vault.Key == "vault") RequireExpected(opened.Repository, assignment, talk);
             var held = use switch
             {
                 VaultUse.Shared => await VaultLock.ShareAsync(opened.Repository, time, stop),
@@ -91,6 +95,20 @@ internal sealed class WorkerVault : IAsyncDisposable
             await opened.DisposeAsync();
             throw;
         }
+    }
+
+    private static void RequireExpected(VaultRepository vault, WorkerAssignment assignment, WorkerTalk talk)
+    {
+        if (assignment.ExpectedVault is not { } expected) return;
+        var id = string.Concat(vault.Config.Id.Take(ShortIdLength));
+        talk.VaultFound(id);
+        if (expected.Ids.IsEmpty || expected.Ids.Contains(id)) return;
+        throw new HoldfastException(
+            ErrorKind.Invalid,
+            "resource.data-different",
+            $"The job expects vault {string.Join(" or ", expected.Ids)}, but found vault {id}. "
+                + "Mount the right storage, "
+                + $"or run 'holdfast resource accept-data {assignment.Job} {expected.Resource}'.");
     }
 
     /// <summary>Does the work, and says so when the lock was lost on the way.</summary>

@@ -44,7 +44,7 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
     public async Task A_disk_needs_its_file_system_until_a_recovery_or_the_configuration_changes_it()
     {
         var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
-        await _guard.RecordDiskAsync(Role, disk, "old", default);
+        await RecoverAsync(disk, "old");
         var revision = View.Revision;
         await _guard.VerifyAsync(Role, disk, ["old"], default);
         Assert.Equal(revision, View.Revision);
@@ -55,7 +55,7 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         Assert.Contains("file system old, but /dev/sdb1 on node a has file system new", refusal.Message);
         Assert.Single(View.ExpectedData(Role, disk)!.Mismatches);
 
-        await _guard.RecordDiskAsync(Role, disk, "new", default);
+        await RecoverAsync(disk, "new");
         await _guard.VerifyAsync(Role, disk, ["new"], default);
         Assert.Empty(View.ExpectedData(Role, disk)!.Mismatches);
         var moved = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
@@ -129,15 +129,12 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
     public async Task A_deleted_role_loses_its_records(bool byOlderBuild)
     {
         var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
-        await _guard.RecordDiskAsync(Role, disk, "old", default);
+        await RecoverAsync(disk, "old");
 
         if (byOlderBuild)
         {
             await CommitAsync(new StoreWrite(RegistryKeys.Role(Role), null));
-            await RunUntilAsync(
-                stop => Task.WhenAll(_feed.RunAsync(stop), _guard.RemoveUnusedAsync(stop)),
-                () => View.Data.IsEmpty
-            );
+            await MaintainUntilAsync(() => View.Data.IsEmpty);
             return;
         }
 
@@ -146,6 +143,106 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         await new ClusterRegistry(_store).CommitPlanAsync(new("a"), View, [step], default);
         Assert.Empty((await _store.ReadAsync(RegistryKeys.Data, default)).Records);
     }
+
+    [Fact]
+    public async Task An_undo_brings_back_the_recorded_file_system_but_does_not_accept_a_foreign_one()
+    {
+        var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
+        await RecoverAsync(disk, "own");
+        await RecoverAsync(disk, "older", replaced: "own");
+        await RecoverAsync(disk, "own", replaced: "older");
+        await _guard.VerifyAsync(Role, disk, ["own"], default);
+
+        await RecoverAsync(disk, "own", replaced: "foreign");
+        await RecoverAsync(disk, "foreign", replaced: "own");
+
+        Assert.Equal("own", Assert.Single(View.ExpectedData(Role, disk)!.Ids));
+    }
+
+    [Theory]
+    [InlineData("new")]
+    [InlineData(null)]
+    public async Task The_record_follows_a_recovery_by_an_older_build(string? plannedUuid)
+    {
+        var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
+        await RecoverAsync(disk, "old");
+        var held = new WriteBack(OrderOf(plannedUuid, "old"), RestartRole: true);
+        await ChangeRoleAsync(role => role with { WriteBack = held });
+        var record = View.ExpectedData(Role, disk)!;
+        Assert.Same(record, DataUpkeep.Next(View, record));
+
+        await ChangeRoleAsync(role => role with { WriteBack = held with { Attempt = 1 } });
+
+        await MaintainUntilAsync(() => View.ExpectedData(Role, disk)!.Matches(["new"]));
+        record = View.ExpectedData(Role, disk)!;
+        Assert.Same(record, DataUpkeep.Next(View, record));
+    }
+
+    [Fact]
+    public async Task Only_a_stand_in_ends_the_record_of_the_former_device_without_a_start()
+    {
+        await RecoverAsync(await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1")), "old");
+        var moved = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
+        Assert.NotNull(DataUpkeep.Next(View, View.StoredDataOf(Role)[0]));
+
+        var standIn = moved with { Properties = moved.Properties.Add("replaces", PropertyValue.Of("/dev/sdb1")) };
+        await ChangeRoleAsync(role => role with { Resources = [standIn] });
+
+        Assert.Null(DataUpkeep.Next(View, View.StoredDataOf(Role)[0]));
+    }
+
+    [Fact, Slow]
+    public async Task A_running_guest_may_discard_a_raw_image_but_not_lose_one()
+    {
+        string[] disks = [_directory["scratch.raw"], _directory["lost.raw"]];
+        var guest = await DeclareAsync("virtual-machine", "disks", PropertyValue.Of(disks));
+        Write("scratch.raw", "data");
+        Write("lost.raw", "data");
+        await LearnAsync(guest);
+        Write("scratch.raw", "\0\0\0\0");
+        File.Delete(disks[1]);
+
+        string? message = null;
+        await RunUntilAsync(
+            stop => _guard.WatchAsync(Role, guest, (_, text) => message = text, stop),
+            () => message is not null
+        );
+
+        Assert.Equal($"{disks[0]} became blank while in use.", message);
+        await AssertRefusedAsync(guest, "resource.data-missing");
+        Write("lost.raw", "data");
+        await _guard.VerifyAsync(Role, guest, default);
+    }
+
+    [Theory]
+    [InlineData("/srv/vault", "")]
+    [InlineData("rest:https://anna:secret@backup/office", "first")]
+    public async Task Jobs_share_their_vaults_but_each_node_may_have_its_own_directory(string vault, string elsewhere)
+    {
+        var job = await DeclareAsync("job", "vault", PropertyValue.Of(vault));
+        await OpenAsync("first");
+        var revision = View.Revision;
+        await OpenAsync("first");
+        Assert.Equal(revision, View.Revision);
+        Assert.DoesNotContain("secret", View.ExpectedData(Role, job)!.Location);
+        Assert.Empty(View.ExpectedData());
+
+        await OpenAsync("second");
+
+        Assert.Equal("second", Assert.Single(View.ExpectedData(Role, job)!.Mismatches).Found[0]);
+        Assert.Equal("first", Assert.Single(_guard.ExpectVault(job with { Name = new("other") })!.Ids));
+        var otherNode = new DataGuard(new("b"), _store, _feed, TimeProvider.System);
+        Assert.Equal(elsewhere, string.Concat(otherNode.ExpectVault(job)!.Ids));
+
+        Task OpenAsync(string id) => _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(job)!, id, default);
+    }
+
+    private static WriteBackOrder OrderOf(string? uuid, string? replaced) =>
+        new("main", "/vault", "/key", $"{Guid.NewGuid():n}", "/image", "/dev/sdb1", 1)
+        {
+            Uuid = uuid,
+            ReplacedUuid = replaced,
+        };
 
     private static async Task RunUntilAsync(Func<CancellationToken, Task> loop, Func<bool> isDone)
     {
@@ -160,7 +257,19 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
             await stop.CancelAsync();
         }
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        Assert.True(await Record.ExceptionAsync(() => running) is null or OperationCanceledException);
+    }
+
+    private Task RecoverAsync(ResourceSpec disk, string uuid, string? replaced = null) =>
+        _guard.RecordDiskAsync(View.Roles[Role].Value, disk, OrderOf(uuid, replaced), uuid, default);
+
+    private Task MaintainUntilAsync(Func<bool> isDone) =>
+        RunUntilAsync(stop => Task.WhenAll(_feed.RunAsync(stop), _guard.MaintainAsync(stop)), isDone);
+
+    private Task ChangeRoleAsync(Func<RoleSpec, RoleSpec> change)
+    {
+        var value = RegistryJson.Encode(change(View.Roles[Role].Value), RegistryJson.Default.RoleSpec);
+        return CommitAsync(new StoreWrite(RegistryKeys.Role(Role), value));
     }
 
     private Task LearnAsync(ResourceSpec resource) =>

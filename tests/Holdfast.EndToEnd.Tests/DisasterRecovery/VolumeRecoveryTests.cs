@@ -120,6 +120,38 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
 
     [ClusterFact]
     [Slow]
+    public async Task Undoing_a_recovery_onto_a_wrong_disk_does_not_put_that_disk_into_service()
+    {
+        var a = lab["a"];
+        await CreateDiskRoleAsync();
+        await a.ShellAsync($"holdfast role stop {Role} --wait; mkfs.ext4 -q -F {Device}");
+        Assert.Contains("--overwrite", await Cluster.RefusedAsync(a, 4, "recover.blocked", [.. Recover, "--yes"]));
+
+        var undo = UndoOf(await Cluster.CommandAsync(a, [.. Recover, "--overwrite", "--yes"]));
+        await a.ShellAsync($"{undo} --yes; holdfast role start {Role}");
+
+        await lab.UntilAsync(
+            async () => (await Cluster.RoleAsync(a, Role)).TryGetProperty("dataProblems", out _),
+            "the disk is refused"
+        );
+    }
+
+    [ClusterFact]
+    [Slow]
+    public async Task A_job_uses_a_vault_that_was_initialized_again_only_after_it_is_accepted()
+    {
+        var a = lab["a"];
+        await CreateDiskRoleAsync();
+        await a.ShellAsync($"rm -r {_directory}; holdfast vault init {Vault}");
+
+        Assert.Contains("accept-data nightly job", await a.ShellAsync("! holdfast job run nightly --wait 2>&1"));
+        Assert.Equal("", await a.ShellAsync($"ls {_directory}/snapshots"));
+
+        await a.ShellAsync("holdfast resource accept-data nightly job --yes && holdfast job run nightly --wait");
+    }
+
+    [ClusterFact]
+    [Slow]
     public async Task Nested_disks_are_recovered_from_one_run_and_the_printed_command_undoes_it()
     {
         var (a, b) = (lab["a"], lab["b"]);
@@ -167,8 +199,6 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
 
         await lab.UntilAsync(async () => await CountStartsAsync() == 3, "the service has started again");
         Assert.Equal("mon mon\ntue tue\nmon mon\n", await a.ShellAsync($"cat {Starts}"));
-
-        static string UndoOf(string output) => output.TrimEnd().Split("To undo the recovery: ")[^1];
     }
 
     [ClusterFact]
@@ -291,6 +321,8 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
             await field.BlurAsync();
         }
     }
+
+    private static string UndoOf(string output) => output.TrimEnd().Split("To undo the recovery: ")[^1];
 
     private static bool IsFilesPhase(string[] arguments) => arguments is [_, "helper", "write-back-files", ..];
 

@@ -3,6 +3,9 @@ using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
@@ -53,7 +56,7 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
     }
 
     /// <summary>
-    /// Records the data of an online resource until cancelled. A mismatch is reported, but stops nothing.
+    /// Records the data of an online resource until cancelled. It reports a mismatch or an error, but stops nothing.
     /// </summary>
     /// <param name="addEvent">Records an event from its kind and message.</param>
     public async Task WatchAsync(
@@ -63,12 +66,26 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
         CancellationToken cancellationToken
     )
     {
-        if (ResourceData.KindByType.GetValueOrDefault(resource.Type) is not { } kind || kind == DataKind.Database)
+        if (
+            ResourceData.KindByType.GetValueOrDefault(resource.Type) is not { } kind
+            || kind is DataKind.Database or DataKind.JobVault
+        )
             return;
 
         var wasWrong = false;
-        while (true)
-            await Task.Delay(await CheckAsync(), time, cancellationToken);
+        try
+        {
+            while (true)
+                await Task.Delay(await CheckAsync(), time, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The resource stops.
+        }
+        catch (Exception error)
+        {
+            addEvent("resource.problem", $"The data of {resource.Name} cannot be checked: {error.Message}");
+        }
 
         async Task<TimeSpan> CheckAsync()
         {
@@ -90,6 +107,14 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
             if (isUnconfirmed)
                 return UnsettledInterval;
 
+            if (isWrong && await ResourceData.FindDiscardedAsync(record!, cancellationToken) is [_, ..] discarded)
+            {
+                var rest = record!.Accept(record!.Ids.RemoveRange(discarded), keep: false);
+                if (await TryCommitAsync(view, DataWrites.Replace(view, role, resource.Name, rest), cancellationToken))
+                    addEvent("resource.data-changed", $"{string.Join(", ", discarded)} became blank while in use.");
+                return UnsettledInterval;
+            }
+
             var next = record?.AfterCheck(node, found) ?? DataRecords.Expect(role, resource, kind, found);
             if (!await TryStoreAsync(view, role, resource, next, cancellationToken))
                 return UnsettledInterval;
@@ -101,14 +126,16 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
                 );
             }
 
-            return isWrong ? UnsettledInterval : Interval;
+            // Only a check while the guest runs can tell a discarded image from a lost one.
+            return isWrong || next.Ids.Any(id => ResourceData.IsRawImage(kind, id)) ? UnsettledInterval : Interval;
         }
     }
 
     /// <summary>Records the file system that a recovery has written, and returns when that is stored.</summary>
     public async Task RecordDiskAsync(
-        RoleName role,
+        RoleSpec role,
         ResourceSpec disk,
+        WriteBackOrder order,
         string uuid,
         CancellationToken cancellationToken
     )
@@ -116,44 +143,56 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
         while (true)
         {
             var view = View;
-            var next =
-                Find(view, role, disk) is { } record && record.Matches([uuid])
-                    ? record
-                    : DataRecords.Expect(role, disk, DataKind.FileSystem, uuid);
-
-            // What the nodes found before the recovery is gone.
-            if (await TryStoreAsync(view, role, disk, next with { Mismatches = [] }, cancellationToken))
+            var record = Find(view, role.Name, disk) ?? DataRecords.Expect(role.Name, disk, DataKind.FileSystem);
+            var next = DataUpkeep.AfterWriteBack(record, role, order, uuid);
+            if (await TryStoreAsync(view, role.Name, disk, next, cancellationToken))
                 return;
             await Task.Delay(RetryDelay, time, cancellationToken);
         }
     }
 
-    /// <summary>
-    /// Removes the records of removed resources, and of roles that an older build deleted, until cancelled.
-    /// </summary>
-    public async Task RemoveUnusedAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the vaults that a job's worker may use here; null if the job names none.</summary>
+    public ExpectedVault? ExpectVault(ResourceSpec job) =>
+        job.Text("vault") is { } location
+            ? new(job.Name.Value, JobVaultRules.Expect(View, job, node, isDirectory: !VaultPlace.IsOnServer(location)))
+            : null;
+
+    /// <summary>Records the vault that a worker found. If the store is unavailable, the next run does that.</summary>
+    public Task RecordVaultAsync(
+        RoleName role,
+        ResourceSpec job,
+        ExpectedVault expected,
+        string found,
+        CancellationToken cancellationToken
+    )
+    {
+        var view = View;
+        var record = Find(view, role, job) ?? DataRecords.Expect(role, job, DataKind.JobVault, expected.Ids);
+        var next = JobVaultRules.AfterOpen(record, node, expected.Ids, found);
+        return TryStoreAsync(view, role, job, next, cancellationToken);
+    }
+
+    /// <summary>Applies <see cref="DataUpkeep"/> until cancelled.</summary>
+    public async Task MaintainAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             var state = feed.Current;
             if (state is { View: var view } && feed.Trouble is null)
             {
-                foreach (var record in view.Data.Values.Select(one => one.Value).Where(one => IsUnused(view, one)))
+                foreach (var record in view.Data.Values.Select(stored => stored.Value))
                 {
-                    var removal = DataWrites.Replace(view, record.Role, record.Resource, null);
-                    await TryCommitAsync(view, removal, cancellationToken);
+                    var next = DataUpkeep.Next(view, record);
+                    if (ReferenceEquals(next, record))
+                        continue;
+                    var change = DataWrites.Replace(view, record.Role, record.Resource, next);
+                    await TryCommitAsync(view, change, cancellationToken);
                 }
             }
 
             await feed.WaitForNewsAsync(state, cancellationToken);
         }
     }
-
-    // A deleted role leaves its placement. Without one, a restore has yet to create the role.
-    private static bool IsUnused(ClusterView view, DataRecord record) =>
-        view.FindResource(record.Role, record.Resource) is null
-        && view.Placements.ContainsKey(record.Role)
-        && view.WhyFrozen(record.Role) is null;
 
     private static DataRecord? Find(ClusterView view, RoleName role, ResourceSpec resource) =>
         view.ExpectedData(role, resource) is { } record && record.Kind == ResourceData.KindByType[resource.Type]

@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Agent.Resources.DataIdentity;
 
@@ -23,8 +24,8 @@ internal static class ResourceData
             ["shared-volume"] = null,
             ["file-share"] = null,
 
-            // A job never creates a vault, and the brake of a sync holds an empty or replaced endpoint.
-            ["job"] = null,
+            // Its worker checks each run. A sync has no vault, and its brake holds an empty or replaced endpoint.
+            ["job"] = DataKind.JobVault,
 
             // It reports a lost history itself. It must start regardless, because it sends the alerts.
             ["management"] = null,
@@ -46,6 +47,28 @@ internal static class ResourceData
             ["network-name"] = null,
             ["files"] = null,
         };
+
+    /// <summary>Whether an ID names a raw image. Unlike qcow2, that looks new once its guest discards it.</summary>
+    public static bool IsRawImage(DataKind kind, string id) =>
+        kind == DataKind.DiskImages && DiskImage.FromName(id).Format != DiskImage.Qcow2;
+
+    /// <summary>Returns the raw images of a record that exist, but are blank.</summary>
+    public static async Task<string[]> FindDiscardedAsync(DataRecord record, CancellationToken cancellationToken)
+    {
+        var discarded = record.Ids.Where(id =>
+            IsRawImage(record.Kind, id)
+            && new FileInfo(id) is { Exists: true, Length: > 0 }
+            && ImageContent.HasData(id) == false
+        );
+        try
+        {
+            return await Task.Run(discarded.ToArray, cancellationToken).WaitAsync(cancellationToken);
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
 
     /// <summary>Reads the IDs of a resource's data on this node.</summary>
     /// <param name="expected">The recorded IDs, at which a search may stop.</param>

@@ -139,7 +139,7 @@ internal sealed partial class DiskResource
             var header = await ReadHeaderWithUuidAsync(order.Device, cancellationToken);
             await ClaimAsync(header, order.Device, ClaimState.Claimed, cancellationToken);
             if (context.DataGuard is { } guard && header.Uuid.Length > 0)
-                await guard.RecordDiskAsync(context.Role.Name, context.Resource, header.Uuid, cancellationToken);
+                await guard.RecordDiskAsync(context.Role, context.Resource, order, header.Uuid, cancellationToken);
             if (order.FileSystem is not { } fileSystem)
                 return null;
 

@@ -78,6 +78,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the cluster's VM roles. Only a backup of files is told.</summary>
     public ImmutableArray<VirtualMachines.AssignedVm> VirtualMachines { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the vaults that it may use; null if it neither checks nor reports its vault.</summary>
+    public ExpectedVault? ExpectedVault { get; init; }
+
     /// <summary>Gets the agent's state directory.</summary>
     public string? StateDirectory { get; init; }
 

@@ -16,6 +16,7 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 [JsonDerivedType(typeof(Phase), "phase")]
 [JsonDerivedType(typeof(Party), "party")]
 [JsonDerivedType(typeof(Freeze), "freeze")]
+[JsonDerivedType(typeof(VaultFound), "vault")]
 public abstract record WorkerMessage
 {
     private WorkerMessage()
@@ -47,6 +48,9 @@ public abstract record WorkerMessage
     /// <param name="MountPoints">Some of <c>WorkerAssignment.Freezable</c>.</param>
     /// <param name="Begins">Whether it begins a freeze; with an empty list, it only keeps others from freezing the disks. Any other request is refused once that freeze has ended.</param>
     public sealed record Freeze(int Number, IReadOnlyList<string> MountPoints, bool Begins = false) : WorkerMessage;
+
+    /// <summary>The short ID of the vault that it compares with <c>WorkerAssignment.ExpectedVault</c>.</summary>
+    public sealed record VaultFound(string Id) : WorkerMessage;
 
     /// <summary>It is over.</summary>
     /// <param name="Completed">Whether it did what it should.</param>
