@@ -18,6 +18,10 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
         + "disk controller. Then name a generic or rescue initrd and its kernel in "
         + $"{DiskFormat.GrubDirectory}/grub.cfg.";
 
+    public const string DracutWarning =
+        "The initrd of dracut gets additional drivers and rd.hostonly=0. If it still waits for a device of the "
+        + $"original, name a generic or rescue initrd and its kernel in {DiskFormat.GrubDirectory}/grub.cfg.";
+
     private const string Root = "holdfast-drivers";
 
     // initramfs-tools sources the first, and dracut the second.
@@ -51,9 +55,10 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
         CancellationToken token
     )
     {
-        var builder = await machine.ReadTextAsync("/etc/initramfs-tools/initramfs.conf", token)
-            ?? await machine.ReadTextAsync("/usr/bin/dracut", token);
-        if (boot.Initrd is null || builder is null)
+        if (boot.Initrd is null)
+            return null;
+        var hasTools = await machine.ReadTextAsync("/etc/initramfs-tools/initramfs.conf", token) is not null;
+        if (!hasTools && !await HasDracutAsync(machine, token))
             return null;
         foreach (var path in (string[])[$"/usr/lib/modules/{boot.Release}", $"/lib/modules/{boot.Release}"])
         {
@@ -63,6 +68,9 @@ internal sealed class DriverInitrd(MachineSnapshot machine, string directory, st
 
         return null;
     }
+
+    public static async Task<bool> HasDracutAsync(MachineSnapshot machine, CancellationToken token) =>
+        await machine.ReadBytesAsync("/usr/bin/dracut", token) is not null;
 
     public async Task<byte[]> BuildAsync(CancellationToken cancellationToken)
     {

@@ -60,9 +60,11 @@ public sealed class MachineDisk(MachineSnapshot machine, TimeProvider time)
     {
         var boot = await ChooseKernelAsync(token);
         var warnings = await DeviceReferences.OnSingleDisk(machine.Description).FindWarningsAsync(machine, token);
-        return boot.Initrd is not null && await DriverInitrd.FindAsync(machine, boot, token) is null
-            ? [DriverInitrd.UnavailableWarning, .. warnings]
-            : warnings;
+        if (boot.Initrd is null)
+            return warnings;
+        if (await DriverInitrd.FindAsync(machine, boot, token) is null)
+            return [DriverInitrd.UnavailableWarning, .. warnings];
+        return await DriverInitrd.HasDracutAsync(machine, token) ? [DriverInitrd.DracutWarning, .. warnings] : warnings;
     }
 
     /// <summary>Creates, completes or refreshes the disk. No overlay may be based on it.</summary>
