@@ -21,7 +21,7 @@ public sealed class ManualVerificationTests
         using var directory = new TempDirectory();
         using var password = new VaultPassword("secret");
         await using var backend = new DirectoryBackend(directory.Path);
-        VaultOptions options = new() { KeyDerivation = new ScryptParameters(1024, 8, 1) };
+        VaultInitOptions options = new() { KeyDerivation = new ScryptParameters(1024, 8, 1) };
         await using var vault = await VaultRepository.InitAsync(backend, password, options, default);
         var verification = new ManualVerification(vault, Assert.Fail, TimeProvider.System);
         await verification.RecordAsync(await SaveAsync(vault, 2, "a", "/disk"), passed: false, default);
