@@ -40,6 +40,7 @@ public sealed class PostgresRestorePlannerTests
 
         Assert.Equal("database.wal-missing", refused.Code);
         Assert.Contains(new WalSegment(1, 6).Name(Bytes), refused.Message, StringComparison.Ordinal);
+        Assert.Contains("a target before 2026-11-21 00:05:00Z", refused.Hint, StringComparison.Ordinal);
     }
 
     [Fact]

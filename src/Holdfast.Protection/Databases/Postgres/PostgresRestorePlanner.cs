@@ -97,7 +97,7 @@ public static class PostgresRestorePlanner
             if (Find(chain, timeline, number, bytes) is { } file)
             {
                 log.Add(file);
-                if (file.WrittenAt > reached) reached = file.WrittenAt;
+                if (missing.Count == 0 && file.WrittenAt > reached) reached = file.WrittenAt;
                 // A segment that was written to after the moment: in it, or before, lies all that is wanted. One more, for the moment may be its very end.
                 if (target is RecoveryTarget.Moment moment && number > consistent && file.WrittenAt > moment.Time && missing.Count == 0) last = Math.Min(last, number + 1);
                 continue;
