@@ -38,8 +38,8 @@ public static class DataRecords
         };
         var location = resource.Properties.GetValueOrDefault(key)?.ToString() ?? "";
 
-        // A vault's URL may contain a password.
-        return kind == DataKind.JobVault && location.Split("://", 2) is [var scheme, var rest]
+        // A vault's URL may contain a password. That of SFTP cannot, and its user decides where a relative path starts.
+        return kind == DataKind.JobVault && location.Split("://", 2) is [not "sftp" and var scheme, var rest]
             ? $"{scheme}://{rest[(rest.LastIndexOf('@') + 1)..]}"
             : location;
     }

@@ -27,8 +27,9 @@ public static class DataRules
             return isKnown ? record : record with { Mismatches = others.Add(new(node, found)) };
         }
 
-        if (earlier is null && found.All(record.Ids.Contains))
-            return record;
+        // The order must stay, because backups know a disk by its last ID.
+        if (found.All(record.Ids.Contains))
+            return earlier is null ? record : record with { Mismatches = others };
         var ids = found.Union(record.Ids, StringComparer.OrdinalIgnoreCase);
         var kept = record.Kind == DataKind.Vaults ? ids.Take(MaxVaultIds) : ids;
         return record with { Ids = [.. kept], Mismatches = others };

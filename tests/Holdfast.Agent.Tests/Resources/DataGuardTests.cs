@@ -237,6 +237,29 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         Task OpenAsync(string id) => _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(job)!, id, default);
     }
 
+    [Fact]
+    public async Task Each_SFTP_user_has_its_own_vault_at_a_relative_path()
+    {
+        var job = await DeclareAsync("job", "vault", PropertyValue.Of("sftp://anna@backup/vault"));
+        await _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(job)!, "first", default);
+        var other = job.Properties.SetItem("vault", PropertyValue.Of("sftp://ben@backup/vault"));
+
+        Assert.Single(_guard.ExpectVault(job)!.Ids);
+        Assert.Empty(_guard.ExpectVault(job with { Properties = other })!.Ids);
+    }
+
+    [Fact]
+    public async Task A_disk_that_returns_keeps_the_order_of_its_accepted_file_systems()
+    {
+        var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
+        var record = DataRecords.Expect(Role, disk, DataKind.FileSystem, ["second", "original"]);
+
+        var returned = record.AfterCheck(new("a"), []).AfterCheck(new("a"), ["original"]);
+
+        Assert.Empty(returned.Mismatches);
+        Assert.Equal("original", returned.Ids[^1]);
+    }
+
     private static WriteBackOrder OrderOf(string? uuid, string? replaced) =>
         new("main", "/vault", "/key", $"{Guid.NewGuid():n}", "/image", "/dev/sdb1", 1)
         {
