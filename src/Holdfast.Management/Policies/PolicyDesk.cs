@@ -121,10 +121,13 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
 
     /// <summary>Gives what came to be the jobs that a policy wants for it; nobody asked for it, so nothing else changes.</summary>
     /// <param name="roles">What there is (<see cref="RolesAsync(CancellationToken)"/>).</param>
+    /// <param name="checks">Whether to create the check jobs, or all others.</param>
     /// <returns>The new jobs.</returns>
-    public async Task<ImmutableArray<string>> GrowAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    public async Task<ImmutableArray<string>> GrowAsync(
+        Policy policy, IReadOnlyList<RoleSpec> roles, bool checks, CancellationToken cancellationToken)
     {
-        var missing = PolicyPlan.ByItself(await CompileForNodesAsync(policy, cancellationToken), roles);
+        var compiled = checks ? await CompileForNodesAsync(policy, cancellationToken) : Compile(policy);
+        var missing = PolicyPlan.ByItself(compiled, roles).RemoveAll(job => (job.Purpose == "check") != checks);
         if (!missing.IsEmpty) await ApplyAsync(string.Join("\n---\n", missing.Select(job => job.Declaration)), dryRun: false, caller: null, cancellationToken);
         return [.. missing.Select(job => job.Name)];
     }

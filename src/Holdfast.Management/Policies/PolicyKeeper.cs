@@ -34,17 +34,23 @@ internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider tim
     {
         try
         {
-            if (await policies.GrowAsync(policy, roles, cancellationToken) is { IsEmpty: false } jobs)
-            {
-                Log.Grown(logger, policy.Name, string.Join(", ", jobs));
-                roles.AddRange(await policies.RolesAsync(jobs, cancellationToken)); // Others may share a new check.
-            }
-
+            await GrowAsync(checks: false);
             if (await policies.DeleteSurplusLogJobsAsync(policy, roles, cancellationToken) is { IsEmpty: false } deleted) Log.LogJobsDeleted(logger, policy.Name, string.Join(", ", deleted), policy.Vaults[0]);
+
+            // A check may run on other nodes. If one of them refuses it, new items must still get their backups.
+            await GrowAsync(checks: true);
         }
         catch (HoldfastException notNow)
         {
             Log.NotGrown(logger, policy.Name, notNow.Message); // The others are looked after all the same.
+        }
+
+        async Task GrowAsync(bool checks)
+        {
+            if (await policies.GrowAsync(policy, roles, checks, cancellationToken) is not { IsEmpty: false } jobs)
+                return;
+            Log.Grown(logger, policy.Name, string.Join(", ", jobs));
+            roles.AddRange(await policies.RolesAsync(jobs, cancellationToken)); // Others may share a new check.
         }
     }
 

@@ -60,7 +60,10 @@ public sealed class ClusterRebuildTests(LostSite site) : IClassFixture<LostSite>
             await RunAsync(host, $"pgrep qemu; until {Sql} 'select pg_is_in_recovery()' | grep -x f; do sleep 1; done");
             Assert.Equal("only in the WAL", await RunAsync(host, $"{Sql} 'table notes'"));
             Assert.True(await IsFleetPausedAsync());
-            foreach (var job in (await site.Cluster.SeeAsync(host, "jobs")).EnumerateArray())
+
+            // A release's manifest has no default check to pause. Its policy creates one within two minutes.
+            var jobs = (await site.Cluster.SeeAsync(host, "jobs")).EnumerateArray();
+            foreach (var job in jobs.Where(job => site is not LostReleasedSite || job.Text("kind") != "check"))
                 Assert.True(
                     (job.Text("kind") is "prune" or "check") == (job.Text("status") == "paused"),
                     job.ToString()
