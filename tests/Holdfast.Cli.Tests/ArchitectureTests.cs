@@ -26,7 +26,8 @@ public sealed class ArchitectureTests
     [InlineData("Holdfast.Workers", "DiskInspector RecoveryPaths")]
     [InlineData(
         "Holdfast.DisasterRecovery",
-        "DeclarationReader DiskEncryption DiskInspector MachineGauge RecoveryKey ReplacementToken SpecCompiler"
+        "DeclarationReader Dependencies DiskEncryption DiskInspector MachineGauge RecoveryKey "
+            + "ReplacementToken SpecCompiler"
     )]
     public void A_service_uses_only_the_agents_stateless_readers(string assembly, string types) =>
         Assert.Equal(types, string.Join(' ', TypesUsedBy(assembly, "Holdfast.Agent").Order()));

@@ -95,7 +95,8 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
                 "A rebuild overwrites no files, so move away any that are in the way. "
                     + $"If you have restored this data yourself, skip the step with 'holdfast role stop {job.Name}'."
             );
-        context.Say($"  {state.Last.Reason}");
+        if (log.Lines.Count == 0)
+            context.Say($"  {state.Last.Reason}");
 
         async Task<JobInfo> ReadAsync() => (await roles.Api.CallAsync(JobApi.Get.At(job.Name), stop)).Job;
     }
