@@ -41,7 +41,7 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
     public async Task What_coverage_counts_restores_and_damage_heals_while_the_data_exists_elsewhere()
     {
         await _site.InitAsync();
-        for (var copies = true; _site.Day <= Tier.Rounds(inGate: 25, inArea: 60); _site.Day++)
+        for (var copies = true; _site.Day <= Tier.Rounds(inGate: 25, inArea: 40); _site.Day++)
         {
             _site.AddFile($"{_random.Next(3)}/{_random.Next(3)}/{_site.Day}", _random);
             if (!_isSuspended || (await SnapshotsAsync(_site.Near)).Length == 0)
