@@ -88,7 +88,7 @@ public sealed class OffsiteTests : OffsiteTest
     }
 
     [Fact]
-    public async Task Copies_follow_a_rotation_of_thePassword()
+    public async Task Copies_follow_a_rotation_of_the_password()
     {
         await using var server = await StartAsync();
         var snapshots = await BackUpAsync(await EnrollAsync(), days: 1);

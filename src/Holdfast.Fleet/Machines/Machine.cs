@@ -89,7 +89,7 @@ internal sealed class Machine
         UpdateMaintenance(record => record with { Repairs = [.. (record.Repairs ?? []).TakeLast(9), note] });
     }
 
-    public CopyRecord CopyAt(JobVault vault) => Record.Maintenance.Copies?.GetValueOrDefault(vault.Location) ?? new();
+    public CopyRecord CopyAt(JobVault vault) => Record.Maintenance.CopyAt(vault.Location);
 
     public void UpdateCopy(JobVault vault, Func<CopyRecord, CopyRecord> change) =>
         UpdateMaintenance(record =>

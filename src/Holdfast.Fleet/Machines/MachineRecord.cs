@@ -74,6 +74,7 @@ internal sealed record JobProgress(
 );
 
 /// <param name="IsPruning">Set during a prune or repair, so that the lock of a crashed server is removed.</param>
+/// <param name="Copy">With the next three, what release 3d1cd8b2 recorded for all off-site vaults together.</param>
 /// <param name="Rebuild">The last loss of the machine's arrivals or runs.</param>
 /// <param name="Copies">The state of each off-site vault, by location.</param>
 /// <param name="Lost">The snapshots whose files have vanished, until a repair has looked for their copies.</param>
@@ -83,6 +84,10 @@ internal sealed record MaintenanceRecord(
     bool IsPruning = false,
     TaskResult? Prune = null,
     TaskResult? Check = null,
+    TaskResult? Copy = null,
+    DateTimeOffset? Copied = null,
+    string? CopiedRevision = null,
+    TaskResult? Offsite = null,
     TaskResult? Rebuild = null,
     bool IsPruneRequested = false,
     ImmutableDictionary<string, CopyRecord>? Copies = null,
@@ -93,7 +98,15 @@ internal sealed record MaintenanceRecord(
     bool NeedsRepair = false,
     TaskResult? Repair = null,
     IReadOnlyList<RepairNote>? Repairs = null
-);
+)
+{
+    /// <summary>
+    /// Returns the state of an off-site vault. A released record keeps its errors until the next attempt. It does not
+    /// say which backups a vault has, so the next copy is due.
+    /// </summary>
+    public CopyRecord CopyAt(string location) =>
+        Copies is null ? new(Copy, Check: Offsite) : Copies.GetValueOrDefault(location) ?? new();
+}
 
 /// <summary>The details of a check that failed.</summary>
 /// <param name="IsNewestIntact">Whether the newest backup of each job restores, and the next one will.</param>
