@@ -55,6 +55,22 @@ public sealed class RecoveryTests : OffsiteTest
     }
 
     [Fact]
+    public async Task Every_copy_is_recovered_if_the_saved_arrivals_are_damaged()
+    {
+        await DeclareDirectoryAsync();
+        await BackUpAsync(await EnrollAsync(), days: 2);
+        FileDamage.Apply("truncate", Folder["data/machines/pc/arrivals.json"]);
+        Advance(days: 1);
+        await Server.Maintenance.CopyAsync(default);
+        await LoseServerAsync();
+
+        var result = await RecoverAsync();
+        await RestartAsync();
+
+        Assert.Equal((2, 2), (result.Snapshots, (await SnapshotsAsync()).Length));
+    }
+
+    [Fact]
     public async Task A_rehearsal_writes_nothing_off_site()
     {
         await using var server = await StartAsync();

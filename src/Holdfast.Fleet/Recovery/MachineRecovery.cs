@@ -45,13 +45,16 @@ internal sealed class MachineRecovery(Machine machine, JobCatalog jobs, List<str
         var known = saved.Concat(machine.Record.Maintenance.Lost ?? []).ToLookup(arrival => arrival.LastingId);
         var import = new CopyImport(machine, offsite, text => warnings.Add($"Machine {machine.Name}: {text}"));
 
-        // An older copy that the records do not list had expired or was deleted on the server.
+        // An older copy that the records do not list had expired or was deleted on the server. An empty or
+        // rebuilt list proves nothing.
+        var isListComplete = !saved.IsEmpty && machine.Record.Maintenance.Rebuild is null;
+        var listedUntil = isListComplete ? machine.Record.LastArrival : null;
         return await import.RunAsync(
             vault,
             held,
             copy =>
                 known[copy.Id].FirstOrDefault() is { IsRecovered: false } arrival ? arrival with { State = copy.State }
-                : known.Contains(copy.Id) || !(copy.Time < machine.Record.LastArrival) ? WithKind(copy)
+                : known.Contains(copy.Id) || !(copy.Time < listedUntil) ? WithKind(copy)
                 : null,
             stop
         );
