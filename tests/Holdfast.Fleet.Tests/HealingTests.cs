@@ -34,6 +34,27 @@ public sealed class HealingTests : OffsiteTest
     }
 
     [Fact]
+    public async Task Another_machines_vault_in_the_directory_is_not_repaired_away()
+    {
+        await PutJobsAsync(Job());
+        var (machine, other) = (await EnrollAsync(), await EnrollAsync("other"));
+        await machine.BackUpAsync("own");
+        await other.UploadSnapshotAsync("other");
+        await CheckAndRepairAsync();
+        Directory.Move(machine.VaultDirectory, Folder["aside"]);
+        Directory.Move(other.VaultDirectory, machine.VaultDirectory);
+        Directory.Move(Folder["aside"], other.VaultDirectory);
+        var before = FileDamage
+            .FilesIn(machine.VaultDirectory)
+            .ToDictionary(file => file.FullName, file => File.ReadAllBytes(file.FullName));
+
+        await CheckAndRepairAsync();
+
+        Assert.True((await StatusAsync()).CheckFailed);
+        Assert.All(before, file => Assert.Equal(file.Value, File.ReadAllBytes(file.Key)));
+    }
+
+    [Fact]
     public async Task An_off_site_vault_is_healed_from_the_server()
     {
         await using var server = await StartAsync(isAppendOnly: true);

@@ -29,6 +29,7 @@ internal sealed class KeySpares(FleetServices fleet, Machine machine)
         catch (HoldfastException error)
             when ((VaultErrors.IsLoss(error) || error.Code == "vault.wrong-password")
                 && Array.Find(spares, file => file.Name == Config) is { } config
+                && !HasUnknownKey()
             )
         {
             Restore(config);
@@ -40,6 +41,12 @@ internal sealed class KeySpares(FleetServices fleet, Machine machine)
         !File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(content);
 
     private string InVault(string name) => Path.Join(machine.Vault.Directory, name == Config ? "" : "keys", name);
+
+    // It may be another machine's vault. With this config, a repair would remove all of its files as damaged.
+    private bool HasUnknownKey() =>
+        new DirectoryInfo(Path.Join(machine.Vault.Directory, "keys"))
+            .EnumerateFiles()
+            .Any(key => BlobId.TryParse(key.Name, out _) && !File.Exists(Path.Join(Spares, key.Name)));
 
     private void Restore(FileInfo spare)
     {
