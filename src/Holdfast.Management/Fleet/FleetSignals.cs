@@ -91,6 +91,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
         {
             yield return OfServer("cannot copy its records off site", error) with
             {
+                Trigger = AlertTrigger.FleetVaultProblem,
                 Subject = "fleet-records",
                 Hint = "Fix the off-site vault. A lost fleet server is recovered from those records.",
             };
@@ -100,6 +101,7 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
         {
             yield return OfServer("still has its retention paused", $"It was recovered at {Words.Time(since)}.") with
             {
+                Trigger = AlertTrigger.FleetVaultProblem,
                 Subject = "fleet-retention",
                 Hint = "Run 'holdfast fleet complete-recovery', or its disk will fill.",
             };

@@ -23,6 +23,18 @@ public sealed class FleetWatchTests
         }
     );
 
+    [Theory]
+    [InlineData(1, null, "")]
+    [InlineData(8, "No answer.", "fleet-records fleet-retention")]
+    public void Uncopied_records_and_a_long_pause_of_retention_raise_alerts(int days, string? error, string subjects)
+    {
+        var server = View().Server! with { RetentionPausedSince = Now.AddDays(-days), RecordsCopyError = error };
+
+        var signals = Signals(new(server, [])).Where(signal => signal.Trigger == AlertTrigger.FleetVaultProblem);
+
+        Assert.Equal(subjects, string.Join(' ', signals.Select(signal => signal.Subject)));
+    }
+
     [Fact]
     public void Each_problem_of_a_machine_has_its_trigger()
     {
