@@ -135,7 +135,7 @@ public class LostSite() : ClusterFixture(["a"], profile: "wan")
 
     private async Task AddDisksAsync(string host)
     {
-        await Lab.AddSharedDiskAsync($"{host}-archive", 32 << 20);
+        await Lab.AddSharedDiskAsync($"{host}-archive", 64 << 20);
         await Lab.AddSharedDiskAsync($"{host}-shop", 192 << 20);
     }
 
