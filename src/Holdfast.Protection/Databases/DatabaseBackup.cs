@@ -49,7 +49,9 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
         await using (var online = _online = await engine.BeginAsync(cancellationToken))
         {
             if (parent is not null && !online.CanBuildOn(parent)) parent = null;
-            if (parent is null) vault.ConfirmPacks(text => Report(new("/", FileIssueKind.ContentMissing, text)), time);
+            vault.ConfirmPacks(
+                text => Report(new("/", FileIssueKind.ContentMissing, text)),
+                time, onlyAfterDamage: parent is not null);
             saved = await online.SaveAsync(vault, parent, Report, cancellationToken);
         }
 

@@ -1,6 +1,7 @@
 using Holdfast.Protection.Backups;
 using Holdfast.Vault.Appending;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -36,6 +37,9 @@ internal sealed class LogChain(
 
     public bool IsListed { get; private set; }
 
+    /// <summary>Gets a warning if the listing found damage on record.</summary>
+    public string? DamageWarning { get; private set; }
+
     /// <param name="writer">Describes the server. A summary that was saved for another description is not used.</param>
     public async Task OpenAsync(string writer, CancellationToken cancellationToken)
     {
@@ -59,6 +63,10 @@ internal sealed class LogChain(
         _listedAt = time.GetUtcNow();
         var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
         (Entries, IsListed) = ([.. all.Where(entry => entry.Facts.Name == name && entry.Facts.Engine == engine)], true);
+        if (await DamageRecords.LoadAsync(vault, cancellationToken) is { Damage: { Errors: > 0 } damage })
+            DamageWarning =
+                $"The vault is damaged ({damage.Summary}), so '{name}' may not be recoverable. "
+                + "Run 'holdfast vault repair --from VAULT', or take a new base backup.";
     }
 
     /// <summary>Runs a check. A refusal counts only if a listing confirms it.</summary>

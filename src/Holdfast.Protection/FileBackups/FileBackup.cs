@@ -122,8 +122,11 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
     )
     {
         var trees = request.Trees;
-        if (parents.Latest is null)
-            vault.ConfirmPacks(text => trees.OnIssue?.Invoke(new("/", FileIssueKind.ContentMissing, text)), time);
+        vault.ConfirmPacks(
+            text => trees.OnIssue?.Invoke(new("/", FileIssueKind.ContentMissing, text)),
+            time,
+            onlyAfterDamage: parents.Latest is not null
+        );
         var databases = (trees.Databases ?? new(time)) with { MayOmitMembers = sources.Machine is not null };
         var walk = trees with
         {

@@ -36,9 +36,9 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         }
 
         var volume = request.Volume ?? await VolumeIdentity.OfAsync(path, request.Host, cancellationToken);
+        vault.ConfirmPacks(request.OnWarning, time);
         var (parent, image) = await ParentAsync(request, volume, request.Time ?? begun, cancellationToken);
         var chain = await new ImageChain(request).FindAsync();
-        vault.ConfirmPacks(request.OnWarning, time);
         var canResume = BlobId.TryParse(request.Resume?.Tree ?? "", out var resumed)
             && await vault.CanReuseAllAsync(resumed, cancellationToken);
         var options = new VolumeBackupOptions

@@ -8,8 +8,10 @@ namespace Holdfast.Vault.Checking;
 /// <summary>The problems that a check can find, each in one wording.</summary>
 internal static class Problems
 {
-    private const string RepairIndex = "Rebuild the index: holdfast vault repair index.";
-    private const string RepairSnapshots = "Salvage the affected snapshots, listed below: holdfast vault repair snapshots.";
+    private const string Heal = "Back up again, or run 'holdfast vault repair --from VAULT'. Failing that, ";
+    private const string RepairIndex = Heal + "rebuild the index: holdfast vault repair index.";
+    private const string RepairPacks = Heal + "discard the lost data: holdfast vault repair packs.";
+    private const string RepairSnapshots = Heal + "discard the lost files: holdfast vault repair snapshots.";
     private const string FirstIndex = "It may be in an unindexed pack. Run 'holdfast vault repair index' and check again before repairing snapshots.";
     private const string Tidy = "No data is lost; prune removes it.";
 
@@ -23,7 +25,10 @@ internal static class Problems
 
     public static VaultProblem PackMissing(BlobId pack) => Error("check.pack-missing", Pack(pack), "it is in the index but missing from the vault", "Its content is lost unless other packs have it. " + RepairIndex);
 
-    public static VaultProblem PackLength(BlobId pack, long length, long expected) => Error("check.pack-length", Pack(pack), $"it has {length} bytes, but the index expects {expected}", "It was truncated or overwritten. Salvage the readable data: holdfast vault repair packs.");
+    public static VaultProblem PackLength(BlobId pack, long length, long expected) =>
+        Error("check.pack-length", Pack(pack),
+            $"it has {length} bytes, but the index expects {expected}",
+            "It was truncated or overwritten. " + RepairPacks);
 
     /// <param name="pack">The pack.</param>
     /// <param name="isMissed">Whether something is in no index that snapshots need: then it may be in this one.</param>
@@ -39,11 +44,14 @@ internal static class Problems
 
     public static VaultProblem PackMixed(BlobId pack) => Hint("check.pack-mixed", Pack(pack), "it mixes data and tree blobs, as old restic versions did", "No data is lost; prune repacks it.");
 
-    public static VaultProblem PackDamaged(BlobId pack, string what) => Error("check.pack-damaged", Pack(pack), what, "Salvage the readable data: holdfast vault repair packs.");
+    public static VaultProblem PackDamaged(BlobId pack, string what) =>
+        Error("check.pack-damaged", Pack(pack), what, RepairPacks);
 
     public static VaultProblem PackUnreadable(BlobId pack, HoldfastException error) => Error("check.pack-unreadable", Pack(pack), error.Message, "Its content could not be verified.");
 
-    public static VaultProblem BlobDamaged(PackedBlob blob, string what) => Error("check.blob-damaged", Pack(blob.Pack), $"the {Name(blob.Kind)} blob {blob.Id} at {blob.Offset} is damaged: {what}", "Salvage the readable data: holdfast vault repair packs.");
+    public static VaultProblem BlobDamaged(PackedBlob blob, string what) =>
+        Error("check.blob-damaged", Pack(blob.Pack),
+            $"the {Name(blob.Kind)} blob {blob.Id} at {blob.Offset} is damaged: {what}", RepairPacks);
 
     public static VaultProblem TreeUnreadable(BlobId tree, HoldfastException error, bool mayBeUnlisted) =>
         Error("check.tree-unreadable", "tree " + tree, error.Message, mayBeUnlisted ? FirstIndex : "Everything below that directory is lost. " + RepairSnapshots);
@@ -54,7 +62,9 @@ internal static class Problems
         Error("check.data-missing", "tree " + tree, $"a file needs the data blob {blob}, which is in no index", mayBeUnlisted ? FirstIndex : "That file cannot be fully restored. " + RepairSnapshots);
 
     public static VaultProblem SnapshotAffected(Snapshot snapshot, bool mayBeUnlisted) => Error("check.snapshot-affected", $"snapshots/{snapshot.Id}", $"it cannot be fully restored ({snapshot.Hostname}, {string.Join(", ", snapshot.Paths)}, {snapshot.Time:yyyy-MM-dd HH:mm})",
-        mayBeUnlisted ? "The missing data may be in an unindexed pack. First run: holdfast vault repair index." : "Salvage the remaining data: holdfast vault repair snapshots.");
+        mayBeUnlisted
+            ? "The missing data may be in an unindexed pack. First run: holdfast vault repair index."
+            : RepairSnapshots);
 
     private static VaultProblem Error(string code, VaultFile file, string message, string meaning) => Error(code, file.ToString(), message, meaning);
 

@@ -19,7 +19,7 @@ public sealed record HealReport(
 
     /// <summary>Describes what was healed, and how.</summary>
     public IEnumerable<string> Lines() =>
-        Healed.Select(error => $"healed: {error.File}: {error.Message}.").Concat(Actions);
+        Healed.Select(error => $"healed: {error.File} [{error.Code}]").Concat(Actions);
 
     private static (string, string) KeyOf(VaultProblem problem) => (problem.Code, problem.File);
 }

@@ -5,7 +5,7 @@ using Holdfast.Vault.Repository;
 
 namespace Holdfast.Vault.Healing;
 
-/// <summary>Confirms that a pack exists before a full backup deduplicates against it. Thread safe.</summary>
+/// <summary>Keeps a backup from deduplicating against the lost packs that it finds itself. Thread safe.</summary>
 internal sealed class PackConfirmation(VaultRepository vault, Action<string>? warn, TimeProvider time)
 {
     // After this many requests for single packs, one listing is cheaper.
@@ -14,6 +14,17 @@ internal sealed class PackConfirmation(VaultRepository vault, Action<string>? wa
     private readonly Lock _lock = new();
     private Task<Dictionary<BlobId, long>>? _listing;
     private VaultDamage? _unrecorded;
+
+    /// <summary>Gets or sets whether each pack is confirmed to exist before it is used.</summary>
+    public bool IsActive { get; set; }
+
+    /// <summary>Notes a pack that could not be read. Others may be lost too, so all are confirmed.</summary>
+    public void NoteUnreadable(BlobId pack, HoldfastException error)
+    {
+        IsActive = true;
+        if (vault.Index.MarkLost(pack))
+            Note(pack.ToString(), isMissing: error.Kind == ErrorKind.NotFound);
+    }
 
     /// <summary>Marks the packs of a blob as lost until one has it.</summary>
     public async ValueTask ConfirmAsync(BlobKind kind, BlobId id, CancellationToken token)
@@ -39,7 +50,7 @@ internal sealed class PackConfirmation(VaultRepository vault, Action<string>? wa
 
     private void Note(string pack, bool isMissing)
     {
-        var summary = $"data/{pack} is {(isMissing ? "missing" : "truncated")}";
+        var summary = $"data/{pack} is {(isMissing ? "missing" : "damaged")}";
         var found = VaultDamage.OfError(summary, time.GetUtcNow());
         found = isMissing ? found with { MissingPacks = [pack] } : found with { DamagedPacks = [pack] };
         lock (_lock)

@@ -54,7 +54,7 @@ internal sealed class PackSink : IAsyncDisposable
         BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
     {
         _failure?.Throw();
-        if (Confirmation is { } confirmation) await confirmation.ConfirmAsync(kind, id, cancellationToken);
+        if (Confirmation is { IsActive: true } packs) await packs.ConfirmAsync(kind, id, cancellationToken);
         while (!_reservations.TryReserve(kind, id, out var inPack))
         {
             if (await inPack.WaitAsync(cancellationToken)) return new(id, IsNew: false, AddedBytes: 0);

@@ -11,7 +11,7 @@ internal static class PruneErrors
             "prune.blobs-missing",
             $"{count} blobs that snapshots need are missing or only in damaged packs, including "
                 + $"{(kind == BlobKind.Tree ? "tree" : "data")} {id}. Nothing was removed.",
-            "Check the vault: holdfast vault check; then: holdfast vault repair"
+            "Heal the vault: holdfast vault repair --from VAULT; or without a copy: holdfast vault repair --apply"
         );
 
     public static HoldfastException VaultChanged(VaultRepository vault, string what) =>

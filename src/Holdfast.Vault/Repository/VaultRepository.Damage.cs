@@ -28,7 +28,9 @@ public sealed partial class VaultRepository
 
     /// <summary>Until the index is loaded again, deduplicates only against packs that are confirmed to exist.</summary>
     /// <param name="warn">Receives a sentence for each lost pack. The next flush records it in the vault.</param>
-    public void ConfirmPacks(Action<string>? warn, TimeProvider time) => _sink.Confirmation ??= new(this, warn, time);
+    /// <param name="onlyAfterDamage">Whether to begin only when a read meets a lost pack.</param>
+    public void ConfirmPacks(Action<string>? warn, TimeProvider time, bool onlyAfterDamage = false) =>
+        (_sink.Confirmation ??= new(this, warn, time)).IsActive |= !onlyAfterDamage;
 
     /// <summary>Reads exactly these copies from the storage, and throws if one is damaged.</summary>
     internal Task VerifyBlobsAsync(BlobId pack, IReadOnlyList<PackedBlob> blobs, CancellationToken token)

@@ -153,6 +153,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         }
         catch (HoldfastException bad) when (bad.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
         {
+            _sink.Confirmation?.NoteUnreadable(first.Pack, bad);
             // The first one's fault is what is reported if no copy is better.
             if (await LoadCopyAsync(first, cancellationToken) is { } copy) return copy;
             throw;
@@ -236,6 +237,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
             catch (HoldfastException worse) when (worse.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
             {
                 // The next one; what was wrong with the first is what is reported.
+                _sink.Confirmation?.NoteUnreadable(copy.Pack, worse);
             }
         }
 

@@ -54,9 +54,6 @@ internal static class CheckCommand
         }
 
         foreach (var line in found.Losses.SelectMany(loss => loss.Lines())) report.Line(line);
-        if (found.Losses.Count > 0)
-            report.Line("Before a repair that discards data, back up again, or heal from a copy: "
-                + "holdfast vault repair --from VAULT");
         if (report.Quiet && found.IsSound) return;
         report.Line($"{Phrases.Count(found.Snapshots, "snapshot", "snapshots")}, {Phrases.Count(found.Packs, "pack", "packs")}; {found.PacksRead} read ({SizeText.Format(found.BytesRead)}){(found.PacksTrusted > 0 ? $", {found.PacksTrusted} skipped as recently verified" : "")}.");
         if (found.UnusedBytes > 0) report.Line($"{SizeText.Format(found.UnusedBytes.Value)} are not used by any snapshot; prune removes them.");

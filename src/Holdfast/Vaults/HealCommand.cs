@@ -62,6 +62,8 @@ internal static class HealCommand
                 meter.Line
             );
             run.Report.Result(report, KeepingJson.Default.HealReport, _ => Write(run.Report, report));
+            if (report.Before.IsSound && options.Read is null)
+                run.Report.Warn("File data was not read. To find and heal corrupted packs, add --read-data.");
             return (int)(report.After.IsSound ? ExitCode.Ok : ExitCode.Conflict);
 
             async Task UseSourceAsync(Func<VaultRepository, CancellationToken, Task> work, CancellationToken stop)

@@ -29,6 +29,22 @@ public sealed class SelfHealingTests : IDisposable
         Assert.True((await _site.CheckAsync(_site.Near, readsAll: true)).Completed);
     }
 
+    [Theory]
+    [Slow]
+    [InlineData("delete")]
+    [InlineData("corrupt")]
+    public async Task A_backup_does_not_reuse_the_trees_that_it_failed_to_read(string how)
+    {
+        await PrepareAsync();
+        var trees = new VaultFolder(_site.Near).Files("data").MinBy(file => new FileInfo(file).Length)!;
+        JobSite.Damage(trees, how, new(1));
+
+        var snapshot = await _site.BackUpAsync();
+
+        Assert.Equal(SourceTree.DigestOf(_site.Source), await _site.RestoreAsync(_site.Near, snapshot));
+        Assert.NotNull((await _site.ListAsync(_site.Near)).Damage);
+    }
+
     [Fact]
     [Slow]
     public async Task A_forced_backup_needs_no_check()

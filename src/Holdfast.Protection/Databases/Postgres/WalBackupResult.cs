@@ -27,7 +27,8 @@ public sealed record WalBackupResult(
         this with
         {
             HasListed = chain.IsListed,
-            SecuredUntil = Warning is null ? null : chain.Entries.Max(DataTimeOf),
+            Warning = chain.DamageWarning is { } damage ? $"{Warning} {damage}".TrimStart() : Warning,
+            SecuredUntil = (Warning ?? chain.DamageWarning) is null ? null : chain.Entries.Max(DataTimeOf),
         };
 
     private static DateTimeOffset? DataTimeOf(DatabaseSnapshot entry) =>
