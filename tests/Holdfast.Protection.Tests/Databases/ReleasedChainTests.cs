@@ -16,7 +16,14 @@ public sealed class ReleasedChainTests(DatabaseLab lab) : IClassFixture<Database
         var first = lab.StartOn(await lab.RestoreAsync("reused", RecoveryTarget.Latest));
         var second = lab.StartOn(await lab.RestoreAsync("reused", RecoveryTarget.Latest));
         first.Ask("insert into orders (what) values ('first')");
-        first.Archive();
+
+        // It stays well ahead of the second server, whose background writer can start another segment at any time.
+        for (var segment = 0; segment < 4; segment++)
+        {
+            first.Ask("select txid_current()");
+            first.Archive();
+        }
+
         first.Ask("insert into orders (what) values ('again')");
         var before = (await lab.LogAsync("reused", first))!.Saved.Snapshot.ShortId;
         second.Ask("insert into orders (what) values ('second')");

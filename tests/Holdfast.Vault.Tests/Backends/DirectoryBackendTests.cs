@@ -145,7 +145,7 @@ public sealed class DirectoryBackendTests : BackendContract
         var error = await Assert.ThrowsAsync<HoldfastException>(() => small.SaveAsync(file, content, Never));
 
         Assert.Equal("vault.full", error.Code);
-        Assert.Empty(Directory.GetFiles(disk, "*", SearchOption.AllDirectories));
+        Assert.Equal([Path.Join(disk, "prune-reserve")], Directory.GetFiles(disk, "*", SearchOption.AllDirectories));
     }
 
     [RootFact]
