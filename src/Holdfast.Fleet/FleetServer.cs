@@ -4,6 +4,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Admin;
 using Holdfast.Fleet.Maintenance;
 using Holdfast.Fleet.Protocol;
+using Holdfast.Fleet.Recovery;
 using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
 using Holdfast.Vault.Serving;
@@ -138,8 +139,7 @@ public sealed class FleetServer : IAsyncDisposable
     {
         var options = Services.Options;
         var leftovers = Directory.GetDirectories(Services.Machines.TemporaryPath);
-        foreach (var machine in Services.Machines.All)
-            await Services.Vaults.AdoptRecoveredAsync(machine, cancellationToken);
+        await RecoveredStart.RunAsync(Services, text => ServerLog.RecordDamaged(_port.Logger, text), cancellationToken);
         await _port.StartAsync(cancellationToken);
         Services.Url = Url;
         File.Delete(options.Socket);

@@ -34,6 +34,25 @@ public sealed class HealingTests : OffsiteTest
     }
 
     [Fact]
+    public async Task A_missing_snapshot_directory_is_healed_only_if_every_snapshot_has_a_copy()
+    {
+        await DeclareDirectoryAsync();
+        var machine = await EnrollAsync();
+        await BackUpAsync(machine, days: 1);
+        var directory = $"{machine.VaultDirectory}/snapshots";
+
+        Directory.Delete(directory, recursive: true);
+        await CheckAndRepairAsync();
+        Assert.Equal("day 0"u8.ToArray(), await DownloadAsync(Assert.Single(await SnapshotsAsync()), "/file"));
+
+        await machine.BackUpAsync("not copied");
+        Directory.Delete(directory, recursive: true);
+        await CheckAndRepairAsync();
+        Assert.False(Directory.Exists(directory));
+        Assert.Contains((await StatusAsync()).Errors, text => text.Contains("fleet repair", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Another_machines_vault_in_the_directory_is_not_repaired_away()
     {
         await PutJobsAsync(Job());

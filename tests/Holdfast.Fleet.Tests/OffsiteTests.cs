@@ -68,7 +68,7 @@ public sealed class OffsiteTests : OffsiteTest
         await PruneAsync();
         await Server.Maintenance.CopyAsync(default);
 
-        Assert.StartsWith("Off-site vault: ", (await StatusAsync()).VaultErrors![0], StringComparison.Ordinal);
+        Assert.Matches("^Off-site vault: .*vault repair index", (await StatusAsync()).VaultErrors![0]);
         Assert.Equal(snapshots, await CopiedAsync());
     }
 

@@ -71,6 +71,53 @@ public sealed class RecoveryTests : OffsiteTest
     }
 
     [Fact]
+    public async Task Copies_that_are_newer_than_a_disk_backup_are_reported_and_never_expire()
+    {
+        await using var server = await StartAsync();
+        var machine = await EnrollAsync();
+        await BackUpAsync(machine, days: 1);
+        var older = FileDamage
+            .FilesIn(Folder["data/machines"])
+            .ToDictionary(file => file.FullName, file => File.ReadAllBytes(file.FullName));
+        var newer = await BackUpAsync(machine, days: 2);
+        await StopAsync();
+        Array.ForEach(FileDamage.FilesIn(Folder["data/machines"]), file => file.Delete());
+        foreach (var (path, content) in older)
+            await File.WriteAllBytesAsync(path, content);
+
+        var result = await RecoverAsync();
+        await RestartAsync();
+        await DeclareAsync(server);
+        var after = await BackUpAsync(machine, days: 1);
+        await RefusedAsync("fleet.retention-paused", () => Admin.CallAsync(FleetApi.Prune.At("pc"), default));
+        await Admin.CallAsync(FleetApi.CompleteRecovery, default);
+        await PruneAsync();
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.StartsWith("Machine pc has 2 newer snapshots", result.Warnings[^1], StringComparison.Ordinal);
+        Assert.Equal([.. newer, .. after], await CopiedAsync());
+    }
+
+    [Theory]
+    [InlineData("truncate")]
+    [InlineData("corrupt")]
+    public async Task A_vault_with_a_damaged_interim_password_is_fetched_again(string kind)
+    {
+        await using var server = await StartAsync();
+        await BackUpAsync(await EnrollAsync(), days: 1);
+        await LoseServerAsync();
+        await RecoverAsync();
+        FileDamage.Apply(kind, Folder["data/machines/pc/interim-password"], position: 0.5);
+
+        await RestartAsync();
+        await DeclareAsync(server);
+        await Server.Maintenance.RepairAsync(default);
+
+        Assert.Equal("day 0"u8.ToArray(), await DownloadAsync(Assert.Single(await SnapshotsAsync()), "/file"));
+        Assert.Single(Directory.GetDirectories(Folder["data/machines/pc"], "vault.damaged-*"));
+    }
+
+    [Fact]
     public async Task A_rehearsal_writes_nothing_off_site()
     {
         await using var server = await StartAsync();

@@ -11,6 +11,7 @@ namespace Holdfast.Fleet.Machines;
 /// <param name="CredentialHash">Null before the enrollment and after a revocation.</param>
 /// <param name="TrustedAuthorities">The hash of the list of CAs that the machine has fetched in a replacement.</param>
 /// <param name="RunNote">What the open run restores or skips. It becomes the first line of its log.</param>
+/// <param name="Gaps">Off-site copies from these periods never expire.</param>
 internal sealed record MachineRecord(
     string Id,
     FleetMachineSettings Settings,
@@ -29,8 +30,15 @@ internal sealed record MachineRecord(
     DateTimeOffset? LastArrival = null,
     string? TrustedAuthorities = null,
     MachineIdentity? Identity = null,
-    string? RunNote = null
-);
+    string? RunNote = null,
+    ImmutableList<ArrivalGap>? Gaps = null
+)
+{
+    public bool HasGapAt(DateTimeOffset time) => Gaps?.Exists(gap => gap.After < time && time < gap.Before) == true;
+}
+
+/// <summary>The period between the last arrival that a recovered server knows and the start of that server.</summary>
+internal sealed record ArrivalGap(DateTimeOffset After, DateTimeOffset Before);
 
 internal sealed record EnrollmentToken(string SecretHash, DateTimeOffset Expires, string Client, bool IsUsed = false);
 

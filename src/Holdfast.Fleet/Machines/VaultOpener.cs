@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Holdfast.Fleet.Storage;
 using Holdfast.Fleet.Trust;
+using Holdfast.Linux.Files;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.IndexCaching;
@@ -57,19 +58,17 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
         var path = InterimPasswordPath(machine);
         if (!File.Exists(path))
             return;
-        using var interim = new VaultPassword(RecordFile.Read(path, StoredJson.Default.String)!);
-        using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
-        try
-        {
-            var backend = new DirectoryBackend(machine.Vault.Directory);
-            await using var vault = await VaultRepository.OpenAsync(backend, interim, stop);
-            await vault.Keys.ChangePasswordAsync(password, InitOptions.KeyDerivation, stop);
-        }
-        catch (HoldfastException error) when (error.Code == "vault.wrong-password")
-        {
-            // An earlier start was interrupted after the change.
-        }
+        var interim = RecordFile.TryRead(path, StoredJson.Default.String, []);
+        var final = secret.VaultPassword(machine.Record.Id);
 
+        // The final password opens it if an earlier start was interrupted after the change.
+        await using var vault = await TryOpenAsync(machine, interim, stop);
+        await using var adopted = vault is null ? await TryOpenAsync(machine, final, stop) : null;
+        using var password = new VaultPassword(final);
+        if (vault is not null)
+            await vault.Keys.ChangePasswordAsync(password, InitOptions.KeyDerivation, stop);
+        else if (adopted is null)
+            await ReplaceRecoveredAsync(machine);
         File.Delete(path);
     }
 
@@ -133,6 +132,40 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
         var backend = new DirectoryBackend(machine.Vault.Directory);
         VaultOptions options = new() { ReadLimits = limits, IndexCache = cache };
         return await VaultRepository.OpenAsync(backend, password, options, stop);
+    }
+
+    // No machine has written to it, so a repair can fetch all of its snapshots again.
+    private async Task ReplaceRecoveredAsync(Machine machine)
+    {
+        var (directory, suffix) = (machine.Vault.Directory, RandomNumberGenerator.GetHexString(8, lowercase: true));
+        var (staging, aside) = ($"{directory}.new-{suffix}", $"{directory}.damaged-{suffix}");
+        machine.UpdateMaintenance(record => record with { NeedsRepair = true });
+        await CreateAsync(machine.Record.Id, staging);
+        if (Directory.Exists(directory))
+        {
+            Directory.Move(directory, aside);
+            File.Copy(InterimPasswordPath(machine), Path.Join(aside, "interim-password"), overwrite: true);
+            machine.NoteRepair([$"The recovered vault did not open with its interim password, and is now {aside}."]);
+        }
+
+        Directory.Move(staging, directory);
+        DurableFolder.Sync(machine.Directory, ifSupported: true);
+        ReconcileArrivals(machine);
+    }
+
+    private static async Task<VaultRepository?> TryOpenAsync(Machine machine, string? text, CancellationToken stop)
+    {
+        if (string.IsNullOrEmpty(text) || !Directory.Exists(machine.Vault.Directory))
+            return null;
+        using var password = new VaultPassword(text);
+        try
+        {
+            return await VaultRepository.OpenAsync(new DirectoryBackend(machine.Vault.Directory), password, stop);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.wrong-password")
+        {
+            return null;
+        }
     }
 
     private static string InterimPasswordPath(Machine machine) => Path.Join(machine.Directory, "interim-password");

@@ -1,5 +1,6 @@
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Offsite;
+using Holdfast.Fleet.Storage;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Healing;
 using Holdfast.Vault.Locks;
@@ -30,6 +31,8 @@ internal sealed class VaultRepair(FleetServices fleet, Machine machine, ILogger 
 
     private async Task RepairAsync(VaultRepository vault, VaultLock held, CancellationToken stop)
     {
+        if (!Directory.Exists(machine.Vault.SnapshotDirectory))
+            await CreateSnapshotDirectoryAsync(stop);
         var removal = new DamageRemoval(machine, vault, held);
         await removal.RebuildIndexAsync(stop);
         var found = await removal.SalvageSuspectsAsync(stop);
@@ -51,6 +54,31 @@ internal sealed class VaultRepair(FleetServices fleet, Machine machine, ILogger 
             check.MakeDue((job, _) => jobs.Contains(job));
             machine.UpdateMaintenance(record => record with { Findings = findings with { AwaitsBackup = true } });
         }
+    }
+
+    // Once the directory exists, a prune removes the data of every snapshot that has not come back.
+    private async Task CreateSnapshotDirectoryAsync(CancellationToken stop)
+    {
+        var directory = machine.Vault.SnapshotDirectory;
+        var uncopied = machine.ReadArrivals().Select(arrival => arrival.LastingId).ToHashSet();
+        foreach (var source in _sources.TakeWhile(_ => uncopied.Count > 0))
+            await source.UseAsync(SubtractAsync, stop);
+        if (uncopied.Count > 0)
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "vault.directory-missing",
+                $"{directory} is missing, and there is no off-site copy of {Plural.Of(uncopied.Count, "snapshot")}. "
+                    + "Restore the directory, or create it empty to give up what was not copied. "
+                    + $"Then run 'holdfast fleet repair {machine.Name}'."
+            );
+        }
+
+        RecordFile.CreateDirectory(directory);
+        Note($"Created the missing directory {directory}.");
+
+        async Task SubtractAsync(VaultRepository offsite, CancellationToken token) =>
+            uncopied.ExceptWith((await CopyStamp.ListAsync(offsite, machine.Record.Id, token)).Select(one => one.Id));
     }
 
     private async Task ReplaceSnapshotsAsync(

@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Offsite;
@@ -43,6 +44,13 @@ internal static class CopyStamp
         }
 
         return null;
+    }
+
+    /// <summary>Lists the machine's snapshots that have a readable copy.</summary>
+    public static async Task<List<Arrival>> ListAsync(VaultRepository offsite, string machineId, CancellationToken stop)
+    {
+        var copies = await SnapshotFiles.ListAsync(offsite, (_, _) => { }, stop);
+        return [.. copies.Select(copy => Read(copy, machineId)).OfType<Arrival>().DistinctBy(stamp => stamp.Id)];
     }
 
     private static string OwnerOf(string machineId) => Prefix + machineId[..12];

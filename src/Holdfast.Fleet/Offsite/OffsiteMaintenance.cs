@@ -50,9 +50,7 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
                     IsCopyRequested = true,
                 }
             );
-            return VaultCheck.ErrorOf(report) is { } error
-                ? throw new HoldfastException(ErrorKind.Conflict, "vault.damaged", $"{vault.Backend.Location}: {error}")
-                : (vault, report);
+            return VaultCheck.ErrorOf(report) is { } error ? throw Unhealed(vault, error) : (vault, report);
         }
         catch (HoldfastException error)
             when (VaultErrors.IsLoss(error) && error.Code is not ("lock.held" or "lock.lost"))
@@ -61,6 +59,16 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
             throw;
         }
     }
+
+    private HoldfastException Unhealed(VaultRepository vault, string error) =>
+        new(
+            ErrorKind.Conflict,
+            "vault.damaged",
+            $"{vault.Backend.Location}: {error} No copy there expires until it is repaired. To give up the lost "
+                + "data, run 'holdfast vault repair index', 'repair packs' for any damaged packs, and "
+                + "'repair snapshots --forget' on that vault, each with --apply. "
+                + $"Then run 'holdfast fleet check {machine.Name}'."
+        );
 
     private async Task<CheckReport> HealAsync(VaultRepository vault, CheckOptions options, CancellationToken stop)
     {
@@ -97,16 +105,30 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
     // The rules judge the copies themselves, so neither a loss on this server nor failed copies can empty the vault.
     private ForgetPlan PlanForget(IReadOnlyList<Snapshot> copies)
     {
-        var arrivals = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().Distinct();
+        var stamps = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id));
+        var arrivals = stamps.OfType<Arrival>().Distinct().ToList();
+        var present = machine.ReadArrivals().Select(arrival => arrival.LastingId).ToHashSet();
+        var exempt = arrivals
+            .GroupBy(arrival => arrival.Id)
+            .Where(same => !present.Contains(same.Key))
+            .Count(same => same.All(arrival => arrival.State is null || machine.Record.HasGapAt(arrival.Time)));
+        if (exempt > 0)
+        {
+            Log(
+                $"Retention skips {Plural.Of(exempt, "snapshot")} without a run outcome or unknown to the recovered "
+                    + "server. Remove those that you no longer need with 'holdfast vault forget'."
+            );
+        }
+
         var expired = ArrivalRetention
             .Expired(
-                [.. arrivals.Where(arrival => arrival.State is not null)],
+                [.. arrivals.Where(arrival => arrival.State is not null && !machine.Record.HasGapAt(arrival.Time))],
                 fleet.Jobs.For(machine),
                 fleet.Options.MinimumRetention,
                 fleet.Options.Time.GetUtcNow()
             )
             .Select(arrival => arrival.Id)
-            .Except(machine.ReadArrivals().Select(arrival => arrival.LastingId))
+            .Except(present)
             .ToHashSet();
         var removable = copies
             .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)

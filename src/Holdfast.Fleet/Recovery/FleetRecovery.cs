@@ -69,17 +69,22 @@ public sealed class FleetRecovery(string location, VaultConnectOptions connect, 
         var owner = request.Owner is not { } name
             ? null
             : Account.Find(name) ?? throw FleetErrors.Invalid($"There is no account {name} on this host.");
+        List<string> warnings = [];
         if (IsInPlace(request))
         {
             Pause(directory, request.IsRehearsal);
-            return new(
-                0,
-                0,
-                [$"{directory} already has this fleet, so nothing was restored from its off-site copies."]
-            );
+            warnings.Add($"{directory} already has this fleet, so nothing was restored from its off-site copies.");
+            var saved = (await ListAsync(stop)).FirstOrDefault(backup => backup.FleetId == request.FleetId);
+            foreach (var machine in saved?.Machines ?? [])
+            {
+                await using var offsite = new OffsiteVault(location, machine, connect, password);
+                if (await NewerCopies.DescribeAsync(directory, machine, offsite, stop) is { } warning)
+                    warnings.Add(warning);
+            }
+
+            return new(0, 0, warnings);
         }
 
-        List<string> warnings = [];
         var files = await ReadRecordsAsync(request, warnings, stop);
         RecordFile.CreateDirectory(directory);
         await using var held = Lock(directory);

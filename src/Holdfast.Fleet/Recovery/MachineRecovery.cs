@@ -54,7 +54,8 @@ internal sealed class MachineRecovery(Machine machine, JobCatalog jobs, List<str
             held,
             copy =>
                 known[copy.Id].FirstOrDefault() is { IsRecovered: false } arrival ? arrival with { State = copy.State }
-                : known.Contains(copy.Id) || !(copy.Time < listedUntil) ? WithKind(copy)
+                : known.Contains(copy.Id) || !(copy.Time < listedUntil) || machine.Record.HasGapAt(copy.Time)
+                    ? WithKind(copy)
                 : null,
             stop
         );
