@@ -153,6 +153,27 @@ public sealed partial class RebuildTests
         Assert.Empty(Mapped("orders").Resources[0].Properties["pg-hba"].Items!.Value);
     }
 
+    [Theory]
+    [InlineData("/second", "/copy", "/key")]
+    [InlineData("/copy", "/vault", "/password")]
+    public void Jobs_of_other_vaults_read_from_the_moved_vault(string target, string source, string password)
+    {
+        var role = Backup.ToView().Roles[new("prune")].Value;
+        var keys = role.Resources[0].Properties.ToBuilder();
+        keys["vault"] = PropertyValue.Of(target);
+        keys["from-vault"] = PropertyValue.Of("/vault");
+        keys["from-password-file"] = PropertyValue.Of("/password");
+        keys["heal-from"] = PropertyValue.Of(["/third", "/vault"]);
+        keys["heal-password-files"] = PropertyValue.Of(["/other", "/password"]);
+        role = role with { Resources = [role.Resources[0] with { Properties = keys.ToImmutable() }] };
+
+        var job = new RoleMapper(Mapping).Map(role).Resources[0];
+
+        Assert.Equal((source, password), (job.Text("from-vault"), job.Text("from-password-file")));
+        Assert.Equal($"/third {source}", job.Properties["heal-from"].ToString());
+        Assert.Equal($"/other {password}", job.Properties["heal-password-files"].ToString());
+    }
+
     [Fact]
     public void Named_nodes_are_mapped_first_and_then_equal_names() =>
         Assert.Equal(

@@ -6,6 +6,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Protection.Machines;
 
@@ -88,15 +89,33 @@ internal sealed class RoleMapper(RebuildMapping mapping)
             }
             : job;
 
-    private ResourceSpec MapJob(ResourceSpec job) =>
-        mapping.IsFormerVault(job.Text("vault"))
-            ? job with
-            {
-                Properties = job
-                    .Properties.SetItem("vault", PropertyValue.Of(mapping.Vault.Location))
-                    .SetItem("password-file", PropertyValue.Of(mapping.Vault.PasswordFile)),
-            }
-            : job;
+    private ResourceSpec MapJob(ResourceSpec job)
+    {
+        job = MapVault(job, "vault", "password-file");
+
+        // If a copy replaces the former vault, it must not become its own source.
+        return job.Text("vault")?.TrimEnd('/') == mapping.Vault.Location.TrimEnd('/')
+            ? job
+            : MapVault(MapVault(job, "from-vault", "from-password-file"), "heal-from", CheckJob.HealPasswordsKey);
+    }
+
+    private ResourceSpec MapVault(ResourceSpec job, string locationKey, string passwordKey)
+    {
+        var index = job.Phrases(locationKey).ToList().FindIndex(mapping.IsFormerVault);
+        if (index < 0)
+            return job;
+        return job with
+        {
+            Properties = job
+                .Properties.SetItem(locationKey, Replace(locationKey, mapping.Vault.Location))
+                .SetItem(passwordKey, Replace(passwordKey, mapping.Vault.PasswordFile)),
+        };
+
+        PropertyValue Replace(string key, string value) =>
+            job.Properties.GetValueOrDefault(key)?.Items is { } items
+                ? PropertyValue.Of(items.Select((item, at) => at == index ? value : item))
+                : PropertyValue.Of(value);
+    }
 
     private ResourceSpec MapDatabase(RoleSpec role, ResourceSpec database, int members)
     {
