@@ -1,4 +1,6 @@
 using Holdfast.Linux.Processes;
+using Holdfast.Volumes.Protocol;
+using Holdfast.Volumes.Server;
 using static Holdfast.Volumes.Tests.Support.PosixFile;
 
 namespace Holdfast.Volumes.Tests;
@@ -55,6 +57,42 @@ public sealed class MappingTests
         await service.WaitForExitAsync(default);
         await lab.EndLeaseAsync(lab.A);
         Assert.Equal("7", await lab.RunAsync("sqlite3 b/db 'insert into t values (4); select sum(n) from t'"));
+    }
+
+    [RootFact]
+    public async Task A_claim_survives_a_crash_before_any_page_was_written_back()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        if (await RefusesEveryMappingAsync(lab))
+            return;
+        using var service = await StartServiceAsync(lab.A);
+
+        await lab.InjectAsync(Fault.Crash);
+
+        Assert.Equal(Errno.Busy, ErrorOf(() => lab.B.Open("db-shm").Dispose()));
+    }
+
+    [RootFact]
+    public async Task A_write_recalls_a_claim_again_if_its_holder_read_pages_during_the_recall()
+    {
+        await using var disk = await TestDisk.CreateAsync();
+        using var workers = new WorkerPool();
+        using var export = new Export(disk.Path, new([], _ => { }), workers);
+        var holder = new Session(export.State.Seats[0], new("a", "1"));
+        var writer = new Session(export.State.Seats[1], new("b", "1"));
+        var file = new FileId(1, 1, 1);
+        var recalls = 0;
+        export.Delegations.Attach(holder.Seat.Number, Answer, answersAllKinds: true);
+        await export.Mappings.ClaimAsync(holder, file, default);
+
+        Assert.Equal(2, await export.Mappings.RunUnclaimedAsync(writer, file, () => recalls, default));
+
+        void Answer(Recall recall)
+        {
+            if (++recalls == 1)
+                export.Mappings.Add(holder, file);
+            export.Delegations.Complete(holder.Seat.Number, recall.Id, isKept: false);
+        }
     }
 
     private static async Task<bool> RefusesEveryMappingAsync(VolumeLab lab)

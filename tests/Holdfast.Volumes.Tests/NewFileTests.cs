@@ -68,6 +68,19 @@ public sealed class NewFileTests
         Assert.Equal("640 7 1000 data", await DescribeAsync(lab, "b/f"));
     }
 
+    [RootFact]
+    public async Task Close_fails_if_no_server_commits_the_attributes()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, ownerTimeout: TimeSpan.FromSeconds(2));
+        using var file = lab.A.Open("f");
+        file.Write("data");
+        SetAttributes(lab, file);
+
+        await lab.StopServerAsync(Fault.Crash);
+
+        Assert.Equal(Errno.InputOutput, PosixFile.ErrorOf(file.Flush));
+    }
+
     internal static void SetAttributes(VolumeLab lab, PosixFile file)
     {
         File.SetLastWriteTimeUtc(lab.A["f"], DateTime.UnixEpoch.AddSeconds(1000));

@@ -129,6 +129,27 @@ public sealed class SyncRunTests : IDisposable
     }
 
     [Fact]
+    public async Task A_build_of_empty_files_does_not_pass_the_brake()
+    {
+        await ShellAsync("mkdir b; echo old | tee b/part{1..100}.3f2a9c1b.js; touch a/part{1..100}.9b0c1d2e.js");
+
+        var ran = await SyncAsync("run A B --delete");
+
+        Assert.Equal((4, true), (ran.Exit, File.Exists(Path.Join(B, "part1.3f2a9c1b.js"))));
+    }
+
+    [Fact]
+    public async Task Overwritten_documents_do_not_pass_the_brake_with_a_rebuilt_asset()
+    {
+        await ShellAsync("mkdir b; echo old | tee b/{1..100}.pdf b/3f2a9c1b.js");
+        await ShellAsync("echo newer | tee a/{1..100}.pdf a/9b0c1d2e.js");
+
+        var ran = await SyncAsync("run A B --delete");
+
+        Assert.Equal((4, "old\n"), (ran.Exit, await File.ReadAllTextAsync(Path.Join(B, "1.pdf"))));
+    }
+
+    [Fact]
     public async Task Other_photos_with_similar_names_do_not_pass_the_brake()
     {
         await ShellAsync("mkdir b; echo old | tee b/trip-IMG_{1001..1100}.jpg");

@@ -66,6 +66,9 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
 
     public void Sync() => Handle.Sync(dataOnly: false);
 
+    /// <summary>Closes a duplicate of the descriptor, and throws if that fails.</summary>
+    public void Flush() => BackingHandle.Check(LibC.close(dup(Handle.Number)));
+
     public bool Flock(int type, bool wait = false) => Succeeded(flock(Handle.Number, type | (wait ? 0 : 4)));
 
     /// <summary>Sets a lock of the open file description, or of the process. A length of 0 means to the end.</summary>
@@ -88,6 +91,9 @@ internal sealed unsafe partial class PosixFile(string path, int flags = LibC.Rea
 
     private static bool Succeeded(int result) =>
         result == 0 || (Marshal.GetLastPInvokeError() == Errno.WouldBlock ? false : throw FuseException.Last());
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int dup(int file);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int flock(int descriptor, int operation);
