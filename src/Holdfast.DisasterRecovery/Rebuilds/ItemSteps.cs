@@ -78,6 +78,14 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
             ?? (await roles.Api.CallAsync(JobApi.Run.At(job.Name), stop)).Run;
         for (var shown = state.Reason; state.Last?.Id != run; state = await ReadAsync())
         {
+            if (state.Status == JobStatus.Disabled)
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "recover.blocked",
+                    $"Job {job.Name} was stopped before it completed.",
+                    $"Start it with 'holdfast role start {job.Name}' and run this command again. "
+                        + "If the job stays stopped, the next run skips its data."
+                );
             if (state.Reason != shown)
                 context.Say($"  {job.Name}: {shown = state.Reason}");
             await Task.Delay(RoleWatch.Interval, context.Time, stop);
