@@ -12,6 +12,9 @@ public static class VaultPlace
     public static bool IsOnServer(string text) =>
         TakesLogin(text) || text.StartsWith(SftpAddress.Scheme, StringComparison.Ordinal) || text.StartsWith(RcloneAddress.Scheme, StringComparison.Ordinal);
 
+    /// <summary>Whether reading the vault may cost money.</summary>
+    public static bool IsMetered(string text) => text.Split(':')[0] is "s3" or "rclone";
+
     /// <summary>Whether the cluster can store credentials for it. ssh and rclone have their own configuration.</summary>
     public static bool TakesLogin(string text) => text.StartsWith(Rest, StringComparison.Ordinal) || text.StartsWith("s3:", StringComparison.Ordinal);
 

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Nodes;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Repository;
@@ -13,7 +14,7 @@ internal sealed class CheckScope(FleetServices fleet, Machine machine)
     /// <param name="since">The start of the last check that finished; null to read everything.</param>
     public CheckOptions OptionsFor(VaultRepository vault, bool isRequested, DateTimeOffset? since, DateTimeOffset now)
     {
-        var isMetered = vault.Backend.Location.Split(':')[0] is "s3" or "rclone";
+        var isMetered = VaultPlace.IsMetered(vault.Backend.Location);
         if (isRequested && !isMetered)
             return new() { Read = ReadSubset.All };
         var settings = fleet.Jobs.For(machine).Select(job => job.Job.CheckRead).DefaultIfEmpty().ToList();

@@ -82,7 +82,7 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
             );
     }
 
-    private static bool IsMetered(PolicyVault vault) => vault.Location.Split(':')[0] is "s3" or "rclone";
+    private static bool IsMetered(PolicyVault vault) => VaultPlace.IsMetered(vault.Location);
 
     private static IEnumerable<(string, PropertyValue)> WorkOf(ResourceSpec job) =>
         job.Properties.ExceptBy(OwnKeys, property => property.Key).Select(property => (property.Key, property.Value));

@@ -12,8 +12,9 @@ namespace Holdfast.Cli.Vaults;
 /// <summary>Resolves the name of a registered vault. A vault in a directory of that name takes precedence.</summary>
 internal static class RegisteredVaults
 {
-    // The lookup for a warning must not hold up a command that needs no agent.
-    private static readonly TimeSpan WarningLookupLimit = TimeSpan.FromSeconds(2);
+    // The lookup for a warning must not hold up a command that needs no agent. The limit includes loading the HTTP
+    // client, which takes seconds on a busy node.
+    private static readonly TimeSpan WarningLookupLimit = TimeSpan.FromSeconds(8);
 
     /// <summary>Completes a vault as it was written with its password source and, for a name, its registration.</summary>
     public static async Task<SelectedVault> ResolveAsync(
