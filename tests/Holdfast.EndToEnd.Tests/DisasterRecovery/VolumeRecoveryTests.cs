@@ -21,7 +21,7 @@ public sealed class ManagedNodesWithDiskAndSpare() : ClusterFixture(["a", "b", "
 }
 
 [Tier(Tier.Lab), Area(Area.Disaster)]
-public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
+public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     : IClassFixture<ManagedNodesWithDiskAndSpare>,
         IAsyncLifetime
 {
@@ -101,53 +101,6 @@ public sealed class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         Assert.Equal(uuid, await owner.ShellAsync($"blkid -p -o value -s UUID -s LABEL {Device}"));
         await lab.UntilAsync(async () => await CountStartsAsync() == 2, "the service has started once more");
         Assert.Contains("No snapshot is pinned", await c.ShellAsync($"holdfast vault pins {Vault}"));
-    }
-
-    [ClusterFact]
-    [Slow]
-    public async Task A_new_file_system_is_mounted_only_after_it_is_accepted()
-    {
-        var a = lab["a"];
-        var disk = $"disk: {{ type: disk, device: {Device}, fence: lease, target: {Data} }}";
-        await Cluster.ApplyAsync(a, $"roles: {{ {Role}: {{ possible-owners: [a], resources: {{ {disk} }} }} }}");
-        await a.ShellAsync($"holdfast role start {Role} --wait; holdfast role stop {Role} --wait");
-
-        await a.ShellAsync($"mkfs.ext4 -q -F {Device}");
-        Assert.Contains("accept-data", await a.ShellAsync($"! holdfast role start {Role} --wait 2>&1"));
-
-        await a.ShellAsync($"holdfast resource accept-data {Role} disk --yes && holdfast role start {Role} --wait");
-    }
-
-    [ClusterFact]
-    [Slow]
-    public async Task Undoing_a_recovery_onto_a_wrong_disk_does_not_put_that_disk_into_service()
-    {
-        var a = lab["a"];
-        await CreateDiskRoleAsync();
-        await a.ShellAsync($"holdfast role stop {Role} --wait; mkfs.ext4 -q -F {Device}");
-        Assert.Contains("--overwrite", await Cluster.RefusedAsync(a, 4, "recover.blocked", [.. Recover, "--yes"]));
-
-        var undo = UndoOf(await Cluster.CommandAsync(a, [.. Recover, "--overwrite", "--yes"]));
-        await a.ShellAsync($"{undo} --yes; holdfast role start {Role}");
-
-        await lab.UntilAsync(
-            async () => (await Cluster.RoleAsync(a, Role)).TryGetProperty("dataProblems", out _),
-            "the disk is refused"
-        );
-    }
-
-    [ClusterFact]
-    [Slow]
-    public async Task A_job_uses_a_vault_that_was_initialized_again_only_after_it_is_accepted()
-    {
-        var a = lab["a"];
-        await CreateDiskRoleAsync();
-        await a.ShellAsync($"rm -r {_directory}; holdfast vault init {Vault}");
-
-        Assert.Contains("accept-data nightly job", await a.ShellAsync("! holdfast job run nightly --wait 2>&1"));
-        Assert.Equal("", await a.ShellAsync($"ls {_directory}/snapshots"));
-
-        await a.ShellAsync("holdfast resource accept-data nightly job --yes && holdfast job run nightly --wait");
     }
 
     [ClusterFact]
