@@ -50,6 +50,7 @@ internal sealed class AgedMeasurement(string holdfast, string restic, string dir
         Print("`ls`", Repeat(() => Run(holdfast, "ls", first[..8])));
         Print("`ls latest`", Repeat(() => Run(holdfast, "ls", "latest")));
         Print("small backup", Repeat(() => BackUpChange(source)));
+        Print("check, no data read", Run(holdfast, "vault", "check"));
         MeasureWal();
         MeasureConsole(first, source, history.Count);
         if (history.Count > 0)
