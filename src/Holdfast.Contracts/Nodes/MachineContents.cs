@@ -13,7 +13,8 @@ public sealed record DirectoryListing(
     public const int Limit = 1000;
 }
 
-/// <summary>A database server that runs on a machine, outside any role or container.</summary>
-/// <param name="Engine">postgresql or mariadb.</param>
-/// <param name="Data">Its data directory.</param>
-public sealed record RunningDatabase(string Engine, string Data);
+/// <summary>A database server that runs on a machine, outside any role.</summary>
+/// <param name="Engine">postgresql, mariadb or mysql.</param>
+/// <param name="Data">Its data directory, as the machine sees it.</param>
+/// <param name="Container">The name of its container, if it runs in one.</param>
+public sealed record RunningDatabase(string Engine, string Data, string? Container = null);

@@ -51,6 +51,7 @@ public static class MountTable
                 )
                 {
                     Options = options,
+                    Root = Unescape(fields[3]),
                 }
             );
         }

@@ -20,4 +20,7 @@ public sealed record MountedFileSystem(
 {
     /// <summary>Gets the file system's own options, separated by commas.</summary>
     public string Options { get; init; } = "";
+
+    /// <summary>Gets the directory of the file system that is mounted, as in a bind mount.</summary>
+    public string Root { get; init; } = "/";
 }
