@@ -9,18 +9,18 @@ internal static class DatabaseProgram
 {
     /// <summary>Runs a program to its end and returns what it printed.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c>, or the code given with its last words.</exception>
-    public static async Task<string> RunAsync(FileOwner owner, string program, IEnumerable<string> arguments, string failureCode, CancellationToken cancellationToken)
+    public static async Task<string> RunAsync(DatabaseSite site, string program, IEnumerable<string> arguments, string failureCode, CancellationToken cancellationToken)
     {
-        var (exit, output, error) = await TryAsync(owner, program, arguments, cancellationToken);
+        var (exit, output, error) = await TryAsync(site, program, arguments, cancellationToken);
         return exit == 0 ? output : throw new HoldfastException(ErrorKind.Unavailable, failureCode, $"'{Path.GetFileName(program)}' exited with {exit}: {LastLines(error, output)}");
     }
 
     /// <summary>Runs a program to its end.</summary>
     /// <param name="readOutput">Consumes its output, which is otherwise returned.</param>
     /// <exception cref="HoldfastException"><c>tool.missing</c></exception>
-    public static async Task<ProcessResult> TryAsync(FileOwner owner, string program, IEnumerable<string> arguments, CancellationToken cancellationToken, Func<Stream, CancellationToken, Task>? readOutput = null)
+    public static async Task<ProcessResult> TryAsync(DatabaseSite site, string program, IEnumerable<string> arguments, CancellationToken cancellationToken, Func<Stream, CancellationToken, Task>? readOutput = null)
     {
-        var spec = SpecOf(owner, program, arguments);
+        var spec = site.SpecOf(program, arguments);
         try
         {
             return await ProcessRunner.RunAsync(spec, new() { ReadOutput = readOutput }, cancellationToken);
@@ -33,13 +33,13 @@ internal static class DatabaseProgram
 
     /// <summary>Runs a program whose output becomes a file, written by this process: the folder need not be open to the program's user. On failure there is no file.</summary>
     /// <exception cref="HoldfastException"><c>file.exists</c>, <c>tool.missing</c>, or the code given with its last words.</exception>
-    public static async Task WriteAsync(FileOwner owner, string program, IEnumerable<string> arguments, string output, string failureCode, CancellationToken cancellationToken)
+    public static async Task WriteAsync(DatabaseSite site, string program, IEnumerable<string> arguments, string output, string failureCode, CancellationToken cancellationToken)
     {
         if (File.Exists(output) || Directory.Exists(output)) throw DatabaseErrors.FileExists(output);
         await using var file = new FileStream(output, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite });
         try
         {
-            var (exit, _, error) = await TryAsync(owner, program, arguments, cancellationToken, (stream, token) => stream.CopyToAsync(file, token));
+            var (exit, _, error) = await TryAsync(site, program, arguments, cancellationToken, (stream, token) => stream.CopyToAsync(file, token));
             if (exit != 0) throw new HoldfastException(ErrorKind.Conflict, failureCode, $"'{Path.GetFileName(program)}' exited with {exit}: {LastLines(error)}", "Check that the database and tables had these names at the recovery target.");
             file.Flush(flushToDisk: true);
         }
@@ -52,9 +52,9 @@ internal static class DatabaseProgram
 
     /// <summary>Starts a program whose pipes the caller drives.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c></exception>
-    public static ChildProcess Start(FileOwner owner, string program, IEnumerable<string> arguments)
+    public static ChildProcess Start(DatabaseSite site, string program, IEnumerable<string> arguments)
     {
-        var spec = SpecOf(owner, program, arguments);
+        var spec = site.SpecOf(program, arguments);
         try
         {
             return ChildProcess.Start(spec);
@@ -69,22 +69,6 @@ internal static class DatabaseProgram
     public static string LastLines(params string[] texts) =>
         texts.Select(text => string.Join(" / ", text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).TakeLast(3))).FirstOrDefault(text => text.Length > 0) ?? "no output";
 
-    private static ProcessSpec SpecOf(FileOwner owner, string program, IEnumerable<string> arguments)
-    {
-        var switches = FileOwner.Self.User == 0 && owner.User != 0;
-        // Servers are not in every user's PATH.
-        Dictionary<string, string?> environment = new() { ["LC_ALL"] = "C", ["TZ"] = "UTC", ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin" };
-        // setpriv starts even if the program is missing, and its exit code would pass for the program's.
-        if (switches && !Exists(program, environment["PATH"]!)) throw Missing(program, new Win32Exception(Errno.NoSuchFile));
-        if (switches) environment["HOME"] = null; // root's password file is not theirs to read.
-        // What is set for this process must not lead its programs to another server.
-        foreach (var variable in Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(key => key.StartsWith("PG", StringComparison.Ordinal))) environment[variable] = null;
-        return new(program, arguments) { WorkingDirectory = "/", Environment = environment, User = switches ? new(owner.User, owner.Group, Groups: []) : null };
-    }
-
-    private static bool Exists(string program, string path) =>
-        program.Contains('/') ? File.Exists(Path.GetFullPath(program, "/")) : path.Split(':').Any(folder => File.Exists(Path.Combine(folder, program)));
-
-    private static HoldfastException Missing(string program, Win32Exception cause) =>
+    public static HoldfastException Missing(string program, Win32Exception cause) =>
         new(ErrorKind.Unavailable, "tool.missing", $"'{program}' cannot be run: {cause.Message}", $"{DebianPackages.InstallHint(program)}, or set its directory with --programs.", cause);
 }

@@ -60,6 +60,9 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
     internal async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
     {
         var programs = PostgresPrograms.Find(PostgresPrograms.MajorOf(DataFolder), Options.Programs);
-        return await PsqlSession.OpenAsync(Options.Name, programs, FileOwner.Of(DataFolder), PostgresAddress.OfRunning(Options.Name, DataFolder), Options.Role, "postgres", cancellationToken);
+        var site = DatabaseSite.OfServer(DataFolder, FileOwner.Of(DataFolder));
+        var address = PostgresAddress.OfRunning(Options.Name, DataFolder);
+        return await PsqlSession.OpenAsync(
+            Options.Name, programs, site, address, Options.Role, "postgres", cancellationToken);
     }
 }
