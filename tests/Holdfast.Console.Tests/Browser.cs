@@ -27,7 +27,8 @@ public sealed class Browser : IAsyncLifetime
     public Task<Window> OpenAsync(bool phone = false, bool dark = false) => _chromium!.OpenAsync(Service.Address, phone, dark);
 
     /// <summary>A window onto another cluster.</summary>
-    public Task<Window> OpenAsync(DevService service) => _chromium!.OpenAsync(service.Address);
+    public Task<Window> OpenAsync(DevService service, string? zone = null) =>
+        _chromium!.OpenAsync(service.Address, zone: zone);
 
     /// <summary>What the service has been filled with, by the first who asks.</summary>
     internal Task<Contents> ContentsAsync() => _contents ??= Contents.FillAsync(Service);

@@ -44,11 +44,12 @@ public sealed class Chromium : IAsyncDisposable
 
     /// <summary>A window of its own, with no cookies.</summary>
     /// <param name="service">Where paths lead to. Its certificate is taken as it is.</param>
-    public async Task<Window> OpenAsync(Uri service, bool phone = false, bool dark = false)
+    public async Task<Window> OpenAsync(Uri service, bool phone = false, bool dark = false, string? zone = null)
     {
         var context = await _browser.NewContextAsync(new()
         {
             BaseURL = service.ToString(),
+            TimezoneId = zone,
             IgnoreHTTPSErrors = true,
             ViewportSize = phone ? new() { Width = 390, Height = 844 } : new() { Width = 1280, Height = 800 },
             ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light,

@@ -114,7 +114,9 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
 
         var file = await page.RunAndWaitForDownloadAsync(() => Link(window, $"Download {Markup}").ClickAsync());
         Assert.Equal("content", await File.ReadAllTextAsync(await file.PathAsync()));
-        var folder = await page.RunAndWaitForDownloadAsync(() => Link(window, "Download this directory").ClickAsync());
+        var folder = await page.RunAndWaitForDownloadAsync(() =>
+            Link(window, "Download this directory as ZIP").ClickAsync()
+        );
         await using (var archive = await ZipFile.OpenReadAsync(await folder.PathAsync()))
             Assert.Contains(archive.Entries, entry => entry.Length == "content".Length);
         await window.CheckLayoutAsync("fleet-snapshot");

@@ -226,6 +226,7 @@ public sealed class StepTests(Browser browser)
         await using var window = await browser.SignedInAsync();
         var page = window.Page;
         await window.GoAsync("/new-policy", "New policy");
+        await window.PressAsync("More options");
         var apply = page.GetByRole(AriaRole.Button, new() { Name = "Apply", Exact = true });
 
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("letters");
@@ -302,13 +303,14 @@ public sealed class StepTests(Browser browser)
         var page = window.Page;
         await window.GoAsync("/snapshots", "Snapshots");
         await window.PressAsync("Find a file…");
-        await ChooseAsync(page, "Vault", "archive");
+        if ((await browser.Service.Admin.GetAsync("vaults")).GetArrayLength() > 1)
+            await ChooseAsync(page, "Vault", "archive");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("register*");
         await window.PressAsync("Find");
         await Assertions.Expect(page.GetByLabel("Files matching register*, table").GetByText(Contents.Register).First).ToBeVisibleAsync();
         await window.KeepAsync("find");
         Assert.Empty(await window.AxeFaultsAsync());
-        await page.GetByRole(AriaRole.Link, new() { Name = $"{Contents.Register} from {contents.Snapshot[..8]}" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = $"Restore {Contents.Register} from" }).First.ClickAsync();
 
         await Assertions.Expect(page.GetByLabel($"Restore {Contents.Register}")).ToBeCheckedAsync();
         var target = Path.Combine(browser.Service.State, "restored");

@@ -7,7 +7,7 @@ using static System.Console;
 
 namespace Holdfast.Bench.WebConsole;
 
-/// <summary>Saves the overview of the demo's cluster, after its first backups, for the README.</summary>
+/// <summary>Saves pages of the demo's cluster for the README and the guides.</summary>
 internal static class DemoScreenshot
 {
     public static async Task SaveAsync()
@@ -40,6 +40,7 @@ internal static class DemoScreenshot
         var file = Path.Combine(Repository.Root, "docs", "images", "console.png");
         await window.Page.ScreenshotAsync(new() { Path = file });
         WriteLine($"Replaced {file}");
+        await new GuideScreenshots(site, window).SaveAsync();
     }
 
     private static async Task ProtectAsync(DemoSite site)

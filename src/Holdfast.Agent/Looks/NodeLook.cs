@@ -42,6 +42,7 @@ internal sealed class NodeLook(
                 new(Vault, Snapshot, look.Path ?? "/", look.Inside, look.InsideOptions)
             ),
             LookKind.Find => CallAsync(ListingHelpers.FindFiles, new(Vault, Given(look.Path, "path"))),
+            LookKind.Search => CallAsync(ListingHelpers.SearchFiles, new(Vault, Given(look.Path, "path"), look.Until)),
             LookKind.Differences => CallAsync(
                 ListingHelpers.CompareSnapshots,
                 new(Vault, Given(look.Other, "other"), Snapshot)

@@ -30,7 +30,8 @@ internal static class VaultActs
     /// <summary>The command line that prints a file or folder.</summary>
     /// <exception cref="HoldfastException">Code <c>vault-act.invalid</c>.</exception>
     internal static string[] ArgumentsOf(DumpRequest request) =>
-        ["dump", "--json", .. request.Inside ? (string[])["--inside", .. request.InsideOptions?.ToArguments() ?? []] : [], "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile"), "--", Given(request.Snapshot, "snapshot"), Given(request.Path, "path")];
+        ["dump", "--json", .. request.Zip ? (string[])["--archive", "zip"] : [],
+            .. request.Inside ? (string[])["--inside", .. request.InsideOptions?.ToArguments() ?? []] : [], "--vault", Given(request.Vault, "vault"), "--password-file", Given(request.PasswordFile, "passwordFile"), "--", Given(request.Snapshot, "snapshot"), Given(request.Path, "path")];
 
     private static string Given(string? value, string name) => !string.IsNullOrEmpty(value) ? value : throw Invalid($"{name}: is missing.");
 

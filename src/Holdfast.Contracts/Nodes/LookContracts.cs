@@ -55,6 +55,9 @@ public enum LookKind
 
     /// <summary>The size and free space of a vault. It needs no password.</summary>
     Usage,
+
+    /// <summary>Files and their versions, by a part of the name.</summary>
+    Search,
 }
 
 /// <summary>
@@ -85,6 +88,10 @@ public sealed record LookRequest(
     /// <summary>Gets the account that lists directories; null for the agent's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }
+
+    /// <summary>Gets the time of the newest snapshot to search; null for no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? Until { get; init; }
 
     /// <summary>Gets the page of snapshots that is wanted; null for all of them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -37,6 +37,13 @@ public sealed record VaultActRequest(
 /// <param name="Path">The file or folder.</param>
 public sealed record DumpRequest(string Vault, string PasswordFile, string Snapshot, string Path)
 {
+    /// <summary>The record format from which every node knows <see cref="Zip"/>.</summary>
+    public const int ZipSinceFormat = 4;
+
+    /// <summary>Gets whether a directory is written as a ZIP archive instead of tar.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Zip { get; init; }
+
     /// <summary>Gets whether the path is one of the file systems inside an image.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Inside { get; init; }

@@ -58,6 +58,12 @@ public static class PolicyApi
             Query = [("dryRun", "Set to true to preview the changes without applying them.")],
         };
 
+    public static Contract<BackupCalendar> GetCalendar =>
+        new(Group, "/backup-calendar", "Counts each protected item's backups on each of the last 30 days.")
+        {
+            Query = [("zone", "The time zone of the days, such as Europe/Berlin. The default is UTC.")],
+        };
+
     public static Contract<ImmutableArray<ThingCompliance>> ListItems =>
         new(Group, "/things", "Lists protected items and their RPO, RTO and verification status.")
         {

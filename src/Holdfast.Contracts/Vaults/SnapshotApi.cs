@@ -63,14 +63,15 @@ public static class SnapshotApi
         new(
             Group,
             "/snapshots/{id}/content",
-            "Downloads a file from a snapshot, or a directory as a tar archive.",
+            "Downloads a file from a snapshot, or a directory as a tar or ZIP archive.",
             Reveals
         )
         {
             Query =
             [
                 InVault,
-                ("path", "File or directory. With a trailing slash, the download is named .tar."),
+                ("path", "File or directory. With a trailing slash, the download is named .tar or .zip."),
+                ("archive", "The format for a directory: tar (the default) or zip."),
                 .. InImage,
             ],
         };

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Reports;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
 using static Holdfast.Contracts.Effects.Effect;
 
@@ -46,6 +47,19 @@ public static class VaultApi
         {
             Query = [("pattern", "File name pattern with * and ?. A pattern with a slash matches the full path.")],
         };
+
+    public static Contract<FileSearchPage> Search =>
+        new(Group, "/vaults/{name}/search", "Finds files by a part of their name, with their versions.", Inspects)
+        {
+            Query =
+            [
+                ("text", "A part of the name, or a pattern with * and ?, in any case. With a slash, of the path."),
+                ("until", "Skips snapshots after this time. Pass the field next of the previous page."),
+            ],
+        };
+
+    public static Contract<IReadOnlyList<VaultCapacity>> ListCapacity =>
+        new(Group, "/vault-capacity", "Lists the size, free space and forecast of each registered vault.");
 
     public static Contract<VaultFigures> GetStatistics =>
         new(Group, "/vaults/{name}/statistics", "Returns the restore size and stored size of a vault.", Inspects);

@@ -48,7 +48,9 @@ public sealed record SnapshotFile(string Name, string Kind, long? Size, DateTime
 /// <param name="Snapshot">In which snapshot.</param>
 /// <param name="Kind">file, directory, symlink …</param>
 /// <param name="Size">Bytes.</param>
-public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified, string Consistency = SnapshotRow.UnknownConsistency);
+/// <param name="SnapshotTime">When the snapshot was taken; null if the access node is too old to report it.</param>
+public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified, string Consistency = SnapshotRow.UnknownConsistency,
+    DateTimeOffset? SnapshotTime = null);
 
 /// <summary>GET /api/v1/snapshots/{id}/differences: a path that differs.</summary>
 /// <param name="Kind">added, removed, modified or type.</param>

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Hosting;
+using Holdfast.Management.Capacity;
 using Holdfast.Management.People;
 using Holdfast.Management.Vaults;
 using Microsoft.AspNetCore.Http;
@@ -12,7 +13,8 @@ using static Holdfast.Management.Api.ListQueries;
 namespace Holdfast.Management.Api;
 
 /// <summary>Vaults, what is in them, and restores.</summary>
-internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, SnapshotDesk snapshots, RestoreDesk restores)
+internal sealed class VaultOperations(
+    VaultDesk desk, VaultWatch probes, CapacityWatch capacity, SnapshotDesk snapshots, RestoreDesk restores)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -51,6 +53,9 @@ internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, Snapsho
             restores.DifferencesAsync(VaultOf(http), NodeApi.Part(http, "id"), Text(http, "from") ?? "", http.RequestAborted)),
         VaultApi.FindFiles.HandledBy((http, _) =>
             restores.FindAsync(NodeApi.Part(http, "name"), Text(http, "pattern") ?? "", http.RequestAborted)),
+        VaultApi.Search.HandledBy((http, _) => restores.SearchAsync(NodeApi.Part(http, "name"),
+            Text(http, "text") ?? throw Invalid("text", "is missing"), Time(http, "until"), http.RequestAborted)),
+        VaultApi.ListCapacity.HandledBy((_, _) => Task.FromResult(capacity.Registered)),
         VaultApi.GetStatistics.HandledBy((http, _) => restores.FiguresAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
         SnapshotApi.ListDatabases.HandledBy((http, _) =>
             restores.DatabasesAsync(VaultOf(http), http.RequestAborted)),
@@ -73,19 +78,22 @@ internal sealed class VaultOperations(VaultDesk desk, VaultWatch probes, Snapsho
     private async Task ReadAsync(HttpContext http, Person by)
     {
         var path = Text(http, "path") ?? throw new HoldfastException(ErrorKind.Invalid, "request.invalid", "path: is missing.", "List paths with GET /api/v1/snapshots/ID/files.");
-        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, InsideOf(http, by), by, http.RequestAborted);
+        var archive = Text(http, "archive") ?? "tar";
+        if (archive is not ("tar" or "zip")) throw Invalid("archive", $"is '{archive}'; it must be tar or zip");
+        using var content = await restores.ReadAsync(VaultOf(http), NodeApi.Part(http, "id"), path, InsideOf(http, by),
+            archive == "zip", by, http.RequestAborted);
         await NodeApi.FileAsync(http, async begin =>
         {
             // Never shown in the browser, whatever it is: it would speak with this page's rights.
-            http.Response.Headers.ContentDisposition = AttachmentOf(path);
+            http.Response.Headers.ContentDisposition = AttachmentOf(path, archive);
             await (await content.Content.ReadAsStreamAsync(http.RequestAborted)).CopyToAsync(begin(), http.RequestAborted);
         });
     }
 
     /// <summary>What a download is called; for programs that know but the old way, without what would end the name there.</summary>
-    internal static string AttachmentOf(string path)
+    internal static string AttachmentOf(string path, string archive)
     {
-        var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot") + (path.EndsWith('/') ? ".tar" : "");
+        var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot") + (path.EndsWith('/') ? $".{archive}" : "");
         return new ContentDispositionHeaderValue("attachment") { FileName = $"\"{string.Concat(name.Select(letter => char.IsAscii(letter) && !char.IsControl(letter) && letter is not ('"' or '\\') ? letter : '_'))}\"", FileNameStar = name }.ToString();
     }
 

@@ -21,7 +21,7 @@ internal sealed partial class CapacityWatch(
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
-    private static readonly TimeSpan MinInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<VaultRecord, Measurement> _measurements = new();
     private readonly ConcurrentDictionary<string, long> _lastUsed = new();
@@ -32,6 +32,8 @@ internal sealed partial class CapacityWatch(
     /// <summary>Gets all vaults as last measured, without their growth.</summary>
     public IReadOnlyList<VaultCapacity> Latest =>
         [.. vaults.All.Select(Describe).Concat(FleetCapacity.Of(fleet.Latest, time.GetUtcNow())).Select(WithTrend)];
+
+    public IReadOnlyList<VaultCapacity> Registered => [.. vaults.All.Select(Describe).Select(WithTrend)];
 
     /// <summary>Gets whether every vault has been tried since the service started.</summary>
     public bool IsSettled =>
@@ -66,10 +68,10 @@ internal sealed partial class CapacityWatch(
         if (!_measurements.TryGetValue(vault, out var last))
             return true;
         var age = time.GetElapsedTime(last.Started);
-        var isOutdated = last.Result.SizeBytes is null || _lastUsed.GetValueOrDefault(vault.Location) > last.Started;
-
-        // Early measurements take at most 1% of the time, so a large vault gets none.
-        return age >= Interval || (isOutdated && age >= MinInterval && age >= last.Duration * 100);
+        var isOutdated =
+            _lastUsed.GetValueOrDefault(vault.Location) > last.Started
+            || (last.Result.SizeBytes is null && age >= RetryInterval);
+        return age >= Interval || (isOutdated && last.Budget.After(age).IsAvailable);
     }
 
     private async Task MeasureAsync(VaultRecord vault, CancellationToken cancellationToken)
@@ -94,7 +96,10 @@ internal sealed partial class CapacityWatch(
             result = new(vault.Name, Note: isOlderNode ? "Upgrade its access node to measure it." : error.Message);
         }
 
-        _measurements[vault] = new(result, started, time.GetElapsedTime(started));
+        var budget = _measurements.TryGetValue(vault, out var last)
+            ? last.Budget.After(time.GetElapsedTime(last.Started, started))
+            : default;
+        _measurements[vault] = new(result, started, budget.Spend(time.GetElapsedTime(started)));
     }
 
     private void MeasureFleet()
@@ -150,5 +155,5 @@ internal sealed partial class CapacityWatch(
     [LoggerMessage(6560, LogLevel.Warning, "Cannot measure vault {Vault}: {Reason}")]
     private static partial void LogNotMeasured(ILogger logger, string vault, string reason);
 
-    private sealed record Measurement(VaultCapacity Result, long Started, TimeSpan Duration);
+    private sealed record Measurement(VaultCapacity Result, long Started, MeasurementBudget Budget);
 }

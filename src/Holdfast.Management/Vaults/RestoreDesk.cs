@@ -29,13 +29,14 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
             .Select(file => new SnapshotFile(file.Path[(file.Path.LastIndexOf('/') + 1)..], file.Type, file.Size, file.ModifiedAt, Convert.ToString(file.Mode, 8), $"{file.Uid}:{file.Gid}", file.Problem)),
     ];
 
-    /// <summary>Reads a file out of a snapshot, or a folder as a tar archive.</summary>
+    /// <summary>Reads a file out of a snapshot, or a folder as an archive.</summary>
     /// <returns>The node's answer, as it comes.</returns>
     /// <exception cref="HoldfastException">What the vault says.</exception>
-    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, InsideOptions? inside, Person by, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, InsideOptions? inside, bool zip, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
-        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull() };
+        if (zip) await format.RequireAsync("A ZIP download", cancellationToken, DumpRequest.ZipSinceFormat);
+        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Zip = zip, Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull() };
         return await agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), request, cancellationToken, by.Caller);
     }
 
@@ -44,8 +45,26 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     public async Task<IReadOnlyList<FoundFile>> FindAsync(string vault, string pattern, CancellationToken cancellationToken) =>
     [
         .. (await vaults.LookAsync(ListingHelpers.FindFiles, vaults.Require(vault), null, new LookRequest(LookKind.Find, Path: pattern), cancellationToken))
-            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt, file.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency)),
+            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt, file.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency,
+                file.SnapshotTime)),
     ];
+
+    /// <summary>One page of a search by a part of a name.</summary>
+    public async Task<FileSearchPage> SearchAsync(
+        string name, string text, DateTimeOffset? until, CancellationToken cancellationToken)
+    {
+        var (vault, request) = (vaults.Require(name), new LookRequest(LookKind.Search, Path: text) { Until = until });
+        try
+        {
+            return await vaults.LookAsync(ListingHelpers.SearchFiles, vault, null, request, cancellationToken);
+        }
+        catch (HoldfastException older) when (older.Code == "request.invalid")
+        {
+            throw new HoldfastException(ErrorKind.Invalid, "look.invalid",
+                $"Node {vaults.NodeFor(vault)} cannot search vault {name} until it is upgraded.",
+                "Use 'holdfast find' until then.", older);
+        }
+    }
 
     /// <summary>What differs between two snapshots of a vault.</summary>
     public async Task<IReadOnlyList<DifferentFile>> DifferencesAsync(string vault, string snapshot, string from, CancellationToken cancellationToken) =>

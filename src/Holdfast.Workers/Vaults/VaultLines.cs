@@ -77,7 +77,8 @@ internal static class VaultLines
             found.Node.LinkTarget.Length == 0 ? null : ByteText.ToPrintable(found.Node.LinkTarget),
             snapshot?.Id,
             snapshot?.Facts.Consistency.ToName(),
-            found.Node.IsUnreadable ? found.Node.Error : null
+            found.Node.IsUnreadable ? found.Node.Error : null,
+            snapshot?.Time
         );
 
     public static DifferenceLine ToLine(this Difference difference) =>

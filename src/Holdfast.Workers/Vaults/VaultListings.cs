@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
@@ -28,6 +29,7 @@ internal static class VaultListings
             ListingHelpers.ListKeys.HandledBy(ListKeysAsync),
             ListingHelpers.ListFiles.HandledBy(ListFilesAsync),
             ListingHelpers.FindFiles.HandledBy(FindFilesAsync),
+            ListingHelpers.SearchFiles.HandledBy(SearchFilesAsync),
             ListingHelpers.CompareSnapshots.HandledBy(CompareSnapshotsAsync),
             ListingHelpers.CountSnapshots.HandledBy(CountSnapshotsAsync),
         ];
@@ -191,6 +193,20 @@ internal static class VaultListings
         }
 
         return lines.ToArray();
+    }
+
+    private static async Task<FileSearchPage> SearchFilesAsync(
+        FileSearchRequest request,
+        HelperContext context,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
+        var search = new FileSearch(await vault.LockedAsync(stop), request.Text, context.Time);
+        var damaged = 0;
+        var all = await SnapshotFiles.ListAsync(vault.Repository, (_, _) => Interlocked.Increment(ref damaged), stop);
+        var page = await search.RunAsync(all, request.Until, stop);
+        return page with { Unreadable = page.Unreadable + damaged };
     }
 
     private static async Task<DifferenceLine[]> CompareSnapshotsAsync(

@@ -23,8 +23,10 @@ internal static class DumpCommand
         var file = new Argument<string>("FILE") { Description = "A file or directory; / for everything. A directory is written as a tar archive (extract with tar --xattrs --acls)." };
         var target = Arguments.Text("--target", "Write to this file instead of standard output.", "FILE");
         target.Aliases.Add("-t");
+        var archive = Arguments.Text("--archive", "The format for a directory: tar (the default) or zip.", "FORMAT");
+        archive.AcceptOnlyFromAmong("tar", "zip");
         var inside = new InsideImageOptions();
-        return filter.AddTo(access.AddTo(inside.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target })))
+        return filter.AddTo(access.AddTo(inside.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target, archive })))
             .Destructive()
             .Does(async (run, cancellationToken) =>
             {
@@ -64,7 +66,10 @@ internal static class DumpCommand
                 try
                 {
                     if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(source, node, output, cancellationToken);
-                    else await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, output, cancellationToken);
+                    else if (run.Get(archive) != "zip")
+                        await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, output, cancellationToken);
+                    else if (!await ZipExport.WriteAsync(source, node?.Subtree ?? root, output, cancellationToken))
+                        run.Report.Warn($"The archive omits the entries that its file {ZipExport.SkippedList} lists.");
                     await output.FlushAsync(cancellationToken);
                 }
                 catch (IOException full) when (run.Get(target) is { } name)

@@ -46,7 +46,8 @@ export const sections: Section[] = [
     icon: icons.RestoreIcon,
     pages: [
       { to: '/restore', text: 'Start a restore', needs: 'GET /snapshots', also: ['/restore-database'] },
-      { to: '/snapshots', text: 'Snapshots', needs: 'GET /snapshots', also: ['/find'] },
+      { to: '/find', text: 'Find a file', needs: 'GET /vaults/{name}/search' },
+      { to: '/snapshots', text: 'Snapshots', needs: 'GET /snapshots' },
       { to: '/recoveries', text: 'Recoveries', needs: 'GET /recoveries' },
       { to: '/disaster-recovery', text: 'Disaster recovery', needs: 'POST /disaster-recovery/plan' },
     ],

@@ -160,6 +160,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
         await window.PressAsync("Save");
         await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToBeHiddenAsync();
         await window.GoAsync("/new-policy", "New policy");
+        await window.PressAsync("More options");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Name", Exact = true }).FillAsync("letters");
         await page.GetByRole(AriaRole.Textbox, new() { Name = "Path" }).FillAsync(Letters);
         await page.Locator(".mantine-MultiSelect-input").First.ClickAsync(); // The field inside has no size until something is typed.

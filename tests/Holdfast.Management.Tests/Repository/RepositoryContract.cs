@@ -75,6 +75,28 @@ public abstract class RepositoryContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Runs_are_counted_by_local_day_across_a_clock_change()
+    {
+        var (now, zone) = (new DateTimeOffset(2026, 3, 30, 12, 0, 0, default), "Europe/Berlin");
+        var days = Management.Api.BackupCalendarOperations.DaysUntil(now, TimeZoneInfo.FindSystemTimeZoneById(zone));
+        OperationRow At(int run, DateTimeOffset at, string state, string figure = "incomplete", long value = 0) =>
+            Run("nightly", run, state: state, at: at) with
+            {
+                Started = at, Figures = ImmutableSortedDictionary<string, long>.Empty.Add(figure, value),
+            };
+        await PutAsync([
+            At(0, days[0].AddSeconds(-1), "completed"), At(1, days[29].AddSeconds(-1), "completed"),
+            At(2, days[29], "completed", value: 1), At(3, now, "failed", "partial", 1),
+            At(4, now, "failed"), At(5, now, "missed"), At(6, now, "skipped"),
+        ]);
+
+        var counts = await _database.Operations.CountByDayAsync(["nightly", "other"], days, default);
+
+        Assert.Equal(TimeSpan.FromHours(23), days[29] - days[28]);
+        Assert.Equal(new() { [("nightly", 28)] = new(1, 0, 0), [("nightly", 29)] = new(0, 2, 2) }, counts);
+    }
+
+    [Fact]
     public async Task A_summary_counts_each_run_in_the_period_in_which_it_ended()
     {
         var end = Start.AddDays(1);

@@ -28,6 +28,9 @@ public sealed class VaultLookTests(DevService dev)
         Assert.All(found, file => Assert.Equal(Path.Combine(folder, "letter.txt"), file.GetProperty("path").GetString()));
         Assert.Contains(differences, file => (file.GetProperty("kind").GetString(), file.GetProperty("path").GetString()) == ("added", Path.Combine(folder, "bill.pdf")));
         Assert.Contains(differences, file => (file.GetProperty("kind").GetString(), file.GetProperty("path").GetString()) == ("modified", Path.Combine(folder, "letter.txt")));
+        var until = found.Min(file => file.GetProperty("snapshotTime").GetDateTimeOffset()).UtcDateTime;
+        var page = await dev.Admin.GetAsync($"vaults/looked-at/search?text=LETTER&until={until:O}");
+        Assert.Equal(older, page.GetProperty("files")[0].GetProperty("versions")[0].GetProperty("snapshot").ToString());
         Assert.Equal(2, figures.GetProperty("snapshots").GetInt64());
         Assert.True(figures.GetProperty("restoreBytes").GetInt64() >= 35, figures.GetRawText());
         Assert.Equal((HttpStatusCode.BadRequest, "look.invalid"), await dev.Admin.RefusedAsync(HttpMethod.Get, "vaults/looked-at/files"));

@@ -27,6 +27,9 @@ public static class ListingHelpers
 
     public static HelperCall<FindFilesRequest, NodeLine[]> FindFiles => new("find-files", ListingHelperJson.Default);
 
+    public static HelperCall<FileSearchRequest, FileSearchPage> SearchFiles =>
+        new("search-files", ListingHelperJson.Default);
+
     public static HelperCall<CompareRequest, DifferenceLine[]> CompareSnapshots =>
         new("compare-snapshots", ListingHelperJson.Default);
 
@@ -55,6 +58,8 @@ public sealed record FilesRequest(
 );
 
 public sealed record FindFilesRequest(VaultTarget Vault, string Pattern);
+
+public sealed record FileSearchRequest(VaultTarget Vault, string Text, DateTimeOffset? Until);
 
 public sealed record CompareRequest(VaultTarget Vault, string Before, string After);
 
@@ -94,6 +99,8 @@ public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
 [JsonSerializable(typeof(FilesRequest))]
 [JsonSerializable(typeof(NodeLine[]))]
 [JsonSerializable(typeof(FindFilesRequest))]
+[JsonSerializable(typeof(FileSearchRequest))]
+[JsonSerializable(typeof(FileSearchPage))]
 [JsonSerializable(typeof(CompareRequest))]
 [JsonSerializable(typeof(DifferenceLine[]))]
 [JsonSerializable(typeof(StatisticsLine))]

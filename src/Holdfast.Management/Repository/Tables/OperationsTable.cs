@@ -4,6 +4,7 @@ using System.Text.Json;
 using Dapper;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Repository.Queries;
 
@@ -74,6 +75,12 @@ public sealed class OperationsTable
 
         return jobs.Values.ToList();
     }, cancellationToken);
+
+    /// <summary>Counts the results of some jobs on each day. A day without a run has no entry.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public Task<Dictionary<(string Job, int Day), BackupDay>> CountByDayAsync(
+        IEnumerable<string> jobs, IReadOnlyList<DateTimeOffset> days, CancellationToken token) =>
+        _database.ReadAsync(connection => DailyRunsQuery.RunAsync(connection, jobs, days, token), token);
 
     internal static KeyedSelect Select(OperationsQuery query) => List.Build(
         query, Filter.Indexed("job", query.Job), Filter.Indexed("thing", query.Thing), Filter.Indexed("policy", query.Policy), Filter.Indexed("state", query.State), Filter.Indexed("node", query.Node), Filter.Indexed("kind", query.Kind));

@@ -1,3 +1,4 @@
+import { parseWithLocalTimes } from '../parts/timeZone';
 import { Problem, problemOf, Unreachable } from './problem';
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -90,7 +91,7 @@ async function valueOf<T>(response: Response): Promise<T> {
   const content = await response.text();
   if (content.length === 0) return undefined as T;
   // `apply` and its like may answer lines of progress; the callers here ask for none.
-  return JSON.parse(content) as T;
+  return parseWithLocalTimes(content) as T;
 }
 
 function retryAfter(response: Response): number | null {

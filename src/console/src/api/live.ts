@@ -1,3 +1,4 @@
+import { parseWithLocalTimes } from '../parts/timeZone';
 import { Cell } from './cell';
 import { invalidate, queries } from './hooks';
 import type { Overview, ServiceState, StreamEvents } from './management';
@@ -70,7 +71,7 @@ function take(event: ServerEvent) {
 
 function parse<Name extends keyof StreamEvents>(data: string): StreamEvents[Name] | null {
   try {
-    return JSON.parse(data) as StreamEvents[Name];
+    return parseWithLocalTimes(data) as StreamEvents[Name];
   } catch {
     return null;
   }

@@ -1,4 +1,5 @@
 import type { ErrorDetails } from '../../generated/api';
+import { parseWithLocalTimes } from '../parts/timeZone';
 import type { ApiProblem } from './management';
 
 /** What the service answered instead of what was asked: problem+json with a stable code. */
@@ -32,7 +33,7 @@ const text = (value: unknown): string | null => (typeof value === 'string' && va
 export async function problemOf(response: Response): Promise<Problem> {
   let body: ProblemBody = {};
   try {
-    const read: unknown = await response.json();
+    const read = parseWithLocalTimes(await response.text());
     if (typeof read === 'object' && read !== null) body = read;
   } catch {
     // A proxy's page, or an empty body: the status has to do.

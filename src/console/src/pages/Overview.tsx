@@ -2,6 +2,7 @@ import { Button, SimpleGrid, Stack, Text } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { State } from '../parts/Badge';
+import { Capacity } from '../parts/Capacity';
 import { JobLink } from '../parts/ConsoleLink';
 import { outages } from '../parts/database/databaseText';
 import { Facts } from '../parts/Facts';
@@ -25,6 +26,7 @@ const atOnce = 10;
 
 /** Answers three questions: is everything running, is everything protected, and what needs attention. */
 export function Overview() {
+  const can = useCan();
   const observed = useObserved();
   const { overview: data, databases, loading, error } = observed;
   const needs = urgentFirst([...outages(databases ?? []), ...(data?.needs ?? [])]);
@@ -33,12 +35,20 @@ export function Overview() {
     <PageFrame
       title="Overview"
       actions={
-        <Button component={Link} to="/restore" leftSection={<RestoreIcon size={14} aria-hidden />}>
-          Restore data
-        </Button>
+        <>
+          {can('GET /vaults/{name}/search') && (
+            <Button component={Link} to="/find" variant="default">
+              Find a file
+            </Button>
+          )}
+          <Button component={Link} to="/restore" leftSection={<RestoreIcon size={14} aria-hidden />}>
+            Restore data
+          </Button>
+        </>
       }
     >
       <ProblemNote error={error} />
+      <FirstRun />
       <SimpleGrid cols={{ base: 1, md: 3 }} spacing="md">
         <AnswerCard question="Is everything running?" answer={running} loading={loading} />
         <AnswerCard question="Is everything protected?" answer={protection} loading={loading} />
@@ -49,7 +59,7 @@ export function Overview() {
         />
       </SimpleGrid>
       {needs.length > 0 && <NeedsAttention needs={needs} />}
-      <FirstRun />
+      <Capacity />
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         {data && <Running />}
         {data && (

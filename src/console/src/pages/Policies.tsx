@@ -9,6 +9,7 @@ import { PlusIcon } from '../parts/icons';
 import { PageFrame } from '../parts/PageFrame';
 import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
 import { go, Link } from '../parts/router';
+import { scheduleInWords } from '../parts/schedule';
 
 /** What is protected, where to, when, and for how long. */
 export function Policies() {
@@ -23,7 +24,7 @@ export function Policies() {
           { title: 'Status', cell: row => <PolicyBadge of={statusOf(row.name)} />, look: 'tight' },
           { title: 'Items', cell: row => some([...(row.things ?? []).map(thing => thing.name), ...(row.fleet ?? []).map(item => `fleet ${item.machines ?? `label ${item.label}`}`)]) },
           { title: 'Vaults', cell: row => (row.vaults ?? []).join(', ') },
-          { title: 'Schedule', cell: row => <span className="mono">{row.schedule?.when}</span> },
+          { title: 'Schedule', cell: row => scheduleInWords(row.schedule.when, row.schedule.zone) },
           { title: 'RPO', sort: row => row.rpoSeconds, cell: row => duration(row.rpoSeconds), look: 'right' },
           { title: 'RTO', cell: row => duration(row.rtoSeconds), look: 'right' },
           { title: '', cell: row => <BackUpNow policy={row} size="compact-xs" />, look: 'tight' },

@@ -19,7 +19,7 @@ import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatu
 import { ProblemNote } from '../parts/ProblemNote';
 import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
-import { suggestedPolicy } from './policyDraft';
+import { suggestedPolicy } from './policyDefaults';
 import { policyFieldLabel } from './policyFields';
 import { PolicyForm } from './PolicyForm';
 import { PolicyYaml } from './PolicyYaml';
@@ -35,8 +35,9 @@ export function PolicyEdit({ policy: name }: { policy?: string }) {
   const machines = usePlace().query.get('fleet');
   const inventory = useGet('/inventory');
   const vaults = useList('/vaults');
-  if (name ? !there.data : inventory.isPending || vaults.pending) return <PageFrame title={name ?? 'New policy'} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
-  const start = name && there.data ? there.data : machines ? suggestedFleetPolicy(machines) : suggestedPolicy(isFirst ? 'daily' : '', inventory.data?.account, vaults.items);
+  const policies = useList(name ? null : '/policies');
+  if (name ? !there.data : inventory.isPending || policies.pending || vaults.pending) return <PageFrame title={name ?? 'New policy'} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
+  const start = name && there.data ? there.data : machines ? suggestedFleetPolicy(machines) : suggestedPolicy(isFirst || policies.items.length === 0 ? 'daily' : '', inventory.data?.account, vaults.items);
   return <Editor key={name} name={name ?? null} start={start} back={isFirst ? '/' : machines ? '/fleet' : '/policies'} />;
 }
 
@@ -72,7 +73,7 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
           <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab>{can('POST /policy-yaml/format') && <Tabs.Tab value="text">YAML</Tabs.Tab>}</Tabs.List>
-          <Tabs.Panel value="form" p="md"><PolicyForm policy={policy} onChange={setPolicy} fixedName={name !== null} problems={preview.answer?.problems ?? []} readOnly={!may} /></Tabs.Panel>
+          <Tabs.Panel value="form" p="md"><PolicyForm policy={policy} onChange={setPolicy} fixedName={name !== null} isFirst={name === null && start.name !== ''} problems={preview.answer?.problems ?? []} readOnly={!may} /></Tabs.Panel>
           <Tabs.Panel value="text" p="md"><PolicyYaml policy={policy} onChange={setPolicy} onPending={setYamlPending} /></Tabs.Panel>
         </Tabs>
       </div>

@@ -1,6 +1,7 @@
 import { Text } from '@mantine/core';
-import { useList } from '../api/hooks';
+import { useGet, useList } from '../api/hooks';
 import type { Thing } from '../api/management';
+import { BackupDays, BackupDaysLegend } from '../parts/BackupDays';
 import { State } from '../parts/Badge';
 import { restoreLink } from '../parts/restore/links';
 import { NodeLink } from '../parts/ConsoleLink';
@@ -8,8 +9,10 @@ import { DataTable } from '../parts/DataTable';
 import { duration } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { VaultUnreachable } from '../parts/PolicyStatus';
+import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
 import { sorted } from '../parts/rows';
+import { browserZone } from '../parts/timeZone';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -19,14 +22,22 @@ const urgency = { broken: 0, unknown: 1, met: 2 };
 /** Is the recovery point met, now, for each protected thing. */
 export function Things() {
   const things = useList('/things', {}, 15_000);
+  const { data: calendar, error } = useGet('/backup-calendar', { zone: browserZone() }, 15_000);
+  const daysOf = (row: Thing) => {
+    const item = calendar?.items.find(({ policy, key }) => policy === row.policy && key === row.key);
+    return calendar && item && <BackupDays starts={calendar.days} days={item.days} />;
+  };
   return (
     <PageFrame title="Protected items" lead="The age of each item’s newest backup compared with its RPO, and the recovery time estimated from measured restores and failovers.">
+      <ProblemNote error={error} />
+      {things.items.length > 0 && <BackupDaysLegend />}
       <div className="panel">
         <DataTable<Thing> label="Protected items" rows={sorted(things.items, row => (row.unreachableVaults ? -1 : urgency[row.state]), false)} find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error} pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
           { title: 'State', cell: row => (row.unreachableVaults ? <VaultUnreachable /> : <State of={row.state} />), look: 'tight' },
           { title: 'Item', look: 'wide', cell: row => (
             <>
               {row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>
+              {daysOf(row)}
               <Text size="xs" c="dimmed">{row.sentence} {row.hint}</Text>
             </>
           ) },

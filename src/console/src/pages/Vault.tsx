@@ -5,6 +5,7 @@ import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
 import { Act } from '../parts/Act';
 import { State } from '../parts/Badge';
+import { Capacity } from '../parts/Capacity';
 import { Facts } from '../parts/Facts';
 import { bytes } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
@@ -48,6 +49,7 @@ export function Vault({ vault: name }: { vault: string }) {
             confirm={{ title: `Remove stale locks from ${name}`, verb: 'Remove', danger: all, children: <Checkbox label="Also remove active locks (aborts running operations)" checked={all} onChange={event => setAll(event.currentTarget.checked)} /> }}>Unlock…</Act>
         </Group>
       </Panel>
+      <Capacity vault={name} />
       {can('GET /vaults/{name}/statistics') && <Contents vault={name} />}
       {can('GET /vaults/{name}/keys') && <VaultKeys vault={name} />}
       {can('GET /snapshots') && <Panel title="Snapshots" flush><SnapshotTable query={{ vault: name }} /></Panel>}

@@ -1,20 +1,8 @@
-import type { Policy, PolicyProblem, PolicyThing, Vault } from '../api/management';
+import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
 
 export const emptyPolicy: Policy = {
   name: '', things: [{ kind: 'tree', name: '' }], vaults: [], schedule: { when: '0 2 * * *' }, retention: { keep: { daily: '7', weekly: '5', monthly: '12' } }, rpoSeconds: 26 * 3600,
 };
-
-/**
- * A new policy, with the choices that are obvious. The account is written out: only the agent's can read every
- * directory and write to a vault that the cluster created.
- */
-export function suggestedPolicy(name: string, account: string | undefined, vaults: Pick<Vault, 'name' | 'location' | 'node'>[]): Policy {
-  const vault = vaults.length === 1 ? vaults[0] : undefined;
-  const node = vault?.location.startsWith('/') ? vault.node : undefined;
-  const policy = { ...emptyPolicy, name, user: account, vaults: vault ? [vault.name] : [] };
-  // A directory is on one machine, so every job that opens it must run there.
-  return node ? { ...policy, things: [{ kind: 'tree', name: '', node }], schedule: { ...policy.schedule, required: [node] } } : policy;
-}
 
 /** Changes one field inside a policy, leaving alone what the form knows nothing of. Null takes it out. */
 export function changed(policy: Policy, path: string[], value: unknown): Policy {

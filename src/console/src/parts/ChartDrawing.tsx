@@ -5,7 +5,7 @@ import { init, use, type EChartsType } from 'echarts/core';
 import { CanvasRenderer } from 'echarts/renderers';
 import { useEffect, useRef } from 'react';
 import type { ChartSeries } from '../api/management';
-import { inUnit, lineEvery } from './units';
+import { axisScale, inUnit } from './units';
 
 use([LineChart, GridComponent, LegendComponent, TooltipComponent, CanvasRenderer]);
 
@@ -26,6 +26,7 @@ export default function ChartDrawing({ series, worst }: { series: ChartSeries[];
   }, []);
   useEffect(() => {
     const unit = series[0]?.unit ?? '';
+    const largest = Math.max(0, ...series.flatMap(one => one.points.map(point => (worst ? point[2] : point[1]))));
     const ink = scheme === 'dark' ? '#a3adb7' : '#57606a';
     const line = scheme === 'dark' ? '#313a43' : '#dde2e6';
     const still = window.matchMedia('(prefers-reduced-motion: reduce)').matches;
@@ -35,7 +36,7 @@ export default function ChartDrawing({ series, worst }: { series: ChartSeries[];
       legend: { top: 0, type: 'scroll', textStyle: { color: ink }, icon: 'roundRect', itemHeight: 8 },
       tooltip: { trigger: 'axis', renderMode: 'richText', valueFormatter: (value: unknown) => (typeof value === 'number' ? inUnit(value, unit) : '–') },
       xAxis: { type: 'time', axisLine: { lineStyle: { color: line } }, axisLabel: { color: ink, hideOverlap: true, formatter: { day: '{MMM} {d}' } } },
-      yAxis: { type: 'value', interval: lineEvery(Math.max(0, ...series.flatMap(one => one.points.map(point => (worst ? point[2] : point[1])))), unit), axisLabel: { color: ink, formatter: (value: number) => inUnit(value, unit) }, splitLine: { lineStyle: { color: line } } },
+      yAxis: { type: 'value', ...axisScale(largest, unit), axisLabel: { color: ink, formatter: (value: number) => inUnit(value, unit) }, splitLine: { lineStyle: { color: line } } },
       series: series.map(one => ({ type: 'line', name: one.name, data: one.points.map(point => [point[0], worst ? point[2] : point[1]]), showSymbol: one.points.length < 40, symbolSize: 5, lineStyle: { width: 1.8 }, areaStyle: series.length === 1 ? { opacity: 0.08 } : undefined, connectNulls: false })),
     }, { notMerge: true });
   }, [series, scheme, worst]);

@@ -1,12 +1,14 @@
-import { Button, Group, Stack, Text, ThemeIcon } from '@mantine/core';
+import { Alert, Button, Group, Stack, Text, ThemeIcon } from '@mantine/core';
 import { useLocalStorage } from '@mantine/hooks';
 import { useEffect, useState, type ReactNode } from 'react';
 import { path, withQuery } from '../api/client';
 import { useCan } from '../api/features';
 import { useList } from '../api/hooks';
+import type { SnapshotRow } from '../api/management';
 import { BackUpNow } from './BackUpNow';
 import { State } from './Badge';
 import { OperationLink } from './ConsoleLink';
+import { moment, some } from './format';
 import { Panel } from './Panel';
 import { RecoverySheetButton } from './RecoverySheet';
 import { go, Link } from './router';
@@ -111,8 +113,35 @@ function Steps() {
           )}
         </Step>
       </Stack>
+      {snapshot && <Outcome snapshot={snapshot} />}
       {adding && <VaultDialog vault={firstVault} suggestedName="backups" onClose={() => setAdding(false)} />}
     </>
+  );
+}
+
+/** Claims only what the snapshot and its vault show. */
+function Outcome({ snapshot }: { snapshot: SnapshotRow }) {
+  const vault = useList('/vaults', {}, pollMs).items.find(({ name, location }) =>
+    [name, location].includes(snapshot.vault),
+  );
+  if (vault?.status !== 'reachable') return null;
+  const verb = snapshot.paths.length > 1 ? 'are' : 'is';
+  const title = `${some(snapshot.paths, 2)} ${verb} ${snapshot.lacksData ? 'only partly ' : ''}backed up`;
+  return (
+    <Alert role="status" mt="md" color={snapshot.lacksData ? 'yellow' : 'green'} style={{ overflowWrap: 'anywhere' }}>
+      <Text size="sm" fw={600}>
+        {title}
+      </Text>
+      The backup of {moment(snapshot.taken)} is in vault {vault.name}.{' '}
+      {vault.location.startsWith('/') && (
+        <>
+          That vault is a directory, so it can be lost with its machine. Next, keep a copy on another machine:{' '}
+          <Link to="/vaults">add a vault</Link> on a server or in S3, and select it in{' '}
+          <Link to="/policies">your policy</Link> too.{' '}
+        </>
+      )}
+      <Link to="/coverage">Coverage</Link> lists what is still at risk.
+    </Alert>
   );
 }
 

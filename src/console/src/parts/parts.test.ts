@@ -4,7 +4,7 @@ import { sameDay, monthDays } from './days';
 import { bytes, duration, figure, moment, offset, relative, some, words } from './format';
 import { match } from './router';
 import { changedTags } from './SnapshotActions';
-import { inUnit, lineEvery } from './units';
+import { axisScale, inUnit, lineEvery } from './units';
 
 it('writes durations as people say them', () => {
   expect([0.0321, 1.1, 59, 240, 11400, 187200, 2592000].map(duration)).toEqual(['32 ms', '1.1 s', '59 s', '4 min', '3 h 10 min', '2 d 4 h', '30 d']);
@@ -75,4 +75,12 @@ it('draws the lines of an axis of times at times that people say', () => {
   expect([4 * 60 + 20, 0.9, 3 * 86400].map(largest => lineEvery(largest, 'seconds'))).toEqual([60, 0.5, 43200]);
   expect([lineEvery(100, 'bytes/s'), lineEvery(0, 's')]).toEqual([undefined, undefined]);
   expect(inUnit(0, 'bytes/s')).toBe('0 B/s');
+});
+
+test.each(['seconds', 'ms', 'bytes'])('no label of an axis in %s is repeated', unit => {
+  for (let largest = 1; largest < 1e8; largest *= 1.1) {
+    const { interval = 0, max = 0 } = axisScale(largest, unit);
+    const labels = Array.from({ length: Math.round(max / interval) + 1 }, (_, i) => inUnit(i * interval, unit));
+    expect(labels).toEqual([...new Set(labels)]);
+  }
 });

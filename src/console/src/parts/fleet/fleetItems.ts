@@ -1,5 +1,6 @@
 import type { FleetItem } from '../../api/fleet';
 import type { Policy } from '../../api/management';
+import { browserZone } from '../timeZone';
 
 export const itemKinds = [
   { value: 'paths', label: 'Files' },
@@ -26,7 +27,7 @@ export function withKind(item: FleetItem, kind: ItemKind): FleetItem {
 export const suggestedFleetPolicy = (machines: string): Policy => ({
   name: '',
   fleet: [{ machines, paths: [] }],
-  schedule: { when: 'every 24h' },
+  schedule: { when: 'every 24h', zone: browserZone() },
   retention: { keep: { daily: '7', weekly: '5', monthly: '12' } },
   rpoSeconds: 72 * 3600,
 });

@@ -6,6 +6,7 @@ import { ConfirmDialog } from '../ConfirmDialog';
 import { ProblemNote } from '../ProblemNote';
 import { Link } from '../router';
 import { told } from '../told';
+import { browserZone } from '../timeZone';
 
 const weekdays = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'];
 const frequencies = [
@@ -16,7 +17,7 @@ const frequencies = [
 const newSchedule = (): ReportScheduleInput => ({
   channel: '',
   at: '07:00',
-  zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+  zone: browserZone(),
   revision: 'none',
 });
 

@@ -7,9 +7,10 @@ import { ancestorsOf } from '../fleet/fleetText';
 import { bytes, moment } from '../format';
 import { ProblemNote } from '../ProblemNote';
 import { usePlace } from '../router';
+import { DownloadLinks } from './DownloadLinks';
 import { insideOf, type FieldsProps } from './draft';
 import { restoreLabels } from './labels';
-import { downloadUrl, firstDirectory, listingQuery, type Entry } from './listing';
+import { firstDirectory, listingQuery, type Entry } from './listing';
 import { Waiting } from './Step';
 
 const pageSize = 100;
@@ -71,15 +72,8 @@ export function FileBrowser({ backup, draft, set }: FieldsProps) {
           {!isFolder(kind) && `${kind === 'file' ? bytes(size) : kind}, `}
           {moment(modified)}
         </Text>
-        {mayDownload && !problem && (isFolder(kind) || kind === 'file') && (
-          <a
-            className="button-link"
-            download
-            href={downloadUrl(backup, inside, path, isFolder(kind))}
-            aria-label={`Download ${name}`}
-          >
-            Download
-          </a>
+        {!problem && (isFolder(kind) || kind === 'file') && (
+          <DownloadLinks backup={backup} inside={inside} path={path} name={name} isDirectory={isFolder(kind)} />
         )}
       </li>
     );
@@ -111,9 +105,10 @@ export function FileBrowser({ backup, draft, set }: FieldsProps) {
             />
           )}
           {mayDownload && data && (
-            <a className="button-link" download href={downloadUrl(backup, inside, directory, true)}>
-              Download this directory
-            </a>
+            <>
+              <Text size="xs">Download this directory:</Text>
+              <DownloadLinks backup={backup} inside={inside} path={directory} name="this directory" isDirectory />
+            </>
           )}
         </Group>
       </Group>

@@ -72,7 +72,7 @@ export function downloadUrl(
   { kind, store, snapshot: id }: Backup,
   inside: InsideQuery | null,
   path: string,
-  isDirectory: boolean,
+  archive: string | undefined,
 ) {
   const { url } =
     kind === 'fleet'
@@ -80,7 +80,8 @@ export function downloadUrl(
       : target('GET /snapshots/{id}/content', {
           vault: store,
           id,
-          path: isDirectory ? joinPath(path, '') : path,
+          archive,
+          path: archive ? joinPath(path, '') : path,
           ...insideParameters(inside),
         });
   return base + url;

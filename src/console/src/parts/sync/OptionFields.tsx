@@ -1,6 +1,7 @@
 import { Fieldset, MultiSelect, Select, SimpleGrid, Stack, Switch, TagsInput } from '@mantine/core';
 import { useState } from 'react';
 import { ScheduleInput } from '../ScheduleInput';
+import { browserZone } from '../timeZone';
 import { useCluster } from '../useCluster';
 import { Field, type FormProps } from './Field';
 import { withValue, type Keys } from './syncDraft';
@@ -14,6 +15,9 @@ export function OptionFields(form: FormProps) {
   const set = (keys: Keys, value: string | string[]) => edit((text) => withValue(text, keys, value));
   const list = (...keys: Keys) => ({ value: draft.list(...keys), onChange: (value: string[]) => set(keys, value) });
   const [isScheduled, setScheduled] = useState(!['', 'monitor'].includes(draft.text('schedule')));
+  const dependsOnZone = ['zone', 'timezone', 'window', 'blackout', 'days', 'not-on', 'bandwidth'].some(
+    (key) => draft.text(key) || draft.list(key).length > 0,
+  );
   const isOn = (key: string, otherwise: boolean) =>
     draft.text(key) ? /^(true|on|yes)$/i.test(draft.text(key)) : otherwise;
   const failback = draft.text('failback') || 'never';
@@ -31,7 +35,11 @@ export function OptionFields(form: FormProps) {
             value={isScheduled ? 'schedule' : 'monitor'}
             onChange={(value) => {
               setScheduled(value === 'schedule');
-              set(['schedule'], value === 'schedule' ? 'every 1h' : '');
+              edit((text) => {
+                if (value !== 'schedule') return withValue(text, ['schedule'], '');
+                const scheduled = withValue(text, ['schedule'], 'every 1h');
+                return dependsOnZone ? scheduled : withValue(scheduled, ['timezone'], browserZone());
+              });
             }}
           />
           <ScheduleInput

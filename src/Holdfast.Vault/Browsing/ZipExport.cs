@@ -1,14 +1,13 @@
+using System.Globalization;
 using System.IO.Compression;
 using System.Text;
-using Holdfast.Fleet.Protocol;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Trees;
 
-namespace Holdfast.Fleet.Browsing;
+namespace Holdfast.Vault.Browsing;
 
 /// <summary>Writes a directory of a snapshot as a ZIP archive that cannot extract outside its target.</summary>
-internal sealed class ZipExport(IBlobSource source, ZipArchive zip, CancellationToken cancellationToken)
+public sealed class ZipExport(IBlobSource source, ZipArchive zip, CancellationToken cancellationToken)
 {
     public const string SkippedList = "holdfast-skipped.txt";
     private const int MaxEntries = 200_000;
@@ -19,7 +18,8 @@ internal sealed class ZipExport(IBlobSource source, ZipArchive zip, Cancellation
     private int _entries;
     private int _totalPathLength;
 
-    public static async Task WriteAsync(IBlobSource source, BlobId tree, Stream output, CancellationToken stop)
+    /// <returns>Whether it has every entry. The others are listed in <see cref="SkippedList"/>.</returns>
+    public static async Task<bool> WriteAsync(IBlobSource source, BlobId tree, Stream output, CancellationToken stop)
     {
         // Not disposed after an error, which would complete the archive and hide that files are missing.
         var zip = new ZipArchive(output, ZipArchiveMode.Create, leaveOpen: true);
@@ -32,15 +32,24 @@ internal sealed class ZipExport(IBlobSource source, ZipArchive zip, Cancellation
         }
 
         zip.Dispose();
+        return export._skipped.Length == 0;
     }
 
     /// <summary>One path component on Windows, macOS and Linux.</summary>
-    public static string SafeName(string name)
+    private static string SafeName(string name)
     {
-        var clean = UntrustedText.Line(ByteText.ToPrintable(name), 255);
-        var safe = string.Concat(clean.Select(c => "/\\:*?\"<>|".Contains(c) ? '_' : c));
+        var runes = ByteText.ToPrintable(name).EnumerateRunes().Take(255);
+        var safe = string.Concat(runes.Select(rune => IsUnsafe(rune) ? "_" : rune.ToString())).Trim();
         return safe.TrimEnd('.', ' ').Length == 0 ? "_" : safe;
     }
+
+    private static bool IsUnsafe(Rune rune) =>
+        (rune.IsAscii && "/\\:*?\"<>|".Contains((char)rune.Value))
+        || Rune.GetUnicodeCategory(rune)
+            is UnicodeCategory.Control
+                or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator
+                or UnicodeCategory.ParagraphSeparator;
 
     private async Task AddDirectoryAsync(BlobId tree, string prefix)
     {
@@ -55,7 +64,12 @@ internal sealed class ZipExport(IBlobSource source, ZipArchive zip, Cancellation
             // A few forged trees that refer to each other can describe billions of entries.
             _totalPathLength += path.Length;
             if (++_entries > MaxEntries || path.Length > MaxPathLength || _totalPathLength > MaxTotalPathLength)
-                throw FleetErrors.Invalid("The directory is too large or too deep for a ZIP archive.");
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "dump.too-large",
+                    "The directory is too large or too deep for a ZIP archive.",
+                    "Choose a subdirectory, or restore the directory."
+                );
 
             if (node is { Type: NodeType.Directory, Subtree: { } subtree })
             {
