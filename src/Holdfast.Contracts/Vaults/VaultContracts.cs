@@ -49,8 +49,8 @@ public sealed record SnapshotFile(string Name, string Kind, long? Size, DateTime
 /// <param name="Kind">file, directory, symlink …</param>
 /// <param name="Size">Bytes.</param>
 /// <param name="SnapshotTime">When the snapshot was taken; null if the access node is too old to report it.</param>
-public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified, string Consistency = SnapshotRow.UnknownConsistency,
-    DateTimeOffset? SnapshotTime = null);
+public sealed record FoundFile(string Snapshot, string Path, string Kind, long? Size, DateTimeOffset? Modified,
+    string Consistency = SnapshotRow.UnknownConsistency, DateTimeOffset? SnapshotTime = null);
 
 /// <summary>GET /api/v1/snapshots/{id}/differences: a path that differs.</summary>
 /// <param name="Kind">added, removed, modified or type.</param>

@@ -93,7 +93,8 @@ internal sealed class VaultOperations(
     /// <summary>What a download is called; for programs that know but the old way, without what would end the name there.</summary>
     internal static string AttachmentOf(string path, string archive)
     {
-        var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot") + (path.EndsWith('/') ? $".{archive}" : "");
+        var name = (path.TrimEnd('/') is { Length: > 0 } inside ? inside[(inside.LastIndexOf('/') + 1)..] : "snapshot")
+            + (path.EndsWith('/') ? $".{archive}" : "");
         return new ContentDispositionHeaderValue("attachment") { FileName = $"\"{string.Concat(name.Select(letter => char.IsAscii(letter) && !char.IsControl(letter) && letter is not ('"' or '\\') ? letter : '_'))}\"", FileNameStar = name }.ToString();
     }
 

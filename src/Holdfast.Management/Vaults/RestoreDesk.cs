@@ -32,11 +32,15 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     /// <summary>Reads a file out of a snapshot, or a folder as an archive.</summary>
     /// <returns>The node's answer, as it comes.</returns>
     /// <exception cref="HoldfastException">What the vault says.</exception>
-    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path, InsideOptions? inside, bool zip, Person by, CancellationToken cancellationToken)
+    public async Task<HttpResponseMessage> ReadAsync(string name, string snapshot, string path,
+        InsideOptions? inside, bool zip, Person by, CancellationToken cancellationToken)
     {
         var vault = vaults.Require(name);
         if (zip) await format.RequireAsync("A ZIP download", cancellationToken, DumpRequest.ZipSinceFormat);
-        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path) { Zip = zip, Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull() };
+        var request = new DumpRequest(vault.Location, vault.PasswordFile, snapshot, path)
+        {
+            Zip = zip, Inside = await MayLookInsideAsync(inside, cancellationToken), InsideOptions = inside?.OrNull(),
+        };
         return await agent.OpenAsync(NodeVaultApi.Dump.At(vaults.NodeFor(vault)), request, cancellationToken, by.Caller);
     }
 
@@ -45,8 +49,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     public async Task<IReadOnlyList<FoundFile>> FindAsync(string vault, string pattern, CancellationToken cancellationToken) =>
     [
         .. (await vaults.LookAsync(ListingHelpers.FindFiles, vaults.Require(vault), null, new LookRequest(LookKind.Find, Path: pattern), cancellationToken))
-            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt, file.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency,
-                file.SnapshotTime)),
+            .Select(file => new FoundFile(file.Snapshot!, file.Path, file.Type, file.Size, file.ModifiedAt,
+                file.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency, file.SnapshotTime)),
     ];
 
     /// <summary>One page of a search by a part of a name.</summary>

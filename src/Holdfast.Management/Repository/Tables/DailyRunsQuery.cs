@@ -5,7 +5,7 @@ using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Repository.Tables;
 
-/// <summary>Counts the results of jobs by day in the database, so that the answer does not grow with the runs.</summary>
+/// <summary>Counts the results of jobs by day in the database, without loading their runs.</summary>
 internal static class DailyRunsQuery
 {
     private const int JobsPerQuery = 200;
