@@ -80,6 +80,8 @@ namespace Holdfast.Contracts;
 [JsonSerializable(typeof(TokenMade))]
 [JsonSerializable(typeof(IReadOnlyList<TokenInfo>))]
 [JsonSerializable(typeof(Overview))]
+[JsonSerializable(typeof(PolicyRunResult))]
+[JsonSerializable(typeof(StatusSummary))]
 [JsonSerializable(typeof(ServiceInfo))]
 [JsonSerializable(typeof(ApprovalAsked))]
 [JsonSerializable(typeof(ApprovalDone))]

@@ -152,10 +152,11 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         if (isOwnerDown) reason = $"node {owner} is down; {reason}";
         var status = owner is null || isOwnerDown ? JobStatusRules.WithoutOwner(ledger, view.Roles[job.Name].Value.Desired == DesiredState.Offline) : JobStatusRules.Of(job, ledger, around, decision);
         var last = ledger.Runs.FirstOrDefault(run => !run.IsOpen);
-        return new JobInfo(
+        var info = new JobInfo(
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
             last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status,
             last is null ? null : JobKinds.OptionsOf(job.Name.Value, resource)?.OverwrittenPath());
+        return PolicyJobNames.Annotate(info, resource, view);
     }
 
     private static string? WhyHeld(ClusterView view, RoleName job) =>

@@ -1,9 +1,15 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Coverage;
 
 /// <summary>Everything that holds data, with its protection.</summary>
 /// <param name="Warnings">What could not be observed, and therefore does not count.</param>
 public sealed record CoverageReport(IReadOnlyList<CoverageItem> Items, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Gets what a check found in each damaged vault, by the vault's name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? DamagedVaults { get; init; }
+
     /// <summary>Gets advice that is no gap, such as on backups that no recovery key protects.</summary>
     public IReadOnlyList<string> Notices
     {

@@ -8,7 +8,12 @@ public sealed record ChartAnswer(IReadOnlyList<ChartLine> Series);
 
 /// <summary>One line.</summary>
 /// <param name="Unit">bytes, bytes/s, ratio or s.</param>
-public sealed record ChartLine(string Name, string Unit, IReadOnlyList<ChartPointInfo> Points);
+public sealed record ChartLine(string Name, string Unit, IReadOnlyList<ChartPointInfo> Points)
+{
+    /// <summary>Gets the name to show; null if that is <see cref="Name"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName { get; init; }
+}
 
 /// <summary>One step of a line: <c>[time, mean, largest]</c>.</summary>
 [JsonConverter(typeof(ChartPointConverter))]

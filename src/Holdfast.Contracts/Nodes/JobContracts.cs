@@ -18,7 +18,20 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="RemoveAt">When it is deleted, having been wanted once; null when it stays.</param>
 /// <param name="Status">What it is doing, more precisely than <paramref name="State"/>; null from a node of the first release.</param>
 /// <param name="RerunOverwrites">The path in which another run would overwrite changes; null unless it is a restore or export with overwrite that has run before.</param>
-public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null, string? RerunOverwrites = null);
+public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null, string? RerunOverwrites = null)
+{
+    /// <summary>Gets the policy that created it; null if a user declared it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Policy { get; init; }
+
+    /// <summary>Gets the key of the policy's item that it works on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Item { get; init; }
+
+    /// <summary>Gets the name to show, such as <c>daily: /srv/data on a</c>; null without a policy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName { get; init; }
+}
 
 /// <summary>One run of a job.</summary>
 /// <param name="Node">Where it was at work last.</param>

@@ -45,6 +45,13 @@ public static class PolicyApi
             "Validates a policy and previews the changes to its jobs."
         );
 
+    public static Contract<PolicyRunResult> Run =>
+        new(Group, "POST /policies/{name}/run", Controls, [], "Runs the backup jobs of a policy now.")
+        {
+            Areas = [ApiArea.Policies, ApiArea.Jobs],
+            Query = [("item", "Back up only this item, given by its path, name or key.")],
+        };
+
     public static Contract<string, ApplyResponse> Apply =>
         new(
             Group,

@@ -18,6 +18,9 @@ public static class PolicyNames
     public static string Of(string policy, string what, string vault, string speaking, string? purpose) =>
         $"{policy}-{Slug(speaking)}{Hash($"{what}\n{vault}")}{(purpose is null ? "" : $"-{purpose}")}";
 
+    /// <summary>Whether a policy uses a job kind to back up its items.</summary>
+    public static bool IsBackupKind(string kind) => kind is "backup" or "image" or "database" or "manifest";
+
     /// <summary>A number that is as good as chance, the same for the same text: to spread jobs over time.</summary>
     public static int Spread(string text, int below) => (int)(BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 4) % (uint)below);
 

@@ -8,7 +8,7 @@ public enum PolicyStatus
     /// <summary>One of its vaults is unreachable.</summary>
     Unreachable,
 
-    /// <summary>The last run of one of its jobs failed.</summary>
+    /// <summary>The last run of one of its jobs failed, or a check found damage in one of its vaults.</summary>
     Failed,
 
     /// <summary>One of its jobs cannot start.</summary>
@@ -20,7 +20,7 @@ public enum PolicyStatus
     /// <summary>One of its jobs is paused or disabled.</summary>
     Paused,
 
-    /// <summary>One of its jobs missed its last run.</summary>
+    /// <summary>One of its jobs missed its last run, or a backup is older than the stated or implied RPO.</summary>
     Missed,
 
     /// <summary>The last snapshot of one of its jobs lacks files.</summary>

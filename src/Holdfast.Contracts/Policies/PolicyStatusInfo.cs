@@ -1,7 +1,7 @@
 namespace Holdfast.Contracts.Policies;
 
 /// <summary>The status of a policy. It is not part of <see cref="Policy"/>, whose readers reject unknown fields.</summary>
-/// <param name="Reason">The cause of the status. An active or suspended policy has one only if it should be applied again.</param>
+/// <param name="Reason">The cause of the status. For an active or suspended policy, a note or null.</param>
 /// <param name="Job">The job that the reason is about, if any.</param>
 /// <param name="Fleet">The machines of each fleet item; null without fleet items.</param>
 public sealed record PolicyStatusInfo(

@@ -18,6 +18,9 @@ public sealed record ThingCompliance
     /// <summary>Gets what tells the thing from every other.</summary>
     public required string Key { get; init; }
 
+    /// <summary>Gets the name to show, such as <c>/srv/data on a</c>.</summary>
+    public string? DisplayName => DisplayNames.OfItem(Key);
+
     /// <summary>Gets whether the RPO is met now.</summary>
     public required ComplianceState State { get; init; }
 

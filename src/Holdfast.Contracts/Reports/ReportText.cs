@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Contracts.Reports;
 
@@ -39,7 +40,7 @@ public static class ReportText
         Section("Job runs", report.Jobs, Describe);
         if (report.Fleet is not [])
             Section("Fleet backups", report.Fleet, Describe);
-        Section("Coverage gaps", report.Gaps, gap => $"{gap.Item}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}");
+        Section("Coverage gaps", report.Gaps, gap => $"{DisplayNames.OfItem(gap.Item)}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}");
         Section("Verification", report.Verification, Describe);
         Section("Vaults", report.Vaults, Describe);
         return lines.Select(ControlCharacters.EscapeLine);
@@ -57,10 +58,10 @@ public static class ReportText
     }
 
     private static string Describe(RunSummary runs) =>
-        $"{runs.Name}: {Counts([runs])}." + (runs.LastProblem is { } problem ? $" Last problem: {problem}" : "");
+        $"{runs.DisplayName ?? runs.Name}: {Counts([runs])}." + (runs.LastProblem is { } problem ? $" Last problem: {problem}" : "");
 
     private static string Describe(ItemVerification item) =>
-        $"{item.Item}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");
+        $"{DisplayNames.OfItem(item.Item)}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");
 
     private static string Describe(VaultCapacity vault) =>
         $"{vault.Name}: size {Size(vault.SizeBytes)}, growth {Size(vault.GrowthBytes)}, free {Size(vault.FreeBytes)}"

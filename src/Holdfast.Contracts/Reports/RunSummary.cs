@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Jobs;
 
 namespace Holdfast.Contracts.Reports;
@@ -20,6 +21,10 @@ public sealed record RunSummary(
     bool Truncated = false
 )
 {
+    /// <summary>Gets the name to show; null if that is <see cref="Name"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName { get; init; }
+
     /// <summary>Gets the number of failed, incomplete and missed runs.</summary>
     public int Problems => Failed + Incomplete + Missed;
 

@@ -135,7 +135,8 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
             details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));
-            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs));
+            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs,
+                job.DisplayName));
         }
 
         Jobs = details;

@@ -1,7 +1,10 @@
 using Holdfast.Cluster;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Hosting;
+using Holdfast.Management.Link;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 using Holdfast.Management.Repository.Rows;
@@ -13,7 +16,8 @@ namespace Holdfast.Management.Api;
 /// <summary>What was: read from the repository database, newest first, page by page.</summary>
 /// <param name="locationOf">Where the vault of a name is.</param>
 /// <param name="isUnreachable">Whether the vault at a location is unreachable.</param>
-internal sealed class HistoryOperations(RepositoryDatabase repository, Func<string, string> locationOf, Func<string, bool> isUnreachable, TimeProvider time)
+internal sealed class HistoryOperations(RepositoryDatabase repository, Func<string, string> locationOf, Func<string, bool> isUnreachable,
+    AgentLink agent, TimeProvider time)
 {
     private static readonly TimeSpan ChartLength = TimeSpan.FromDays(7);
 
@@ -58,9 +62,19 @@ internal sealed class HistoryOperations(RepositoryDatabase repository, Func<stri
             if (!Enum.TryParse<Chart>(name, ignoreCase: true, out var chart) || char.IsAsciiDigit(name[0])) throw new HoldfastException(ErrorKind.NotFound, "chart.not-found", $"Unknown chart '{name}'.", "Valid charts: throughput, deduplication, outages, rpo, duration, vaultSize, vaultFree, fleetVaultSize.");
             var to = Time(http, "to") ?? time.GetUtcNow();
             var series = await repository.Samples.ReadAsync(chart, Time(http, "from") ?? to - ChartLength, to, Text(http, "subject"), http.RequestAborted);
-            return new ChartAnswer([.. series.Select(line => new ChartLine(line.Name, line.Unit, [.. line.Points.Select(point => new ChartPointInfo(point.At, point.Mean, point.Largest))]))]);
+            var nameOf = await SeriesNamesAsync(chart, http.RequestAborted);
+            return new ChartAnswer([.. series.Select(line => new ChartLine(line.Name, line.Unit, [.. line.Points.Select(point => new ChartPointInfo(point.At, point.Mean, point.Largest))])
+                { DisplayName = nameOf(line.Name) })]);
         }),
     ];
+
+    private async Task<Func<string, string?>> SeriesNamesAsync(Chart chart, CancellationToken cancellationToken)
+    {
+        if (chart == Chart.Rpo) return DisplayNames.OfItem;
+        if (chart is not (Chart.Duration or Chart.Throughput or Chart.Deduplication)) return _ => null;
+        var names = DisplayNames.ByJob(await agent.CallAsync(JobApi.List, cancellationToken));
+        return job => names.GetValueOrDefault(job);
+    }
 
     private string? VaultOf(HttpContext http) => Text(http, "vault") is { } vault ? locationOf(vault) : null;
 

@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Status;
 
 namespace Holdfast.Management.Api;
@@ -32,12 +33,12 @@ internal static class JobAttention
         if (jobs.Count <= MostListed)
             return jobs.Select(job => new Need(
                 "warning",
-                $"Job {job.Name} {problem}: {job.Reason.TrimEnd('.')}.",
+                $"Job {DisplayNames.InSentence(job)} {problem}: {job.Reason.TrimEnd('.')}.",
                 null,
                 $"/jobs/{job.Name}"
             ));
 
-        var names = string.Join(", ", jobs.Take(MostListed).Select(job => job.Name));
+        var names = string.Join(", ", jobs.Take(MostListed).Select(job => DisplayNames.InSentence(job)));
         var sentence = $"{jobs.Count} jobs {problem}: {names} and {jobs.Count - MostListed} more.";
         return [new Need("warning", sentence, null, $"/jobs?now={status.ToString().ToLowerInvariant()}")];
     }

@@ -34,10 +34,12 @@ internal static class CopyRules
                 : $"Every copy is on the same node or disk as the data (vault {vaults}).";
         }
 
-        string Age(CoverageCopy copy) =>
+        string Age(CoverageCopy copy) => AgeOf(item, copy, now);
+    }
+
+    public static string AgeOf(CoverageItem item, CoverageCopy copy, DateTimeOffset now) =>
             $"{Words.Span(now - copy.Time)} old; the {(item.RpoSeconds is null ? "implied " : "")}RPO is "
             + Words.Span(TimeSpan.FromSeconds(copy.RpoSeconds!.Value));
-    }
 
     public static string SlowWarning(string subject, DateTimeOffset since) =>
         $"{subject} is slow to answer, so its backups are unconfirmed. "

@@ -94,6 +94,11 @@ internal sealed class CoverageRules
             ]
         )
         {
+            DamagedVaults = (
+                from vault in input.Vaults.DistinctBy(vault => vault.Name)
+                from damage in rules.DamageOf(vault).Take(1)
+                select (vault.Name, damage.Finding)
+            ).ToDictionary(),
             Notices = [.. SealingNotices.Of(input)],
         };
     }

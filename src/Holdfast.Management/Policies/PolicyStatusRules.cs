@@ -60,6 +60,6 @@ internal static class PolicyStatusRules
         };
 
         PolicyStatusInfo Info(PolicyStatus status, string what) =>
-            new(policy, status, $"Job {job.Name} {what.TrimEnd('.')}.", job.Name);
+            new(policy, status, $"Job {DisplayNames.InSentence(job)} {what.TrimEnd('.')}.", job.Name);
     }
 }

@@ -2,6 +2,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.Link;
 using Holdfast.Management.Vaults;
@@ -9,7 +10,7 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>Gathers the inputs of <see cref="PolicyStatusRules"/>.</summary>
-internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults, FleetLink fleet)
+internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults, FleetLink fleet, CoverageWatch coverage, TimeProvider time)
 {
     public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
     {
@@ -27,6 +28,7 @@ internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, 
             var compiled = policies.Compile(policy);
             var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
             status = FleetPolicyReport.Annotate(status, policy, machines);
+            status = PolicyCoverage.Annotate(status, policy, coverage.Latest, time.GetUtcNow());
             var strays = byPolicy[null]
                 .Select(job => job.Name)
                 .Where(name => name.StartsWith($"{policy.Name}-", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Capacity;
 using Holdfast.Management.Coverage;
@@ -44,6 +45,8 @@ internal sealed class ReportBuilder(
         );
         var present = await TryAsync("Unfinished runs are unknown", stop => agent.CallAsync(JobApi.List, stop));
         warnings.AddRange(ReportSections.UnfinishedJobs(present ?? [], time.GetUtcNow()));
+        var names = DisplayNames.ByJob(present ?? []);
+        jobs = jobs?.Select(job => job with { DisplayName = names.GetValueOrDefault(job.Name) }).ToList();
 
         var view = await fleet.GetAsync(inBackground: true, cancellationToken);
         var machines = await TryAsync("Fleet backups are unknown", stop => fleetRuns.ReadAsync(view, period, stop));

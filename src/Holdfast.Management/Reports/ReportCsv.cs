@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Reports;
 using Row = System.Collections.Generic.Dictionary<string, object?>;
 
@@ -11,7 +12,7 @@ internal static partial class ReportCsv
 {
     private const string Header =
         "period_start_utc,period_end_utc,section,name,kind,status,succeeded,failed,incomplete,missed,skipped,"
-        + "size_bytes,growth_bytes,free_bytes,days_until_full,time_utc,detail";
+        + "size_bytes,growth_bytes,free_bytes,days_until_full,time_utc,detail,display_name";
 
     private static readonly string[] Columns = Header.Split(',');
 
@@ -45,6 +46,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = runs.Name,
+["display_name"] = runs.DisplayName ?? runs.Name,
             ["kind"] = runs.Kind,
             ["status"] = runs.Truncated ? "truncated" : null,
             ["succeeded"] = runs.Succeeded,
@@ -60,6 +62,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = gap.Item,
+["display_name"] = DisplayNames.OfItem(gap.Item),
             ["kind"] = gap.Kind,
             ["status"] = gap.Accepted ? "accepted" : "open",
             ["detail"] = gap.Reason,
@@ -69,6 +72,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = item.Item,
+["display_name"] = DisplayNames.OfItem(item.Item),
             ["status"] = item.Status,
             ["time_utc"] = item.At,
         };
@@ -95,7 +99,8 @@ internal static partial class ReportCsv
 
     private static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    // Also after a separator: where lists use semicolons, a spreadsheet splits the line there despite the quotes.
-    [GeneratedRegex("""(?<=^|[;,])(?=[\s"]*[-=+@\uFF0D\uFF1D\uFF0B\uFF20])""")]
+    // Also after a semicolon: where that separates lists, a spreadsheet splits the line there despite the quotes.
+    // The plain end of a path, as in /srv/a;-old, cannot be a formula and stays as it is.
+    [GeneratedRegex("""(?:^|(?<=;)(?![-+@][\w./@ -]*\w$))(?=[\s"]*[-=+@\uFF0D\uFF1D\uFF0B\uFF20])""")]
     private static partial Regex FormulaStart();
 }

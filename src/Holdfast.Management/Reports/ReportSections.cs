@@ -6,6 +6,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
@@ -53,7 +54,7 @@ internal static class ReportSections
             _ => null,
         }
         where problem is not null
-        select $"Job {job.Name} {problem}: {job.Reason}";
+        select $"Job {DisplayNames.InSentence(job)} {problem}: {job.Reason}";
 
     public static RunSummary FleetRuns(FleetMachineDetail detail, ReportPeriod period)
     {

@@ -158,7 +158,7 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         // Overwrites come first, so that the limit cannot hide them.
         var steps = actions.OrderBy(line => line.Action != "update").Select(line => new RestoreStep(line.Path, line.Action, line.Bytes)).ToList();
         var missing = (asked.Paths ?? []).Where(path => summary.Unmatched?.Contains(PatternOf(path)) == true).ToList();
-        List<string> warnings = [];
+        List<string> warnings = [.. summary.TargetWarnings ?? []];
         if (summary is { Incomplete: true }) warnings.Add("The snapshot is incomplete: its backup missed some data.");
         if (missing.Count > 0) warnings.Add($"Not in the snapshot: {string.Join(", ", missing)}.");
         var reason = string.Join(' ', warnings.Append("Nothing was changed."));

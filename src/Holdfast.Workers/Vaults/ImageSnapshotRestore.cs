@@ -2,6 +2,7 @@ using Holdfast.Blocks.Exports;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Images;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Repository;
@@ -89,6 +90,13 @@ internal sealed class ImageSnapshotRestore(
     {
         var (file, length) = (FileIn(target), image.Layout.Length);
         var exists = Path.Exists(file);
+        var targetCheck = new RestoreTargetCheck();
+        if (!exists)
+        {
+            RestoreTargetCheck.RequireCreatable(file);
+            targetCheck.Add(file, length);
+        }
+
         return new(
             [new("action", exists ? "update" : "create", file, length)],
             [],
@@ -107,7 +115,8 @@ internal sealed class ImageSnapshotRestore(
                 Preserved: 0,
                 Unmatched: [],
                 snapshot.Facts.IsIncomplete,
-                RelativeSources: null
+                RelativeSources: null,
+TargetWarnings: targetCheck.Warnings() is { Count: > 0 } warnings ? warnings : null
             )
         );
     }

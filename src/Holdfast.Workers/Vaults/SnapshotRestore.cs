@@ -111,6 +111,14 @@ internal sealed class SnapshotRestore(
     {
         TreeRestore NewRestore() => inside is null ? new(vault, time) : new(inside, time);
 
+        var targetCheck = new RestoreTargetCheck();
+        void Preview(RestoreAction action)
+        {
+            if (action.Kind == RestoreActionKind.Create)
+                targetCheck.Add(Path.Join(options.Target, action.Path), action.Bytes);
+            options.DryRun!(action);
+        }
+
         FileIssue? firstIssue = null;
         var (source, root) = (inside ?? (IBlobSource)vault, inside?.Root ?? snapshot.Tree);
         var request = new RestoreRequest
@@ -135,13 +143,15 @@ internal sealed class SnapshotRestore(
                 firstIssue ??= issue;
                 report.Issue(issue);
             },
-            OnAction = options.DryRun ?? options.OnAction,
+            OnAction = options.DryRun is null ? options.OnAction : Preview,
             Overwrite = options.Overwrite,
         };
         options.ConfirmDelete?.Invoke();
         if (request.DeleteIn is { Paths.Count: 0 })
             report.Warn("--delete has no effect: no directory here was backed up as a whole.");
-        if (!request.DryRun)
+        if (request.DryRun)
+            RestoreTargetCheck.RequireCreatable(request.Target);
+        else
         {
             var inPlace = inside is null && BytePaths.Absolute(request.Target) == BytePaths.Absolute("/" + directory);
             await options.ConfirmOverwrite(inPlace, async () =>
@@ -159,6 +169,8 @@ internal sealed class SnapshotRestore(
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
                 : null;
+        var targetWarnings = targetCheck.Warnings();
+        targetWarnings.ForEach(report.Warn);
         var elapsed = time.GetElapsedTime(started);
         return new(
             [.. Summarize(request, result, elapsed)],
@@ -179,7 +191,8 @@ internal sealed class SnapshotRestore(
                 snapshot.Facts.IsIncomplete,
                 relative,
                 result.Skipped,
-                LacksData(result) ? "incomplete" : "completed"
+                LacksData(result) ? "incomplete" : "completed",
+targetWarnings.Count > 0 ? targetWarnings : null
             ),
             MatchFailure: mismatch,
             Failure: result.Failures == 0

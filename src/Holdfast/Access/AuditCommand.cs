@@ -13,8 +13,10 @@ internal static class AuditCommand
     public static Verb Create()
     {
         var limit = new Option<int>("--limit", "-n") { Description = "Number of entries to show, 1 to 200.", HelpName = "COUNT", DefaultValueFactory = _ => 50 };
-        return new Verb("audit", "Show the audit log, newest first.", "holdfast audit --limit 20") { limit }
-            .Does((run, cancellationToken) => run.ShowAsync(AccessApi.ListAudit.With("limit", $"{run.Get(limit)}"), all =>
+        var since = Arguments.Since();
+        return new Verb("audit", "Show the audit log, newest first.", "holdfast audit --limit 20") { limit, since }
+            .Does((run, cancellationToken) => run.ShowSinceAsync(AccessApi.ListAudit.With("limit", $"{run.Get(limit)}"),
+                run.Get(limit), run.GetTime(since), entry => entry.At, all =>
             {
                 var table = new TextTable("TIME", "USER", "NODE", "REQUEST");
                 foreach (var entry in all) table.Row(Phrases.Instant(entry.At), entry.Who, Phrases.OrNothing(entry.Node), $"{entry.What}: {entry.Outcome ?? "outcome unknown"} (from {entry.From})");

@@ -47,7 +47,7 @@ internal static class StatusText
         return table;
     }
 
-    private static bool IsJob(RoleSummary role) => role.Resources is [{ Type: JobRoles.ResourceType }];
+    public static bool IsJob(RoleSummary role) => role.Resources is [{ Type: JobRoles.ResourceType }];
 
     private static string RolesOf(NodeStatus node, IReadOnlySet<string>? jobs)
     {

@@ -16,9 +16,13 @@ internal static class Arguments
 
     public static Option<bool> Wait() => new("--wait") { Description = "Wait until the operation completes." };
 
-    public static DurationOption Timeout() => new("--timeout", "How long to wait before giving up with exit code 7.", TimeSpan.FromMinutes(1));
+    public static DurationOption Timeout(TimeSpan? otherwise = null) =>
+        new("--timeout", "How long to wait before giving up with exit code 7.", otherwise ?? TimeSpan.FromMinutes(1));
 
     public static Option<string?> Text(string name, string help, string placeholder) => new(name) { Description = help, HelpName = placeholder };
+
+    public static Option<string?> Since() =>
+        Text("--since", "Earliest time: an age such as 10m, or a local time such as '2026-11-21 13:05'.", "TIME");
 
     /// <summary>A list: the option repeated, or its values separated by commas.</summary>
     public static Option<string[]> List(string name, string help, string placeholder) => new(name)

@@ -11,11 +11,14 @@ internal static class HelpCommand
     public static Verb Create()
     {
         var topic = new Argument<string[]>("TOPIC") { Description = "A command, or exit-codes.", Arity = ArgumentArity.ZeroOrMore };
-        return new Verb("help", "Show help for a command, or the exit codes.", "holdfast help role move", "holdfast help exit-codes") { topic }
+        var all = new Option<bool>("--all", "-a") { Description = "List every command." };
+        return new Verb("help", "Show help for a command, or the exit codes.", "holdfast help role move", "holdfast help exit-codes") { topic, all }
             .Does((run, _) =>
             {
                 var words = run.Get(topic) ?? [];
                 if (words is [ExitCodesTopic]) HelpWithExamples.WriteExitCodes(run.Surroundings.Out);
+                else if (words is [] && run.Get(all))
+                    RootHelp.Write(run.Parsed.RootCommandResult.Command, run.Surroundings.Out, all: true);
                 else Show(run, words);
                 return Task.CompletedTask;
             });

@@ -16,7 +16,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         var output = parseResult.InvocationConfiguration.Output;
         var command = parseResult.CommandResult.Command;
         command.Hidden = false; // The library prints nothing for a hidden command, even when it is asked for by name.
-        if (command is RootCommand) RootHelp.Write(command, output);
+        if (command is RootCommand) RootHelp.Write(command, output, parseResult.UnmatchedTokens.Contains("--all"));
         else help.Invoke(parseResult);
         var examples = ExamplesOf(command);
         if (examples.Count > 0)

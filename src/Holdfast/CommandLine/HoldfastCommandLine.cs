@@ -40,7 +40,10 @@ internal static class HoldfastCommandLine
         // @name is an ordinary value, such as the btrfs subvolume @home, unless it stands in place of the command.
         var configuration = arguments is [['@', ..], ..] ? null : new ParserConfiguration { ResponseFileTokenReplacer = null };
         var ordered = ArgumentOrder.CommandFirst(root, arguments);
-        return root.Parse(VerbosityOptions.ExpandLevels(ordered, words => root.Parse(words, configuration)), configuration);
+        var expanded = VerbosityOptions.ExpandLevels(ordered, words => root.Parse(words, configuration));
+        var parsed = root.Parse(expanded, configuration);
+        var rewritten = SiblingSyntax.Rewrite(parsed, expanded);
+        return rewritten.SequenceEqual(expanded) ? parsed : root.Parse(rewritten, configuration);
     }
 
     public static async Task<int> RunAsync(string[] arguments, Surroundings surroundings)

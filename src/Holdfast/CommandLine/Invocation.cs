@@ -5,6 +5,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Tracing;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Logs;
 
 namespace Holdfast.Cli.CommandLine;
 
@@ -47,6 +48,9 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
 
     public T Get<T>(Argument<T> argument) => Parsed.GetValue(argument)!;
 
+    public DateTimeOffset? GetTime(Option<string?> option) =>
+        LogTimes.Parse(option.Name, Get(option), TimeZoneInfo.Local, Surroundings.Time);
+
     public bool Has(Option option) => Parsed.GetResult(option) is { Implicit: false };
 
     /// <summary>The option of that name, if the command has one and it was typed.</summary>
@@ -68,7 +72,22 @@ internal sealed class Invocation(ParseResult parsed, Surroundings surroundings) 
             return Task.CompletedTask;
         }, cancellationToken);
 
-    /// <summary>The same, drawn with what else has to be asked for.</summary>
+    /// <summary>Shows the newest rows of a list, without those before <paramref name="since"/>.</summary>
+    public async Task ShowSinceAsync<T>(Contract<IReadOnlyList<T>> call, int limit, DateTimeOffset? since,
+        Func<T, DateTimeOffset> timeOf, Action<IReadOnlyList<T>> draw, CancellationToken stop)
+    {
+        if (since is null)
+        {
+            await ShowAsync(call, draw, stop);
+            return;
+        }
+
+        IReadOnlyList<T> rows = [.. (await Agent.CallAsync(call, stop)).Where(row => timeOf(row) >= since)];
+        Report.Result(rows, draw);
+        if (rows.Count >= limit) Report.Warn($"Only the newest {limit} entries are shown. See --limit.");
+    }
+
+    /// <summary>Shows a document that is drawn with what else has to be asked for.</summary>
     public async Task ShowAsync<T>(Contract<T> call, Func<T, Task> drawAsync, CancellationToken cancellationToken)
     {
         if (Json) Report.JsonText(await Agent.GetTextAsync(call, cancellationToken));

@@ -24,15 +24,23 @@ internal static class RootHelp
         ("Schedule backups and jobs", ["policy", "fleet", "coverage", "report", "job", "calendar", "scheduler"]),
         (
             "Monitor and troubleshoot",
-            ["alert", "events", "logs", "doctor", "support-bundle", "what-if", "can-i-reboot", "rehearse"]
+            ["status", "alert", "events", "logs", "doctor", "support-bundle", "what-if", "can-i-reboot", "rehearse"]
         ),
         (
             "Manage access and settings",
-            ["console", "token", "sso", "access", "approval", "audit", "history", "settings"]
+            ["console", "user", "token", "sso", "access", "approval", "audit", "history", "settings"]
         ),
     ];
 
-    public static void Write(Command root, TextWriter output)
+    private static IReadOnlyList<(string Title, string[] Commands)> Common { get; } =
+    [
+        ("Get started", ["dev", "status", "console", "apply"]),
+        ("Back up and restore", ["vault", "policy", "backup", "snapshots", "restore", "coverage"]),
+        ("Run highly available services", ["cluster", "node", "role"]),
+        ("Troubleshoot", ["logs", "doctor", "recover"]),
+    ];
+
+    public static void Write(Command root, TextWriter output, bool all = false)
     {
         output.WriteLine(root.Description);
         output.WriteLine();
@@ -43,8 +51,10 @@ internal static class RootHelp
 
         var commands = root.Subcommands.Where(command => !command.Hidden).ToDictionary(command => command.Name);
         var ungrouped = commands.Keys.Except(Groups.SelectMany(group => group.Commands)).ToArray();
-        foreach (var (title, names) in Groups.Append(("Other", ungrouped)))
+        foreach (var (title, names) in all ? Groups.Append(("Other", ungrouped)) : Common)
             WriteSection(output, title, names.Select(name => (name, CommandTree.Summary(commands[name]))));
+        if (!all)
+            output.WriteLine($"These are the common commands. 'holdfast help --all' lists all {commands.Count}.\n");
 
         var options = root.Options.Where(option => !option.Hidden);
         WriteSection(output, "Options", options.Select(option => (Syntax(option), option.Description ?? "")));

@@ -26,6 +26,7 @@ internal static class StandardAliases
         ["--lifetime"] = "--ttl",
         ["--no"] = "--decline",
         ["--out"] = "--output",
+        ["--output"] = "--out",
         ["--programs"] = "--bindir",
     };
 

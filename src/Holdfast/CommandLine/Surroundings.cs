@@ -10,6 +10,9 @@ namespace Holdfast.Cli.CommandLine;
 /// <summary>Everything a command touches outside itself and the agent, so that a test can hold it.</summary>
 internal sealed record Surroundings
 {
+    /// <summary>The width of a pipe or file, where each row must stay on one line for grep and awk.</summary>
+    public const int Unlimited = int.MaxValue;
+
     public required TextReader In { get; init; }
 
     /// <summary>Gets what opens standard input for a command that takes bytes from it.</summary>
@@ -70,7 +73,7 @@ internal sealed record Surroundings
             CanAsk = terminal && !Console.IsInputRedirected,
             CanAskSecret = !Console.IsInputRedirected && !Console.IsErrorRedirected,
             ReadSecret = SecretPrompt.ReadFromTerminal,
-            Width = terminal && Console.WindowWidth is > 40 and var width ? width : 80,
+            Width = !terminal ? Unlimited : Console.WindowWidth is > 40 and var width ? width : 80,
             Environment = System.Environment.GetEnvironmentVariable,
             Logins = logins,
             Time = TimeProvider.System,

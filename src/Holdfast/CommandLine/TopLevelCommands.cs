@@ -44,6 +44,8 @@ internal static class TopLevelCommands
         new("agent", AgentCommand.Create, IsHidden: true),
         new("management", ManagementCommand.Create, IsHidden: true),
         new("console", ConsoleCommands.Create),
+        new("status", OverviewCommand.Create),
+        new("user", UserCommands.Create),
         new("token", ApiTokenCommands.Create),
         new("sso", SsoCommands.Create),
         new("settings", SettingsCommands.Create),

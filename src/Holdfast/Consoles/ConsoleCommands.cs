@@ -56,16 +56,25 @@ internal static class ConsoleCommands
     private static Verb Password()
     {
         var name = new Argument<string>("NAME") { Description = "The user name.", DefaultValueFactory = _ => "admin" };
-        var level = new Option<string?>("--level") { Description = "Access level: viewer, operator or admin. The default is admin for the first user and viewer for later ones.", HelpName = "LEVEL" };
-        level.AcceptOnlyFromAmong("viewer", "operator", "admin");
+        var level = Level();
         return new Verb("password", "Create a one-time password, which the user replaces at sign-in. Creates the user if needed. A second factor stays in place.", "holdfast console password", "holdfast console password anna --level operator") { name, level }
             .Destructive((run, stop) => CredentialPreviews.ResetPasswordAsync(run.Agent, run.Get(name), run.Get(level), stop))
-            .Does(async (run, cancellationToken) =>
-            {
-                AccessLevel? wanted = run.Get(level) is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;
-                var password = await new ConsoleAccount(run.Agent, run.Surroundings.Time).OneTimePasswordAsync(run.Get(name), wanted, cancellationToken);
-                if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {run.Get(name)}.", password), ContractJson.Of<PersonDone>()));
-                else run.Report.Line($"Sign in as {run.Get(name)} with the one-time password {password} at {(await PlacesAsync(run.Agent, cancellationToken))[0]}, then choose a new password.");
-            });
+            .Does((run, stop) => IssuePasswordAsync(run, run.Get(name), run.Get(level), stop));
+    }
+
+    public static Option<string?> Level()
+    {
+        var level = new Option<string?>("--level") { Description = "Access level: viewer, operator or admin. The default is admin for the first user and viewer for later ones.", HelpName = "LEVEL" };
+        level.AcceptOnlyFromAmong("viewer", "operator", "admin");
+        return level;
+    }
+
+    public static async Task IssuePasswordAsync(
+        Invocation run, string name, string? level, CancellationToken cancellationToken)
+    {
+        AccessLevel? wanted = level is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;
+        var password = await new ConsoleAccount(run.Agent, run.Surroundings.Time).OneTimePasswordAsync(name, wanted, cancellationToken);
+        if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {name}.", password), ContractJson.Of<PersonDone>()));
+        else run.Report.Line($"Sign in as {name} with the one-time password {password} at {(await PlacesAsync(run.Agent, cancellationToken))[0]}, then choose a new password.");
     }
 }

@@ -1,9 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
-using Holdfast.Cli.Output;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Users;
 
 namespace Holdfast.Cli.Consoles;
@@ -41,16 +39,8 @@ internal static class SecondFactorCommands
                     return;
                 }
 
-                var table = new TextTable("USER", "LEVEL", "STATE", "SECOND FACTOR");
-                foreach (var user in await run.Agent.CallAsync(UserApi.List, cancellationToken))
-                    table.Row(
-                        user.Name,
-                        Phrases.Word(user.Level),
-                        user.Disabled ? "disabled" : "active",
-                        user.SecondFactor ? "yes" : "no"
-                    );
                 run.Report.Line($"A second factor is {(policy.Required ? "required" : "optional")}.");
-                table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
+                UserCommands.Write(await run.Agent.CallAsync(UserApi.List, cancellationToken), run.Report);
             }
         );
 

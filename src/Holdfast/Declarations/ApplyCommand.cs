@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
@@ -25,7 +26,7 @@ internal static class ApplyCommand
             .Does(async (run, cancellationToken) =>
             {
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var applied = await ApplyAsync(run.Agent, declaration.Text, run.IsDryRun, cancellationToken);
+                var applied = await ApplyAsync(run.Agent, declaration, run.IsDryRun, cancellationToken);
                 if (run.IsDryRun)
                 {
                     run.Report.Result(applied, plan => ChangesText.WritePlanned(plan, run.Report));
@@ -44,6 +45,22 @@ internal static class ApplyCommand
     /// <summary>Applies a declaration. With policies in it, the management service takes all of it, so that it is checked and applied as one.</summary>
     public static Task<ApplyResponse> ApplyAsync(NodeApiClient agent, string yaml, bool dryRun, CancellationToken cancellationToken) =>
         agent.CallAsync((PolicyDocuments.HasPolicy(yaml) ? PolicyApi.Apply : ClusterApi.Apply).With("dryRun", dryRun), yaml, cancellationToken);
+
+    /// <summary>Applies a file, and names it in errors and warnings.</summary>
+    public static async Task<ApplyResponse> ApplyAsync(
+        NodeApiClient agent, DeclarationFile file, bool dryRun, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var done = await ApplyAsync(agent, file.Text, dryRun, cancellationToken);
+            var warnings = done.Warnings?.Select(warning => DeclarationErrors.InFile(warning, file.Name));
+            return done with { Warnings = warnings?.ToList() };
+        }
+        catch (HoldfastException error) when (error.Code is "declaration.invalid" or "policy.invalid")
+        {
+            throw DeclarationErrors.InFile(error, file.Name);
+        }
+    }
 
     private static bool IsAsWanted(RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");
 }

@@ -25,7 +25,7 @@ internal static class DiffCommand
 
                 if (!run.Has(file) || run.Get(snapshots).Length > 0) throw new UsageException("option-missing", "'holdfast diff' needs -f FILE, or two snapshots.", "For example: holdfast diff -f roles.yaml.");
                 var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var plan = await ApplyCommand.ApplyAsync(run.Agent, declaration.Text, dryRun: true, cancellationToken);
+                var plan = await ApplyCommand.ApplyAsync(run.Agent, declaration, dryRun: true, cancellationToken);
                 run.Report.Result(plan, p => ChangesText.WritePlanned(p, run.Report));
             });
     }

@@ -21,12 +21,14 @@ internal static class EventsCommand
         });
         var role = Arguments.Text("--role", "Show only events for this role.", "ROLE");
         var node = Arguments.Text("--node", "Show only events recorded by this node.", "NODE");
-        return new Verb("events", "Show events from all nodes, oldest first.", "holdfast events --limit 20", "holdfast events --follow --role web") { follow, limit, role, node }
+        var since = Arguments.Since();
+        return new Verb("events", "Show events from all nodes, oldest first.", "holdfast events --limit 20", "holdfast events --follow --role web") { follow, limit, role, node, since }
             .Does((run, cancellationToken) =>
             {
                 var query = EventApi.List.With("limit", $"{run.Get(limit)}").With("role", run.Get(role)).With("node", run.Get(node));
-                return run.Get(follow) ? FollowAsync(run.Report, run.Agent, query, cancellationToken)
-                    : run.ShowAsync(query, all =>
+                var from = run.GetTime(since);
+                return run.Get(follow) ? FollowAsync(run.Report, run.Agent, query, from, cancellationToken)
+                    : run.ShowSinceAsync(query, run.Get(limit), from, seen => seen.At, all =>
                     {
                         if (all.Count == 0) run.Report.Line("No events.");
                         foreach (var seen in all) Write(seen, run.Report);
@@ -34,9 +36,11 @@ internal static class EventsCommand
             });
     }
 
-    public static async Task FollowAsync(Report report, NodeApiClient api, Contract<IReadOnlyList<ClusterEvent>> query, CancellationToken cancellationToken)
+    public static async Task FollowAsync(Report report, NodeApiClient api, Contract<IReadOnlyList<ClusterEvent>> query,
+        DateTimeOffset? since, CancellationToken cancellationToken)
     {
-        await foreach (var seen in api.FollowAsync(EventApi.Following(query), cancellationToken)) Write(seen, report);
+        await foreach (var seen in api.FollowAsync(EventApi.Following(query), cancellationToken))
+            if (since is null || seen.At >= since) Write(seen, report);
     }
 
     private static void Write(ClusterEvent seen, Report report)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
+using Holdfast.Cli.Policies;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
@@ -38,11 +39,20 @@ internal static class JobCommands
     private static Verb History()
     {
         var job = Job();
-        return new Verb("history", "Show a job's run history, newest first.", "holdfast job history nightly") { job }
+        return new Verb("history", "Show the runs of a job or policy, newest first.", "holdfast job history nightly") { job }
             .Does(async (run, cancellationToken) =>
             {
-                var detail = await run.Agent.CallAsync(JobApi.Get.At(run.Get(job)).With("output", true), cancellationToken);
-                run.Report.Result(detail.Runs, runs => JobText.WriteRuns(detail.Job.Name, runs, run.Report));
+                try
+                {
+                    var detail = await run.Agent.CallAsync(JobApi.Get.At(run.Get(job)).With("output", true), cancellationToken);
+                    run.Report.Result(detail.Runs, runs => JobText.WriteRuns(detail.Job.Name, runs, run.Report));
+                }
+                catch (HoldfastException error) when (error.Code == "job.not-found")
+                {
+                    var jobs = await run.Agent.CallAsync(JobApi.List, cancellationToken);
+                    if (jobs.All(other => other.Policy != run.Get(job))) throw;
+                    await PolicyRunCommands.ShowHistoryAsync(run, run.Get(job), null, cancellationToken);
+                }
             });
     }
 
@@ -51,8 +61,12 @@ internal static class JobCommands
         var job = Job();
         var from = Arguments.Text("--from", "Start of the period, such as 2026-11-21T02:00:00Z; the default is a day ago.", "TIME");
         var to = Arguments.Text("--to", "End of the period; the default is a week from now.", "TIME");
-        return new Verb("calendar", "Show a job's past and upcoming runs.", "holdfast job calendar nightly", "holdfast job calendar nightly --from 2026-11-21 --to 2026-12-24") { job, from, to }
-            .Does((run, cancellationToken) => run.ShowAsync(JobApi.GetCalendar.At(run.Get(job)).With("from", run.Get(from)).With("to", run.Get(to)), calendar => JobText.WriteCalendar(calendar, run.Report), cancellationToken));
+        var since = Arguments.Since();
+        to.Aliases.Add("--until");
+        return new Verb("calendar", "Show a job's past and upcoming runs.", "holdfast job calendar nightly", "holdfast job calendar nightly --from 2026-11-21 --to 2026-12-24") { job, from, to, since }
+            .Does((run, cancellationToken) => run.ShowAsync(JobApi.GetCalendar.At(run.Get(job))
+                .With("from", run.Get(from) ?? run.GetTime(since)?.ToString("O"))
+                .With("to", run.Get(to)), calendar => JobText.WriteCalendar(calendar, run.Report), cancellationToken));
     }
 
     private static Verb Pause()

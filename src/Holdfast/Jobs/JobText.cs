@@ -21,9 +21,11 @@ internal static class JobText
             return;
         }
 
-        var table = new TextTable("JOB", "KIND", "STATE", "NODE", "NEXT", "LAST", "REASON");
-        foreach (var job in jobs)
-            table.Row(job.Name, job.Kind, StatusOf(job), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.Status) : Phrases.Nothing, job.Reason);
+        string[] named = jobs.Any(job => job.DisplayName is not null) ? ["POLICY AND ITEM"] : [];
+        var table = new TextTable(["JOB", "KIND", "STATE", "NODE", "NEXT", "LAST", .. named, "REASON"]);
+        foreach (var job in jobs.OrderBy(job => job.DisplayName, StringComparer.Ordinal))
+            table.Row([job.Name, job.Kind, StatusOf(job), Phrases.OrNothing(job.Owner), At(job.Next), job.Last is { } last ? Phrases.Word(last.Status) : Phrases.Nothing,
+                .. named.Select(_ => Phrases.OrNothing(job.DisplayName)), job.Reason]);
         table.Write(report.Out, report.Palette, report.Width);
         foreach (var job in jobs) LastOutputText.Write(job.Name, job.Last, report.Out);
     }
@@ -31,7 +33,7 @@ internal static class JobText
     public static void WriteDetail(JobDetail detail, Report report, DateTimeOffset now)
     {
         var job = detail.Job;
-        report.Line($"{report.Palette.Bold(job.Name)}  {report.Palette.State(StatusOf(job))}{(job.Owner is null ? "" : $" on {job.Owner}")}: {job.Reason}");
+        report.Line($"{report.Palette.Bold(job.DisplayName ?? job.Name)}  {report.Palette.State(StatusOf(job))}{(job.Owner is null ? "" : $" on {job.Owner}")}: {job.Reason}");
         report.Line($"Kind: {job.Kind}; schedule: {job.Schedule}; next run: {At(job.Next)}");
         if (job.Kind == "proof") report.Line(detail.Runs.FirstOrDefault(run => run.State == JobState.Completed) is { Ended: { } proved } proof ? $"Verified {Age(now - proved)} ago: {proof.Reason}" : report.Palette.Removed("No successful verification yet."));
         if (job.Present is { } present) report.Line($"Current run {present.Id}, attempt {present.Attempts}{(present.Resumed > 0 ? $", resumed {Phrases.Count(present.Resumed, "time", "times")}" : "")}");
@@ -109,6 +111,15 @@ internal static class JobText
     }
 
     public static string StatusOf(JobInfo job) => job.Status is { } status ? Phrases.Word(status) : Phrases.Word(job.State);
+
+    /// <summary>The role of a job is online whenever it has a node, which says nothing about its runs.</summary>
+    public static RoleSummary AsRole(RoleSummary role, JobInfo? job) => job switch
+    {
+        null => role,
+        { Present: null, Last: { Status: RunStatus.Failed or RunStatus.Missed or RunStatus.Incomplete } last } =>
+            role with { State = Phrases.Word(last.Status), Reason = $"{job.DisplayName ?? "job"}: {last.Reason}" },
+        _ => role with { State = StatusOf(job), Reason = $"{job.DisplayName ?? "job"}: {job.Reason}" },
+    };
 
     private static string StatusOf(CalendarRun run) =>
         run.Status is { } status ? Phrases.Word(status) : run is { Past: false, State: JobState.Waiting } ? Phrases.Word(JobStatus.Scheduled) : Phrases.Word(run.State);

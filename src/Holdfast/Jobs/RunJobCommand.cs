@@ -36,12 +36,16 @@ internal static class RunJobCommand
             });
     }
 
-    public static async Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken cancellationToken)
+    public static Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken stop) =>
+        UntilOverAsync(run, job, id, limit, run.Surroundings.Time.GetTimestamp(), stop);
+
+    public static async Task UntilOverAsync(
+        Invocation run, string job, string id, TimeSpan limit, long begun, CancellationToken cancellationToken)
     {
         RunInfo? seen = null;
         try
         {
-            await WaitAsync(run, job, id, limit, row => seen = row, cancellationToken);
+            await WaitAsync(run, job, id, limit, begun, row => seen = row, cancellationToken);
         }
         catch (HoldfastException) when (!run.Json)
         {
@@ -50,9 +54,10 @@ internal static class RunJobCommand
         }
     }
 
-    private static async Task WaitAsync(Invocation run, string job, string id, TimeSpan limit, Action<RunInfo> onSeen, CancellationToken cancellationToken)
+    private static async Task WaitAsync(Invocation run, string job, string id, TimeSpan limit, long begun,
+        Action<RunInfo> onSeen, CancellationToken cancellationToken)
     {
-        var (time, begun, last) = (run.Surroundings.Time, run.Surroundings.Time.GetTimestamp(), "no status received");
+        var (time, last) = (run.Surroundings.Time, "no status received");
         await ProgressView.RunAsync(run.Report, $"Waiting for run {id}…", async say =>
         {
             while (time.GetElapsedTime(begun) < limit)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Logs;
@@ -13,7 +12,7 @@ internal sealed class LogsCommand
 
     private readonly Argument<string?> _role = new("ROLE")
     {
-        Description = "The role, job or sync.",
+        Description = "The role, job, sync or policy. If a role has the same name as a policy, use policy/NAME.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _node = Arguments.Text(
@@ -25,11 +24,7 @@ internal sealed class LogsCommand
     {
         Description = "Keep showing new lines until Ctrl-C.",
     };
-    private readonly Option<string?> _since = Arguments.Text(
-        "--since",
-        "Earliest time: an age such as 10m, or a local time such as '2026-11-21 13:05'.",
-        "TIME"
-    );
+    private readonly Option<string?> _since = Arguments.Since();
     private readonly Option<string?> _until = Arguments.Text("--until", "Latest time, in the same forms.", "TIME");
     private readonly Option<int?> _limit = new("--limit", "-n")
     {
@@ -48,7 +43,7 @@ internal sealed class LogsCommand
     private Verb CreateVerb() =>
         new Verb(
             "logs",
-            "Show the log of a role, job or node. Lines from all nodes are merged in time order, and secrets are masked.",
+            "Show the log of a role, job, policy or node. Lines from all nodes are merged in time order, and secrets are masked.",
             "holdfast logs web",
             "holdfast logs nightly --since 12h",
             "holdfast logs --node b --follow"
@@ -71,14 +66,10 @@ internal sealed class LogsCommand
             throw new UsageException("invalid", $"--limit must be a number from 0 to {LogApi.MaxLines}.");
         if (run.Get(_follow) && run.Has(_until))
             throw new UsageException("invalid", "--follow cannot be combined with --until.");
-        var call = Subject(run)
-            .With("source", run.Get(_source))
-            .With("since", Time(run, _since))
-            .With("until", Time(run, _until));
-        var page = await run.Agent.CallAsync(call.With("limit", $"{limit}"), cancellationToken);
+        var (reader, page) = await OpenAsync(run, limit, cancellationToken);
         if (run.Get(_follow))
         {
-            await FollowAsync(run, call.With("limit", $"{LogApi.MaxLines}"), page, cancellationToken);
+            await FollowAsync(run, reader, page, cancellationToken);
             return;
         }
 
@@ -103,8 +94,29 @@ internal sealed class LogsCommand
         });
     }
 
-    private Contract<LogPage> Subject(Invocation run) =>
-        (run.Get(_role), run.Get(_node)) switch
+    private async Task<(LogReader, LogPage)> OpenAsync(Invocation run, int limit, CancellationToken stop)
+    {
+        var name = run.Get(_role);
+        if (name?.Split('/') is ["policy", var policy])
+            return await ReadAsync(await LogReader.OfPolicyAsync(run.Agent, policy, CallOf, stop)
+                ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"No job belongs to {name}."));
+        try
+        {
+            return await ReadAsync(new(run.Agent, CallOf(name)));
+        }
+        catch (HoldfastException error) when (error.Code == "role.not-found")
+        {
+            return await ReadAsync(await LogReader.OfPolicyAsync(run.Agent, name!, CallOf, stop) ?? throw error);
+        }
+
+        async Task<(LogReader, LogPage)> ReadAsync(LogReader reader) => (reader, await reader.ReadAsync(limit, stop));
+
+        Contract<LogPage> CallOf(string? role) => Subject(run, role).With("source", run.Get(_source))
+            .With("since", run.GetTime(_since)?.ToString("O")).With("until", run.GetTime(_until)?.ToString("O"));
+    }
+
+    private Contract<LogPage> Subject(Invocation run, string? name) =>
+        (name, run.Get(_node)) switch
         {
             ({ Length: > 0 } role, var node) => LogApi.OfRole.At(role).With("node", node).With("run", run.Get(_run)),
             (null, { Length: > 0 } node) when !run.Has(_run) => LogApi.OfNode.At(node),
@@ -115,15 +127,10 @@ internal sealed class LogsCommand
             ),
         };
 
-    private static string? Time(Invocation run, Option<string?> option) =>
-        LogTimes
-            .Parse(option.Name, run.Get(option), TimeZoneInfo.Local, run.Surroundings.Time)
-            ?.ToString("O", CultureInfo.InvariantCulture);
-
     /// <summary>Polls with the cursor, so that a restart of any agent loses and repeats nothing.</summary>
     private static async Task FollowAsync(
         Invocation run,
-        Contract<LogPage> call,
+        LogReader reader,
         LogPage page,
         CancellationToken cancellationToken
     )
@@ -141,7 +148,7 @@ internal sealed class LogsCommand
             await Task.Delay(PollInterval, run.Surroundings.Time, cancellationToken);
             try
             {
-                page = await run.Agent.CallAsync(call.With("after", page.Cursor), cancellationToken);
+                page = await reader.ReadAsync(LogApi.MaxLines, cancellationToken);
                 if (page.Truncated)
                     report.Warn("Some lines were skipped, because they were written faster than they can be followed.");
             }

@@ -14,7 +14,7 @@ internal static class SpectreConsole
             Interactive = report.Live ? InteractionSupport.Yes : InteractionSupport.No,
             Out = new AnsiConsoleOutput(report.Screen),
         });
-        console.Profile.Width = report.Width;
+        console.Profile.Width = report.Width == CommandLine.Surroundings.Unlimited ? 80 : report.Width;
         return console;
     }
 

@@ -14,11 +14,13 @@ namespace Holdfast.Cli.Policies;
 internal static class PolicyCommands
 {
     public static VerbGroup Create() => new(
-        "policy", "List, preview and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
+        "policy", "List, run, preview and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
     {
         List(),
         Status(),
         Show(),
+        PolicyRunCommands.Run(),
+        PolicyRunCommands.History(),
         Preview(),
         Delete(),
     };
@@ -94,5 +96,5 @@ internal static class PolicyCommands
             });
     }
 
-    private static Argument<string> Name() => new("POLICY") { Description = "The policy." };
+    public static Argument<string> Name() => new("POLICY") { Description = "The policy." };
 }

@@ -66,7 +66,7 @@ internal static class PolicyTables
         }
 
         var table = new TextTable("ITEM", "STATE", "REASON");
-        foreach (var thing in things) table.Row(thing.Key, thing.UnreachableVaults is null ? thing.State.ToString().ToLowerInvariant() : "unreachable", thing.Sentence);
+        foreach (var thing in things) table.Row(DisplayNames.OfItem(thing.Key), thing.UnreachableVaults is null ? thing.State.ToString().ToLowerInvariant() : "unreachable", thing.Sentence);
         table.Write(report.Out, report.Palette, report.Width);
     }
 
@@ -75,7 +75,7 @@ internal static class PolicyTables
         report.Line($"Policy {policy}:");
         foreach (var problem in preview.Problems) report.Line($"  {report.Palette.Removed("error")}: {PolicyText.AsWritten(problem)}");
         foreach (var warning in preview.Warnings) report.Line($"  note: {PolicyText.AsWritten(warning)}");
-        foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({(purpose == "proof" ? "verification" : purpose)}{(job.Thing is { } thing ? $" of {thing}" : "")} to {job.Vault})" : "")}");
+        foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({(purpose == "proof" ? "verification" : purpose)}{(job.Thing is { } thing ? $" of {DisplayNames.OfItem(thing)}" : "")} to {job.Vault})" : "")}");
         foreach (var match in preview.Fleet ?? []) report.Line($"  {Describe(match)}");
         foreach (var line in preview.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries)) report.Line($"    {line}");
     }

@@ -2,6 +2,7 @@ using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Declarations;
 using Holdfast.Cli.DryRuns;
+using Holdfast.Cli.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
@@ -28,8 +29,12 @@ internal static class RoleCommands
     };
 
     private static Verb List() => new Verb("list", "List the roles.", "holdfast role list", "holdfast role list --json")
-        .Does((run, cancellationToken) => run.ShowAsync(RoleApi.List, all =>
+        .Does((run, cancellationToken) => run.ShowAsync(RoleApi.List, async roles =>
         {
+            static bool IsPlacedJob(RoleSummary role) => role.State == "online" && StatusText.IsJob(role);
+            var jobs = roles.Any(IsPlacedJob) ? await run.Agent.CallAsync(JobApi.List, cancellationToken) : [];
+            var all = roles.LeftJoin(jobs, role => IsPlacedJob(role) ? role.Name : "", job => job.Name, JobText.AsRole)
+                .ToList();
             if (all.Count == 0) run.Report.Line("No roles yet. Create one: holdfast role create NAME --process COMMAND");
             else StatusText.RoleTable(all).Write(run.Report.Out, run.Report.Palette, run.Report.Width);
         }, cancellationToken));

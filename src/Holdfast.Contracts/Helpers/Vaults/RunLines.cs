@@ -23,7 +23,7 @@ public sealed record RestoreActionLine(string MessageType, string Action, string
 public sealed record RestoreSummaryLine(
     string MessageType, string Snapshot, long FilesRestored, long BytesRestored, long BytesWritten, long Deleted, long FilesVerified, long Failures, double SecondsElapsed, bool DryRun,
     long Overwritten, long Preserved, IReadOnlyList<string> Unmatched, bool Incomplete, IReadOnlyDictionary<string, string>? RelativeSources, long FilesSkipped = 0,
-    string? Status = null);
+    string? Status = null, IReadOnlyList<string>? TargetWarnings = null);
 
 /// <summary>The end of a backup of a volume, as a line of JSON.</summary>
 public sealed record ImageBackupSummaryLine(

@@ -25,8 +25,8 @@ public static class ComplianceSignals
         {
             // Without an RPO the state stays unknown, and a snapshot is all that can close the alert.
             var rpoState = thing is { State: ComplianceState.Unknown, RpoSeconds: null, AgeSeconds: not null } ? ComplianceState.Met : thing.State;
-            Say(AlertTrigger.RpoBroken, rpoState, () => Signal(thing, AlertTrigger.RpoBroken, $"The RPO of {thing.Name} is not met.", thing.Sentence, thing.Hint ?? "Run a backup now.", thing.AgeSeconds));
-            Say(AlertTrigger.RtoBroken, thing.RtoState, () => Signal(thing, AlertTrigger.RtoBroken, $"The RTO of {thing.Name} would not be met.", thing.Sentence, "Use a faster vault, split the item into smaller ones, or raise the RTO.", thing.RtoSeconds));
+            Say(AlertTrigger.RpoBroken, rpoState, () => Signal(thing, AlertTrigger.RpoBroken, $"The RPO of {thing.DisplayName} is not met.", thing.Sentence, thing.Hint ?? "Run a backup now.", thing.AgeSeconds));
+            Say(AlertTrigger.RtoBroken, thing.RtoState, () => Signal(thing, AlertTrigger.RtoBroken, $"The RTO of {thing.DisplayName} would not be met.", thing.Sentence, "Use a faster vault, split the item into smaller ones, or raise the RTO.", thing.RtoSeconds));
             Say(AlertTrigger.VerificationOld, thing.ProofState, () => Proof(thing, isOverdue: true));
             // Rules with a threshold of their own judge by the number, whatever the policy allows.
             if (thing.ProofState != ComplianceState.Broken && thing.LastProof is not null) signals.Add(Proof(thing, isOverdue: false));
@@ -43,7 +43,7 @@ public static class ComplianceSignals
         return signals.ToImmutable();
 
         AlertSignal Proof(ThingCompliance thing, bool isOverdue) => Signal(thing, AlertTrigger.VerificationOld,
-            thing.LastProof is { } last ? $"The last restore verification of {thing.Name} is {Words.Span(now - last)} old." : $"No restore of {thing.Name} has been verified.", thing.Sentence,
+            thing.LastProof is { } last ? $"The last restore verification of {thing.DisplayName} is {Words.Span(now - last)} old." : $"No restore of {thing.DisplayName} has been verified.", thing.Sentence,
             "Find its verification job with 'holdfast job list' and run it.", thing.LastProof is { } at ? (now - at).TotalSeconds : null) with { IsOverdue = isOverdue };
 
         AlertSignal Signal(ThingCompliance thing, AlertTrigger trigger, string sentence, string because, string hint, double? value) => new()

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Alerts.Sources;
 
@@ -18,9 +19,10 @@ public static class JobSignals
         var signals = ImmutableArray.CreateBuilder<AlertSignal>();
         foreach (var job in jobs)
         {
+            var name = DisplayNames.InSentence(job.Name, job.DisplayName);
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Failed } failed)
             {
-                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} failed{(failed.Node is { } node ? $" on {node}" : "")}.", failed.Reason,
+                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {name} failed{(failed.Node is { } node ? $" on {node}" : "")}.", failed.Reason,
                     $"Check 'holdfast job show {job.Name}' and the job's log, fix the cause, then run 'holdfast job run {job.Name}'."));
             }
 
@@ -28,22 +30,22 @@ public static class JobSignals
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Completed } last
                 && last.Figures.ContainsKey(DatabaseJob.ArchiveFailingFigure))
             {
-                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} found that WAL archiving is failing.", last.Reason,
+                signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {name} found that WAL archiving is failing.", last.Reason,
                     $"Check archive_command and the PostgreSQL log, then run 'holdfast job run {job.Name}'."));
             }
 
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { Status: RunStatus.Incomplete, State: JobState.Completed } incomplete)
             {
                 signals.Add(incomplete.Figures.ContainsKey(RunFigures.Partial)
-                    ? Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} is incomplete.", incomplete.Reason, "The job's log names what is missing.")
-                    : Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} saved an incomplete snapshot.", incomplete.Reason,
+                    ? Signal(job, AlertTrigger.JobFailed, $"Job {name} is incomplete.", incomplete.Reason, "The job's log names what is missing.")
+                    : Signal(job, AlertTrigger.JobFailed, $"Job {name} saved an incomplete snapshot.", incomplete.Reason,
                         $"The job's log names the files. Make them readable or exclude them, then run 'holdfast job run {job.Name}'."));
             }
 
             // It has its own subject, because it stays open for long and must not hide a new failure of the job.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed) is { } archived && archived.Figures.ContainsKey(DatabaseJob.ClosedGapsFigure))
             {
-                var gap = Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} found a gap in the WAL before the newest base backup.", archived.Reason,
+                var gap = Signal(job, AlertTrigger.JobFailed, $"Job {name} found a gap in the WAL before the newest base backup.", archived.Reason,
                     "New commits are protected. 'holdfast database list' names the gap. This alert closes when retention removes the base backups before it.");
                 signals.Add(gap with { Subject = $"wal-gap:{job.Name}", Related = [gap.Subject, .. gap.Related] });
             }
@@ -52,7 +54,7 @@ public static class JobSignals
             if (job.Runs.FirstOrDefault(run => HasFailedPostCommand(run) || run.State is JobState.Completed) is { } hook
                 && HasFailedPostCommand(hook))
             {
-                var post = Signal(job, AlertTrigger.JobFailed, $"The post-command of job {job.Name} failed.",
+                var post = Signal(job, AlertTrigger.JobFailed, $"The post-command of job {name} failed.",
                     hook.Reason,
                     $"Check what the pre-command stopped, fix the cause, then run 'holdfast job run {job.Name}'.");
                 var subject = $"post-command:{job.Name}";
@@ -62,7 +64,7 @@ public static class JobSignals
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed) is { } check
                 && check.Figures.GetValueOrDefault(CheckJob.HealedFigure) > 0)
             {
-                var healed = Signal(job, AlertTrigger.JobFailed, $"Job {job.Name} healed damage in its vault.",
+                var healed = Signal(job, AlertTrigger.JobFailed, $"Job {name} healed damage in its vault.",
                     check.Reason, "Find out why the storage lost data. This alert closes after the next clean check.");
                 var subject = $"healed:{job.Name}";
                 signals.Add(healed with { Subject = subject, Related = [healed.Subject, .. healed.Related] });
@@ -71,7 +73,7 @@ public static class JobSignals
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {
-                signals.Add(Signal(job, AlertTrigger.JobMissed, $"Job {job.Name} missed the run scheduled for {missed.Due.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", missed.Reason,
+                signals.Add(Signal(job, AlertTrigger.JobMissed, $"Job {name} missed the run scheduled for {missed.Due.UtcDateTime:yyyy-MM-dd HH:mm} UTC.", missed.Reason,
                     $"Run 'holdfast role explain {job.Name}' to see why it did not start, and 'holdfast job run {job.Name}' to run it now."));
             }
         }
@@ -94,4 +96,5 @@ public static class JobSignals
 /// <param name="Thing">The key of the thing that it is about.</param>
 /// <param name="Channels">The channels that its policy names.</param>
 /// <param name="Runs">Its runs, newest first.</param>
-public sealed record JobFacts(string Name, string? Policy, string? Thing, ImmutableArray<string> Channels, IReadOnlyList<RunInfo> Runs);
+public sealed record JobFacts(string Name, string? Policy, string? Thing, ImmutableArray<string> Channels, IReadOnlyList<RunInfo> Runs,
+    string? DisplayName = null);

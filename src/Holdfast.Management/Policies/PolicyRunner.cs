@@ -1,0 +1,70 @@
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Link;
+using Holdfast.Management.People;
+
+namespace Holdfast.Management.Policies;
+
+/// <summary>Starts the backups of a policy on request.</summary>
+internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
+{
+    private const string FleetHint = "Start each fleet machine with 'holdfast fleet backup MACHINE'.";
+
+    public async Task<PolicyRunResult> RunAsync(string name, string? item, Person by, CancellationToken stop)
+    {
+        var policy = policies.Require(name);
+        if (policy.Suspended)
+            throw new HoldfastException(ErrorKind.Conflict, "policy.suspended", $"Policy {name} is suspended.",
+                "Remove 'suspended' from the policy, and apply it again.");
+
+        var jobs = SelectBackups(policy, item, await agent.CallAsync(JobApi.List, stop));
+        List<PolicyRun> runs = [];
+        foreach (var job in jobs)
+            runs.Add(await StartAsync(job, by, stop));
+        runs.AddRange(
+            from wanted in policies.Compile(policy).Jobs
+            where wanted.Purpose == "backup" && jobs.TrueForAll(job => job.Name != wanted.Name)
+            where item is null || DisplayNames.Matches(wanted.Thing!, item)
+            select new PolicyRun(wanted.Name, DisplayNames.OfJob(name, wanted.Thing, null, wanted.Vault), null,
+                "It has no backup job yet. Apply the policy again to create it.")
+        );
+        return new(
+            $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
+            runs,
+            policy.Fleet is not null && item is null ? [$"The fleet items were not started. {FleetHint}"] : []
+        );
+    }
+
+    /// <summary>Selects by kind: this request needs no approval, so it must never start a prune or a restore.</summary>
+    internal static List<JobInfo> SelectBackups(Policy policy, string? item, IEnumerable<JobInfo> all)
+    {
+        var backups = all.Where(job => job.Policy == policy.Name && job.Item is not null)
+            .Where(job => PolicyNames.IsBackupKind(job.Kind) && !job.Name.EndsWith("-log", StringComparison.Ordinal))
+            .ToList();
+        if (backups.Count == 0)
+            throw new HoldfastException(ErrorKind.Conflict, "policy.no-jobs",
+                $"Policy {policy.Name} has no backup jobs in the cluster.",
+                policy.Things.IsEmpty ? FleetHint : $"See 'holdfast policy show {policy.Name}'.");
+
+        var selected = backups.FindAll(job => item is null || DisplayNames.Matches(job.Item!, item));
+        var known = backups.Select(job => $"'{DisplayNames.OfItem(job.Item!)}'").Distinct();
+        return selected.Count > 0 ? selected
+            : throw new HoldfastException(ErrorKind.NotFound, "policy.item-not-found",
+                $"Policy {policy.Name} has no item '{item}'.", $"Its items are {string.Join(", ", known)}.");
+    }
+
+    // One job that refuses must not keep the other items from their backup.
+    private async Task<PolicyRun> StartAsync(JobInfo job, Person by, CancellationToken stop)
+    {
+        try
+        {
+            var queued = await agent.CallAsync(JobApi.Run.At(job.Name), stop, by.Caller);
+            return new(job.Name, job.DisplayName!, queued.Run, queued.Warning);
+        }
+        catch (HoldfastException refused) when (refused.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
+        {
+            return new(job.Name, job.DisplayName!, null, refused.Message);
+        }
+    }
+}

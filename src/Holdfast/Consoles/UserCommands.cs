@@ -1,0 +1,42 @@
+using System.CommandLine;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Output;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Users;
+
+namespace Holdfast.Cli.Consoles;
+
+/// <summary><c>holdfast user …</c></summary>
+internal static class UserCommands
+{
+    public static VerbGroup Create() =>
+        new("user", "Add and list the users of the console.", "holdfast user add anna") { Add(), List() };
+
+    public static void Write(IReadOnlyList<PersonInfo> users, Report report)
+    {
+        var table = new TextTable("USER", "LEVEL", "STATE", "SECOND FACTOR");
+        foreach (var user in users)
+        {
+            var state = user.Disabled ? "disabled" : "active";
+            table.Row(user.Name, Phrases.Word(user.Level), state, user.SecondFactor ? "yes" : "no");
+        }
+        table.Write(report.Out, report.Palette, report.Width);
+    }
+
+    private static Verb List() =>
+        new Verb("list", "List the users.", "holdfast user list").Does((run, stop) => run.ShowAsync(UserApi.List, users => Write(users, run.Report), stop));
+
+    private static Verb Add()
+    {
+        var (name, level) = (new Argument<string>("NAME") { Description = "The user name." }, ConsoleCommands.Level());
+        return new Verb("add", "Add a user with a one-time password.", "holdfast user add anna") { name, level }.Does(
+            async (run, stop) =>
+            {
+                var users = await run.Agent.CallAsync(UserApi.List, stop);
+                var hint = $"To reset the password, run 'holdfast console password {run.Get(name)}'.";
+                if (users.Any(user => user.Name.Equals(run.Get(name), StringComparison.OrdinalIgnoreCase)))
+                    throw new HoldfastException(ErrorKind.Conflict, "user.exists", "That user already exists.", hint);
+                await ConsoleCommands.IssuePasswordAsync(run, run.Get(name), run.Get(level), stop);
+            });
+    }
+}
