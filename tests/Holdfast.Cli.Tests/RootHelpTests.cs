@@ -6,9 +6,19 @@ namespace Holdfast.Cli.Tests;
 public sealed class RootHelpTests
 {
     [Fact]
-    public async Task Every_public_command_is_listed_once_within_80_columns()
+    public async Task The_default_help_lists_common_commands_and_points_to_the_rest()
     {
         var help = await CommandLineRun.OfAsync("--help");
+
+        Assert.Contains("\n  status ", help.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("\n  iscsi ", help.Out, StringComparison.Ordinal);
+        Assert.Contains("holdfast help --all", help.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_public_command_is_listed_once_within_80_columns()
+    {
+        var help = await CommandLineRun.OfAsync("help --all");
 
         foreach (var command in HoldfastCommandLine.Build().Subcommands.Where(command => !command.Hidden))
             Assert.Single(help.Lines, line => line.StartsWith($"  {command.Name} ", StringComparison.Ordinal));
@@ -23,7 +33,7 @@ public sealed class RootHelpTests
     [InlineData("worker")]
     public async Task An_internal_command_is_not_listed_but_has_its_own_help(string name)
     {
-        var root = await CommandLineRun.OfAsync("--help");
+        var root = await CommandLineRun.OfAsync("help --all");
         var own = await CommandLineRun.OfAsync($"{name} --help");
 
         Assert.DoesNotContain($"\n  {name} ", root.Out, StringComparison.Ordinal);
@@ -32,7 +42,7 @@ public sealed class RootHelpTests
 
     [Theory]
     [InlineData("unpin", "Did you mean 'holdfast vault unpin'?")]
-    [InlineData("status", "'holdfast cluster status'")]
+    [InlineData("watch", "'holdfast cluster watch'")]
     [InlineData("--tag snapshots latest", "Put '--tag' after 'holdfast snapshots'.")]
     public async Task A_misplaced_command_or_option_gets_a_hint(string line, string hint)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts;
 
 namespace Holdfast.Management.Coverage;
@@ -36,7 +37,7 @@ internal static class CoverageSignals
                     item.Role is not null ? [$"role:{item.Role}"]
                     : item.Node is not null ? [$"node:{item.Node}"]
                     : [],
-                Sentence = $"{item.Id} {Describe(gap.Kind)}.",
+                Sentence = $"{DisplayNames.OfItem(item.Id)} {Describe(gap.Kind)}.",
                 Because = gap.Reason,
                 Hint = "Run 'holdfast coverage' to see how to close the gap.",
             }

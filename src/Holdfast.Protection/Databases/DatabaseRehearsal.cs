@@ -77,6 +77,7 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
     {
         if (Path.Exists(request.Output)) throw DatabaseErrors.FileExists(request.Output); // Before a whole server is laid down for it.
         if (!Directory.Exists(Path.GetDirectoryName(request.Output))) throw DatabaseErrors.NoFolder(request.Output);
+        if (request.DryRun) Restores.RestoreTargetCheck.RequireCreatable(request.Output);
         var wanted = new DatabaseRestoreRequest { Vault = vault, Chain = chain, Folder = Path.Combine(scratch, Guid.NewGuid().ToString("n")), Target = target, Base = baseId, DryRun = request.DryRun, Meter = Meter };
         if (request.DryRun) return await engine.RestoreAsync(wanted, cancellationToken);
         using var folder = DatabaseScratch.Below(scratch);

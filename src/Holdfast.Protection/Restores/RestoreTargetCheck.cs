@@ -25,6 +25,14 @@ public sealed class RestoreTargetCheck
                 "Choose another target.");
     }
 
+    /// <summary>Checks the target of an image or a database, and returns the warnings.</summary>
+    /// <exception cref="HoldfastException">Code <c>restore.target</c>.</exception>
+    public static List<string> OfWhole(string target, long bytes)
+    {
+        RequireCreatable(target);
+        return new RestoreTargetCheck { _bytesByDirectory = { [target] = bytes } }.Warnings();
+    }
+
     /// <summary>Counts a file that the restore would create. Safe to call from several threads.</summary>
     public void Add(string file, long bytes)
     {
@@ -45,8 +53,8 @@ public sealed class RestoreTargetCheck
         {
             var (path, needed) = (fileSystem.First().Key, fileSystem.Sum(directory => directory.Sum()));
             if (FreeBytes(path) is { } free && free < needed)
-                warnings.Add($"The data may not fit: the new files have {SizeText.Format(needed)}, "
-                    + $"and {NameText.ForPeople(path)} has {SizeText.Format(free)} free.");
+                warnings.Add($"The data may not fit: the new files have {ByteSize.Describe(needed)}, "
+                    + $"and {NameText.ForPeople(path)} has {ByteSize.Describe(free)} free.");
         }
 
         return warnings;

@@ -90,13 +90,6 @@ internal sealed class ImageSnapshotRestore(
     {
         var (file, length) = (FileIn(target), image.Layout.Length);
         var exists = Path.Exists(file);
-        var targetCheck = new RestoreTargetCheck();
-        if (!exists)
-        {
-            RestoreTargetCheck.RequireCreatable(file);
-            targetCheck.Add(file, length);
-        }
-
         return new(
             [new("action", exists ? "update" : "create", file, length)],
             [],
@@ -116,7 +109,7 @@ internal sealed class ImageSnapshotRestore(
                 Unmatched: [],
                 snapshot.Facts.IsIncomplete,
                 RelativeSources: null,
-TargetWarnings: targetCheck.Warnings() is { Count: > 0 } warnings ? warnings : null
+TargetWarnings: !exists && RestoreTargetCheck.OfWhole(file, length) is [_, ..] warnings ? warnings : null
             )
         );
     }

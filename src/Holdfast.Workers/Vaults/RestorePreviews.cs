@@ -2,6 +2,7 @@ using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 using Holdfast.Workers.Databases;
@@ -86,7 +87,9 @@ internal static class RestorePreviews
             ReplaceSource = database.ReplaceSource,
             DryRun = true,
         };
-        return DatabaseTexts.Info(database.Name, restore, await engine.RestoreAsync(restore, stop), unreadable);
+        var plan = await engine.RestoreAsync(restore, stop);
+        var warnings = RestoreTargetCheck.OfWhole(plan.Folder, plan.Bytes);
+        return DatabaseTexts.Info(database.Name, restore, plan, [.. warnings, .. unreadable]);
     }
 
     private static async Task<DatabaseDumpInfo> PreviewDatabaseDumpAsync(

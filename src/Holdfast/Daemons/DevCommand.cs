@@ -105,7 +105,7 @@ internal static class DevCommand
         report.Line();
 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var events = EventsCommand.FollowAsync(report, api, EventApi.List.With("limit", "0"), either.Token);
+        var events = EventsCommand.FollowAsync(report, api, EventApi.List.With("limit", "0"), since: null, either.Token);
         if (await Task.WhenAny(events, leash.Exited) == leash.Exited)
         {
             await either.CancelAsync();

@@ -10,6 +10,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
 using Holdfast.Workers.Databases;
@@ -63,6 +64,7 @@ internal static class DatabaseRestoreCommand
                     await RequestAsync(await vault.ReadableAsync(cancellationToken), cancellationToken);
                 var restored = await engine.Of(run, request.Chain[0].Facts).RestoreAsync(request, cancellationToken);
                 run.Report.WarnAll(restored.Warnings);
+                if (request.DryRun) run.Report.WarnAll(RestoreTargetCheck.OfWhole(restored.Folder, restored.Bytes));
                 run.Report.Result(DatabaseTexts.Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
                     done => Draw(run.Report, done, run.Surroundings.Environment(CommandJob.AttemptVariable) is not null));
                 return (int)ExitCode.Ok;

@@ -106,7 +106,8 @@ internal sealed class LogsCommand
         }
         catch (HoldfastException error) when (error.Code == "role.not-found")
         {
-            return await ReadAsync(await LogReader.OfPolicyAsync(run.Agent, name!, CallOf, stop) ?? throw error);
+            if (await LogReader.OfPolicyAsync(run.Agent, name!, CallOf, stop) is not { } jobs) throw;
+return await ReadAsync(jobs);
         }
 
         async Task<(LogReader, LogPage)> ReadAsync(LogReader reader) => (reader, await reader.ReadAsync(limit, stop));

@@ -32,6 +32,7 @@ const routes: [string, PageOf][] = [
   ['/policies', page(() => import('./pages/Policies'), 'Policies')],
   ['/new-policy', page(() => import('./pages/PolicyEdit'), 'PolicyEdit')],
   ['/policies/:policy', page(() => import('./pages/PolicyEdit'), 'PolicyEdit')],
+  ['/new-job', page(() => import('./pages/NewJob'), 'NewJob')],
   ['/jobs', page(() => import('./pages/Jobs'), 'Jobs')],
   ['/jobs/:job', page(() => import('./pages/Job'), 'Job')],
   ['/operations/:id', page(() => import('./pages/OperationPage'), 'OperationPage')],

@@ -56,7 +56,7 @@ export const sections: Section[] = [
     title: 'Schedule jobs',
     icon: icons.SchedulesIcon,
     pages: [
-      { to: '/jobs', text: 'Jobs', needs: 'GET /jobs', also: ['/operations'] },
+      { to: '/jobs', text: 'Jobs', needs: 'GET /jobs', also: ['/operations', '/new-job'] },
       { to: '/schedules', text: 'Schedules', needs: 'GET /schedulers' },
     ],
   },

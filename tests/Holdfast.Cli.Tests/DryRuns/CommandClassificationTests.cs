@@ -9,7 +9,7 @@ public sealed class CommandClassificationTests
     // Each line is a parent command, and those of its subcommands that belong to the class.
     private const string ReadOnly = """
         : audit can-i-reboot cat check completion coverage diff doctor events find help logs ls snapshots stats
-        : version volumes what-if
+        : status version volumes what-if
         access: list
         alert: list mutes show
         alert channel: list
@@ -31,7 +31,7 @@ public sealed class CommandClassificationTests
         job: calendar history list show
         key: list
         node: list show test
-        policy: list preview show status
+        policy: history list preview show status
         recover: runbook status
         recover key: show verify
         recovery: list show
@@ -44,6 +44,7 @@ public sealed class CommandClassificationTests
         sso: show
         sync: conflicts list locks preview show test
         token: list
+        user: list
         vault: cat check list pins probe
         vault key: list
         vault-server: user
@@ -70,6 +71,7 @@ public sealed class CommandClassificationTests
         job: pause resume
         key: add
         node: deploy join pause renew-certificate resume
+        policy: run
         recover: protect
         recover key: create
         recovery: backup resume send-keys
@@ -80,6 +82,7 @@ public sealed class CommandClassificationTests
         sso: link
         sync: pause resume
         token: create
+        user: add
         vault: copy create init repair rotate seed sheet
         vault key: add
         vm: console resize start verify

@@ -77,7 +77,7 @@ public sealed class DeclarationTests(ThreePatientNodes lab) : IAsyncLifetime
 
         foreach (var named in new[] { "zebra", "often", "adress", "proces", "nothing" }) Assert.Contains(named, error, StringComparison.Ordinal);
         Assert.Contains("Nothing was changed", error, StringComparison.Ordinal);
-        Assert.Contains("declaration:7:", error, StringComparison.Ordinal); // The line of the mistake.
+        Assert.Matches(@"(?<!declaration):7:\d+: ", error); // The line of the mistake.
     }
 
     [ClusterFact]

@@ -23,7 +23,9 @@ public sealed class ReportContentTests
     [InlineData("@SUM(A1)", "'@SUM(A1)")]
     [InlineData("  =1", "'  =1")]
     [InlineData("＝1", "'＝1")]
-    [InlineData("a;=1;\"=2\",+3", "a;'=1;'\"=2\",'+3")]
+    [InlineData("a;=1;\"=2\",+3", "a;'=1;'\"=2\",+3")]
+    [InlineData("/srv/a,-b;@old@a", "/srv/a,-b;@old@a")]
+    [InlineData("/srv/a;-cmd|x!A1", "/srv/a;'-cmd|x!A1")]
     [InlineData("\t=1\r\n=2", @"\x09=1\x0d\x0a=2")]
     [InlineData("Größe, \"a-b\" = 1", "Größe, \"a-b\" = 1")]
     public void Text_stays_in_its_cell_and_never_starts_a_formula(string text, string cell)

@@ -25,17 +25,24 @@ public sealed class ProtectionStatusTests(DevService dev)
                 .Where(known => known.Text("kind") == "backup")
                 .Select(known => known.Text("name")!)
                 .Single(name => name.StartsWith("watched-", StringComparison.Ordinal));
-            await dev.RunAsync(0, ["job", "run", job, "--wait"]);
+            await dev.RunAsync(0, ["policy", "run", "watched", data, "--wait"]);
+            Assert.Contains($"[watched: {data}]", await dev.RunAsync(0, ["logs", "watched"]));
             await WaitForItemAsync("met");
             await WaitForPolicyAsync("active");
 
             await MoveAwayAndBackAsync(vault);
+            Assert.Contains($"watched: {data}", await dev.RunAsync(0, ["job", "history", "watched"]));
             await PauseAndResumeAsync(job);
 
             Directory.Delete(data, recursive: true);
             await dev.Admin.PostAsync($"jobs/{job}/run");
             await WaitForPolicyAsync("failed");
-            Assert.Contains($"Job {job} failed", await dev.RunAsync(0, ["policy", "status", "--json"]));
+            Assert.Contains($"Job 'watched: {data}' failed", await dev.RunAsync(0, ["policy", "status"]));
+            Assert.Contains($"watched: {data}: failed", await dev.RunAsync(4, ["policy", "run", "watched", "--wait"]));
+            Assert.Matches($"{job} +failed", await dev.RunAsync(0, ["role", "list"]));
+            Assert.Contains("failed in 24 h", await dev.RunAsync(0, ["status"]));
+            using var again = new StringContent(Policy(data));
+            Assert.Contains("does not exist on", (await dev.Admin.PostAsync("apply?dryRun=true", again)).ToString());
         }
         finally
         {

@@ -32,10 +32,11 @@ export function Job({ job: name }: { job: string }) {
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const { job } = data;
   return (
-    <PageFrame title={name} trail={trail} badge={<State of={statusOf(job)} />} actions={<Actions of={data} />}>
+    <PageFrame title={job.displayName ?? name} trail={trail} badge={<State of={statusOf(job)} />} actions={<Actions of={data} />}>
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Status">
           <Facts of={[
+            ['Name', <span key="i" className="mono">{name}</span>],
             ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
             [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />

@@ -1,4 +1,4 @@
-import { Group, Tabs, Text } from '@mantine/core';
+import { Button, Group, Tabs, Text } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { touches, type JobInfo } from '../api/jobs';
@@ -14,11 +14,13 @@ import { statusOf } from '../parts/jobStatus';
 import { OperationTable } from '../parts/OperationTable';
 import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
-import { setQuery, usePlace } from '../parts/router';
+import { Link, setQuery, usePlace } from '../parts/router';
+import { sorted } from '../parts/rows';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
 const filters = [
+  { name: 'policy', label: 'Policy' },
   { name: 'job', label: 'Job' },
   { name: 'state', label: 'State', choices: ['running', 'completed', 'failed', 'missed', 'skipped', 'paused', 'waiting', 'resuming'] },
   { name: 'node', label: 'Node' },
@@ -32,7 +34,7 @@ export function Jobs() {
   const tab = usePlace().query.get('tab') ?? 'jobs';
   if (!runs) return <PageFrame title="Jobs"><div className="panel"><JobTable /></div></PageFrame>;
   return (
-    <PageFrame title="Jobs">
+    <PageFrame title="Jobs" actions={can('POST /apply') && <Button component={Link} to="/new-job">New job</Button>}>
       <Tabs value={tab} onChange={value => setQuery({ tab: value })} keepMounted={false}>
         <Tabs.List mb="sm"><Tabs.Tab value="jobs">Jobs</Tabs.Tab><Tabs.Tab value="runs">Runs</Tabs.Tab></Tabs.List>
         <Tabs.Panel value="jobs"><div className="panel"><JobTable /></div></Tabs.Panel>
@@ -47,12 +49,16 @@ function Runs() {
   return <><HistoryNotice /><Group mb="sm"><Filters of={filters} /></Group><div className="panel"><OperationTable query={query} /></div></>;
 }
 
+/** It begins with the policy, so sorting by it groups the jobs by policy and item. */
+const titleOf = (job: JobInfo) => job.displayName ?? job.name;
+
 function JobTable() {
   const { data, error, isPending } = useGet('/jobs', {}, 10_000);
   return (
-    <DataTable<JobInfo> label="Jobs" initialRows={50} rows={Array.isArray(data) ? data : []} find={row => `${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy, or apply a configuration file with kind: Job."
-      choices={[{ name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
-      { title: 'Job', sort: row => row.name, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
+    <DataTable<JobInfo> label="Jobs" initialRows={50} rows={Array.isArray(data) ? sorted(data, titleOf, false) : []} find={row => `${titleOf(row)} ${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy for backups, or a job for anything else."
+      choices={[{ name: 'policy', label: 'Policy', of: row => row.policy ?? 'no policy' },
+        { name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
+      { title: 'Job', sort: titleOf, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
       { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },
       { title: 'Details', look: 'wide', cell: row => <>{(row.status === 'scheduled' || row.status === 'idle') && row.last && row.last.status !== 'completed' ? `Last run: ${row.last.reason}` : row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
       { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
@@ -61,7 +67,7 @@ function JobTable() {
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'narrow' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
-          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${row.name}`} params={{ job: row.name }} confirm={rerunConfirmation(row)} touches={touches}>Run now</Act>}
+          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${titleOf(row)}`} params={{ job: row.name }} confirm={rerunConfirmation(row)} touches={touches}>Run now</Act>}
           {row.present && <CancelRun job={row} inRow />}
         </Group>
       ) },

@@ -84,7 +84,7 @@ function Resources({ text, setText }: { text: string; setText: (text: string) =>
 }
 
 /** The text as it will be applied, and what it would change: asked anew after each change of the text. */
-function Summary({ text, setText, applied }: { text: string; setText: (text: string) => void; applied: () => void }) {
+export function Summary({ text, setText, applied }: { text: string; setText: (text: string) => void; applied: () => void }) {
   const fresh = useApplyDryRun(text);
   const apply = useChange('POST /apply', ['/cluster', '/roles', '/jobs', '/overview']);
   const submit = () =>

@@ -24,7 +24,13 @@ export function ChartPanel({ kind, title, days, worst }: Props) {
     <Panel title={data?.series.length === maxSeries ? `${title} (the ${maxSeries} most recent)` : title}>
       <ProblemNote error={data ? null : error} />
       {empty && <div className="empty">No data for this period.</div>}
-      {data && !empty && <Chart series={data.series} label={title} worst={worst} />}
+      {data && !empty && (
+        <Chart
+          series={data.series.map((line) => ({ ...line, name: line.displayName ?? line.name }))}
+          label={title}
+          worst={worst}
+        />
+      )}
     </Panel>
   );
 }

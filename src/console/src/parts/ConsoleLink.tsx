@@ -1,3 +1,4 @@
+import { useGet } from '../api/hooks';
 import { Link } from './router';
 
 /** A link that the service named: to a page of the console, never anywhere else. */
@@ -8,5 +9,10 @@ export function ConsoleLink({ to, children }: { to: string | null | undefined; c
 
 export const RoleLink = ({ name }: { name: string }) => <Link to={`/roles/${encodeURIComponent(name)}`}>{name}</Link>;
 export const NodeLink = ({ name }: { name: string | null | undefined }) => (name ? <Link to={`/nodes/${encodeURIComponent(name)}`}>{name}</Link> : <span>–</span>);
-export const JobLink = ({ name }: { name: string }) => <Link to={`/jobs/${encodeURIComponent(name)}`}>{name}</Link>;
 export const OperationLink = ({ id, children }: { id: string; children: string }) => <Link to={`/operations/${encodeURIComponent(id)}`}>{children}</Link>;
+
+/** Shows the job of a policy by its policy and item. All links share one request for the names. */
+export function JobLink({ name }: { name: string }) {
+  const job = useGet('/jobs', {}).data?.find(known => known.name === name);
+  return <Link to={`/jobs/${encodeURIComponent(name)}`}>{job?.displayName ?? name}</Link>;
+}
