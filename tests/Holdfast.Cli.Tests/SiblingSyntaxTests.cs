@@ -6,7 +6,10 @@ namespace Holdfast.Cli.Tests;
 public sealed class SiblingSyntaxTests
 {
     [Theory]
-    [InlineData("vault create --location /v office --password-file=/p", "vault create office location=/v passwordFile=/p")]
+    [InlineData(
+        "vault create --location /v office --password-file=/p",
+        "vault create office location=/v passwordFile=/p"
+    )]
     [InlineData("node set --dry-run b --jobs 2 --json", "node set --dry-run b --json jobs=2")]
     [InlineData("token create ci level=admin", "token create ci --level admin")]
     [InlineData("vault-server user add anna", "vault-server user anna")]

@@ -27,7 +27,12 @@ internal static class PolicyJobNames
         var hasSeveral = MultiVaultPolicies.GetValue(view.Roles, _ => FindMultiVaultPolicies(view)).Contains(policy);
         var vault = hasSeveral && resource.Text("vault") is { } location ? VaultPlace.Split(location).Place : null;
         var item = resource.Text("thing");
-        return job with { Policy = policy, Item = item, DisplayName = DisplayNames.OfJob(policy, item, purpose, vault) };
+        return job with
+        {
+            Policy = policy,
+            Item = item,
+            DisplayName = DisplayNames.OfJob(policy, item, purpose, vault),
+        };
     }
 
     private static HashSet<string> FindMultiVaultPolicies(ClusterView view) =>

@@ -10,13 +10,19 @@ public sealed class LogReader
     private readonly (string? Label, Contract<LogPage> Call)[] _logs;
     private LogPage[]? _previous;
 
-    public LogReader(NodeApiClient agent, Contract<LogPage> call) : this(agent, [(null, call)]) { }
+    public LogReader(NodeApiClient agent, Contract<LogPage> call)
+        : this(agent, [(null, call)]) { }
 
     private LogReader(NodeApiClient agent, (string?, Contract<LogPage>)[] logs) => (_agent, _logs) = (agent, logs);
 
     /// <param name="callOf">The request for the log of a job.</param>
     /// <returns>Null if no job belongs to a policy of that name.</returns>
-    public static async Task<LogReader?> OfPolicyAsync(NodeApiClient agent, string policy, Func<string, Contract<LogPage>> callOf, CancellationToken cancellationToken)
+    public static async Task<LogReader?> OfPolicyAsync(
+        NodeApiClient agent,
+        string policy,
+        Func<string, Contract<LogPage>> callOf,
+        CancellationToken cancellationToken
+    )
     {
         var jobs = (await agent.CallAsync(JobApi.List, cancellationToken)).Where(job => job.Policy == policy).ToList();
         return jobs.Count == 0 ? null : new(agent, [.. jobs.Select(job => (job.DisplayName, callOf(job.Name)))]);
@@ -37,8 +43,12 @@ public sealed class LogReader
         if (_logs is [(null, _)])
             return pages[0];
         var lines = pages
-            .SelectMany((page, index) => page.Lines.Select(line => line with { Source = $"[{_logs[index].Label}] {line.Source}" }))
-            .OrderBy(line => line.At).ToList();
+            .SelectMany(
+                (page, index) =>
+                    page.Lines.Select(line => line with { Source = $"[{_logs[index].Label}] {line.Source}" })
+            )
+            .OrderBy(line => line.At)
+            .ToList();
         return new(
             [.. lines.TakeLast(limit)],
             [.. pages.SelectMany(page => page.Missing).Distinct()],

@@ -40,7 +40,8 @@ public static partial class DisplayNames
 
     /// <summary>The display names of those jobs that have one, by job name.</summary>
     public static Dictionary<string, string> ByJob(IEnumerable<JobInfo> jobs) =>
-        jobs.Where(job => job.DisplayName is not null).DistinctBy(job => job.Name)
+        jobs.Where(job => job.DisplayName is not null)
+            .DistinctBy(job => job.Name)
             .ToDictionary(job => job.Name, job => job.DisplayName!);
 
     /// <summary>Names a job inside a sentence, where a display name needs quotes.</summary>
@@ -55,7 +56,10 @@ public static partial class DisplayNames
         var (kind, name) = (parts["kind"].Value, parts["name"].Value);
         var placed = key[(key.IndexOf(':') + 1)..];
         text = Path.TrimEndingDirectorySeparator(text);
-        return text == key || text == name || text == placed || text == OfItem(key)
+        return text == key
+            || text == name
+            || text == placed
+            || text == OfItem(key)
             || (kind == "tree" && text == $"directory:{placed}")
             || (kind == "shared-volume" && name.Split('+').Any(disk => text == disk || text == $"{kind}:{disk}"));
     }

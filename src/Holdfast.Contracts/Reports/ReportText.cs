@@ -40,7 +40,9 @@ public static class ReportText
         Section("Job runs", report.Jobs, Describe);
         if (report.Fleet is not [])
             Section("Fleet backups", report.Fleet, Describe);
-        Section("Coverage gaps", report.Gaps, gap => $"{DisplayNames.OfItem(gap.Item)}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}");
+        Section("Coverage gaps", report.Gaps, gap =>
+            $"{DisplayNames.OfItem(gap.Item)}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}"
+        );
         Section("Verification", report.Verification, Describe);
         Section("Vaults", report.Vaults, Describe);
         return lines.Select(ControlCharacters.EscapeLine);
@@ -58,7 +60,8 @@ public static class ReportText
     }
 
     private static string Describe(RunSummary runs) =>
-        $"{runs.DisplayName ?? runs.Name}: {Counts([runs])}." + (runs.LastProblem is { } problem ? $" Last problem: {problem}" : "");
+        $"{runs.DisplayName ?? runs.Name}: {Counts([runs])}."
+        + (runs.LastProblem is { } problem ? $" Last problem: {problem}" : "");
 
     private static string Describe(ItemVerification item) =>
         $"{DisplayNames.OfItem(item.Item)}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");

@@ -21,7 +21,13 @@ public static class StatusRules
     private static readonly string[] Severities = ["critical", "warning", "info"];
 
     /// <param name="errors">Why the arguments that are null could not be read.</param>
-    public static StatusSummary Of(ClusterStatus cluster, Overview? overview, ReplicatedDatabaseList? databases, SyncList? syncs, IEnumerable<Need> errors)
+    public static StatusSummary Of(
+        ClusterStatus cluster,
+        Overview? overview,
+        ReplicatedDatabaseList? databases,
+        SyncList? syncs,
+        IEnumerable<Need> errors
+    )
     {
         var needs = overview?.Needs ?? [.. cluster.Warnings.Select(text => new Need("warning", text, null, null))];
         return new(
@@ -48,8 +54,9 @@ public static class StatusRules
         return
         [
             cluster.Stopped ? new("Cluster", No, "stopped") : null,
-            Tally("Roles", "online", roles.Select(role => (role.Name, StateOf(role, cluster))),
-                state => state is "starting" or "stopping" or "releasing" or "moving" or "migrating" ? Partly : No),
+            Tally("Roles", "online", roles.Select(role => (role.Name, StateOf(role, cluster))), state =>
+                state is "starting" or "stopping" or "releasing" or "moving" or "migrating" ? Partly : No
+            ),
             Tally("Nodes", "up", nodes.Select(node => (node.Name, node.State)), _ => Partly),
             Tally("Volumes", "online", volumes.Select(volume => (volume.Name, Phrases.Word(volume.State)))),
         ];
@@ -62,12 +69,18 @@ public static class StatusRules
         : role.State;
 
     private static string StateOf(SyncInfo sync) =>
-        sync.State is SyncCondition.Idle or SyncCondition.Scanning or SyncCondition.Syncing ? "working" : Phrases.Word(sync.State);
+        sync.State is SyncCondition.Idle or SyncCondition.Scanning or SyncCondition.Syncing
+            ? "working"
+            : Phrases.Word(sync.State);
 
     private static StatusCheck JobCheck(IReadOnlyDictionary<string, int> jobs)
     {
         var problems = Counts(
-            (jobs.GetValueOrDefault("failed24h"), "failed in 24 h"), Count("retrying"), Count("blocked"), Count("incomplete"));
+            (jobs.GetValueOrDefault("failed24h"), "failed in 24 h"),
+            Count("retrying"),
+            Count("blocked"),
+            Count("incomplete")
+        );
         var text = $"{jobs.GetValueOrDefault("running")} running{problems}{Counts(Count("paused"))}";
         return new("Jobs", problems.Length > 0 ? Partly : Yes, text);
 
@@ -77,15 +90,26 @@ public static class StatusRules
     private static IEnumerable<StatusCheck?> ProtectionChecks(Overview overview)
     {
         yield return overview.Coverage is var (items, covered, open, accepted)
-            ? new("Coverage", open > 0 ? No : accepted > 0 ? Partly : Yes,
-                $"{covered} of {items} protected, {Plural.Of(open, "open gap")}{Counts((accepted, "accepted"))}")
+            ? new(
+                "Coverage",
+                open > 0 ? No
+                    : accepted > 0 ? Partly
+                    : Yes,
+                $"{covered} of {items} protected, {Plural.Of(open, "open gap")}{Counts((accepted, "accepted"))}"
+            )
             : NotKnown("Coverage");
 
         var (met, late, unreachable) = (Items("met"), Items("broken"), Items("vaultUnreachable"));
         var unsure = Items("unknown") - Items("withoutRpo");
         if (met + late + unsure + unreachable > 0)
-            yield return new("RPO", late + unreachable > 0 ? No : unsure > 0 ? Unknown : Yes,
-                $"{met} met" + Counts((late, "overdue"), (unreachable, "with an unreachable vault"), (unsure, "unknown")));
+            yield return new(
+                "RPO",
+                late + unreachable > 0 ? No
+                    : unsure > 0 ? Unknown
+                    : Yes,
+                $"{met} met"
+                    + Counts((late, "overdue"), (unreachable, "with an unreachable vault"), (unsure, "unknown"))
+            );
 
         yield return overview.Fleet switch
         {
@@ -105,7 +129,12 @@ public static class StatusRules
     }
 
     /// <summary>Counts the healthy members and names the worst others. Null if there are no members.</summary>
-    private static StatusCheck? Tally(string title, string healthy, IEnumerable<(string Name, string State)>? members, Func<string, string>? judge = null)
+    private static StatusCheck? Tally(
+        string title,
+        string healthy,
+        IEnumerable<(string Name, string State)>? members,
+        Func<string, string>? judge = null
+    )
     {
         if (members?.ToList() is not { } all)
             return NotKnown(title);
@@ -117,8 +146,10 @@ public static class StatusRules
             orderby Array.IndexOf(WorstFirst, verdict)
             select (Verdict: verdict, Text: $"; {member.Name}: {member.State}")
         ).ToList();
-        var text = $"{all.Count - others.Count} of {all.Count} {healthy}"
-            + string.Concat(others.Take(MostNamed).Select(other => other.Text)) + Counts((others.Count - MostNamed, "more"));
+        var text =
+            $"{all.Count - others.Count} of {all.Count} {healthy}"
+            + string.Concat(others.Take(MostNamed).Select(other => other.Text))
+            + Counts((others.Count - MostNamed, "more"));
         return all.Count == 0 ? null : new(title, others.Count == 0 ? Yes : others[0].Verdict, text);
     }
 

@@ -16,7 +16,13 @@ public static class StatusScreen
         var cluster = await agent.CallAsync(ClusterApi.Get, cancellationToken);
         List<Need> errors = [];
         var overview = await TryAsync(StatusApi.GetOverview);
-        return StatusRules.Of(cluster, overview, await TryAsync(ReplicatedDatabaseApi.List), await TryAsync(SyncApi.List), errors);
+        return StatusRules.Of(
+            cluster,
+            overview,
+            await TryAsync(ReplicatedDatabaseApi.List),
+            await TryAsync(SyncApi.List),
+            errors
+        );
 
         async Task<T?> TryAsync<T>(Contract<T> call)
             where T : class
@@ -37,13 +43,16 @@ public static class StatusScreen
     {
         // An alert opens only after a delay, so an empty list alone is no all-clear.
         var isWell = status is { Running.Verdict: StatusRules.Yes, Protected.Verdict: StatusRules.Yes };
-        var needs = status.Needs.Count > 0 ? Plural.Of(status.Needs.Count, "issue") : isWell ? "nothing" : "no open alert";
+        var needs =
+            status.Needs.Count > 0 ? Plural.Of(status.Needs.Count, "issue")
+            : isWell ? "nothing"
+            : "no open alert";
         List<string> lines =
         [
             .. Section("Is everything running?", status.Running),
             .. Section("Is everything protected?", status.Protected),
             $"What needs me? {needs}",
-            .. status.Needs.Take(MostNeeds).Select(need => $"  {need.Severity,-10} {need.Sentence}"),
+            .. status.Needs.Take(MostNeeds).Select(need => $"  {need.Severity, -10} {need.Sentence}"),
         ];
         if (status.Needs.Count > MostNeeds)
             lines.Add($"  and {status.Needs.Count - MostNeeds} more");
@@ -53,5 +62,5 @@ public static class StatusScreen
     }
 
     private static IEnumerable<string> Section(string question, StatusAnswer answer) =>
-        [$"{question} {answer.Verdict}", .. answer.Checks.Select(check => $"  {check.Title,-10} {check.Text}"), ""];
+        [$"{question} {answer.Verdict}", .. answer.Checks.Select(check => $"  {check.Title, -10} {check.Text}"), ""];
 }

@@ -38,8 +38,8 @@ internal static class CopyRules
     }
 
     public static string AgeOf(CoverageItem item, CoverageCopy copy, DateTimeOffset now) =>
-            $"{Words.Span(now - copy.Time)} old; the {(item.RpoSeconds is null ? "implied " : "")}RPO is "
-            + Words.Span(TimeSpan.FromSeconds(copy.RpoSeconds!.Value));
+        $"{Words.Span(now - copy.Time)} old; the {(item.RpoSeconds is null ? "implied " : "")}RPO is "
+        + Words.Span(TimeSpan.FromSeconds(copy.RpoSeconds!.Value));
 
     public static string SlowWarning(string subject, DateTimeOffset since) =>
         $"{subject} is slow to answer, so its backups are unconfirmed. "

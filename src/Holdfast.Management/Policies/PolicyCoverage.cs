@@ -9,11 +9,20 @@ namespace Holdfast.Management.Policies;
 internal static class PolicyCoverage
 {
     /// <param name="coverage">Null while it is unknown.</param>
-    public static PolicyStatusInfo Annotate(PolicyStatusInfo status, Policy policy, CoverageReport? coverage, DateTimeOffset now)
+    public static PolicyStatusInfo Annotate(
+        PolicyStatusInfo status,
+        Policy policy,
+        CoverageReport? coverage,
+        DateTimeOffset now
+    )
     {
         if (coverage is null)
             return status.Status == PolicyStatus.Active
-                ? status with { Reason = "Its RPO and vault checks have not been evaluated yet." } : status;
+                ? status with
+                {
+                    Reason = "Its RPO and vault checks have not been evaluated yet.",
+                }
+                : status;
         var worst = Findings(policy, coverage, now).Prepend(status).MinBy(finding => finding.Status)!;
         return worst with { Fleet = status.Fleet };
     }
@@ -45,8 +54,11 @@ internal static class PolicyCoverage
             foreach (var copy in item.Copies.Where(copy => copy.Stale && policy.Vaults.Contains(copy.Vault)))
             {
                 if ((policy.Rpo is null ? copy : CopyRules.WithRpo(copy, policy.Rpo, now)) is { Stale: true } late)
-                    yield return new(policy.Name, PolicyStatus.Missed,
-                        $"The newest backup of {name} in vault {copy.Vault} is {CopyRules.AgeOf(item, late, now)}.");
+                    yield return new(
+                        policy.Name,
+                        PolicyStatus.Missed,
+                        $"The newest backup of {name} in vault {copy.Vault} is {CopyRules.AgeOf(item, late, now)}."
+                    );
             }
         }
     }

@@ -13,18 +13,41 @@ namespace Holdfast.Management.Policies;
 /// Asks the nodes whether a policy's paths are readable and its vaults answer. The findings are warnings, because a
 /// policy may be applied before its data exists.
 /// </summary>
-internal sealed class PolicyProbe(AgentLink agent, PolicyDesk policies, VaultDesk vaults, ClusterFollower follower, TimeProvider time)
+internal sealed class PolicyProbe(
+    AgentLink agent,
+    PolicyDesk policies,
+    VaultDesk vaults,
+    ClusterFollower follower,
+    TimeProvider time
+)
 {
     private const int MaxParallel = 4;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(7);
 
-    public async Task<PolicyPreview> AnnotateAsync(PolicyPreview preview, Policy policy, Person by, CancellationToken stop) =>
-        preview.Problems.IsEmpty ? preview with { Warnings = [.. await RunAsync(policy, by, stop), .. preview.Warnings] } : preview;
+    public async Task<PolicyPreview> AnnotateAsync(
+        PolicyPreview preview,
+        Policy policy,
+        Person by,
+        CancellationToken stop
+    ) =>
+        preview.Problems.IsEmpty
+            ? preview with
+            {
+                Warnings = [.. await RunAsync(policy, by, stop), .. preview.Warnings],
+            }
+            : preview;
 
     public async Task<ApplyResponse> AnnotateAsync(ApplyResponse plan, string yaml, Person by, CancellationToken stop)
     {
-        var found = await Task.WhenAll(PolicyDesk.PoliciesIn(yaml).Select(async policy =>
-            (await RunAsync(policy, by, stop)).Select(one => $"policies.{policy.Name}: {PolicyText.AsWritten(one)}")));
+        var found = await Task.WhenAll(
+            PolicyDesk
+                .PoliciesIn(yaml)
+                .Select(async policy =>
+                    (await RunAsync(policy, by, stop)).Select(one =>
+                        $"policies.{policy.Name}: {PolicyText.AsWritten(one)}"
+                    )
+                )
+        );
         List<string> warnings = [.. plan.Warnings ?? [], .. found.SelectMany(lines => lines)];
         return warnings.Count == 0 ? plan : plan with { Warnings = warnings };
     }
@@ -68,7 +91,9 @@ internal sealed class PolicyProbe(AgentLink agent, PolicyDesk policies, VaultDes
         item.Role is { } followed
             ? follower.Status!.Roles.Where(role => role.Name == followed).Select(role => role.Owner).OfType<string>()
         : job.Role.PossibleOwners.IsEmpty
-            ? follower.Status!.Nodes.Where(node => node is { Kind: Cluster.Nodes.NodeKind.Member, State: "up" }).Select(node => node.Name)
+            ? follower
+                .Status!.Nodes.Where(node => node is { Kind: Cluster.Nodes.NodeKind.Member, State: "up" })
+                .Select(node => node.Name)
         : job.Role.PossibleOwners.Select(node => node.Value);
 
     private async Task<string?> AskAsync(Check check, Person by, CancellationToken limit)

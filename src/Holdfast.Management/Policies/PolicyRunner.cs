@@ -15,8 +15,12 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
     {
         var policy = policies.Require(name);
         if (policy.Suspended)
-            throw new HoldfastException(ErrorKind.Conflict, "policy.suspended", $"Policy {name} is suspended.",
-                "Remove 'suspended' from the policy, and apply it again.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "policy.suspended",
+                $"Policy {name} is suspended.",
+                "Remove 'suspended' from the policy, and apply it again."
+            );
 
         var jobs = SelectBackups(policy, item, await agent.CallAsync(JobApi.List, stop));
         List<PolicyRun> runs = [];
@@ -26,8 +30,12 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
             from wanted in policies.Compile(policy).Jobs
             where wanted.Purpose == "backup" && jobs.TrueForAll(job => job.Name != wanted.Name)
             where item is null || DisplayNames.Matches(wanted.Thing!, item)
-            select new PolicyRun(wanted.Name, DisplayNames.OfJob(name, wanted.Thing, null, wanted.Vault), null,
-                "It has no backup job yet. Apply the policy again to create it.")
+            select new PolicyRun(
+                wanted.Name,
+                DisplayNames.OfJob(name, wanted.Thing, null, wanted.Vault),
+                null,
+                "It has no backup job yet. Apply the policy again to create it."
+            )
         );
         return new(
             $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
@@ -43,15 +51,23 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
             .Where(job => PolicyNames.IsBackupKind(job.Kind) && !job.Name.EndsWith("-log", StringComparison.Ordinal))
             .ToList();
         if (backups.Count == 0)
-            throw new HoldfastException(ErrorKind.Conflict, "policy.no-jobs",
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "policy.no-jobs",
                 $"Policy {policy.Name} has no backup jobs in the cluster.",
-                policy.Things.IsEmpty ? FleetHint : $"See 'holdfast policy show {policy.Name}'.");
+                policy.Things.IsEmpty ? FleetHint : $"See 'holdfast policy show {policy.Name}'."
+            );
 
         var selected = backups.FindAll(job => item is null || DisplayNames.Matches(job.Item!, item));
         var known = backups.Select(job => $"'{DisplayNames.OfItem(job.Item!)}'").Distinct();
-        return selected.Count > 0 ? selected
-            : throw new HoldfastException(ErrorKind.NotFound, "policy.item-not-found",
-                $"Policy {policy.Name} has no item '{item}'.", $"Its items are {string.Join(", ", known)}.");
+        return selected.Count > 0
+            ? selected
+            : throw new HoldfastException(
+                ErrorKind.NotFound,
+                "policy.item-not-found",
+                $"Policy {policy.Name} has no item '{item}'.",
+                $"Its items are {string.Join(", ", known)}."
+            );
     }
 
     // One job that refuses must not keep the other items from their backup.

@@ -10,7 +10,14 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>Gathers the inputs of <see cref="PolicyStatusRules"/>.</summary>
-internal sealed class PolicyStatusService(AgentLink agent, PolicyDesk policies, VaultWatch vaults, FleetLink fleet, CoverageWatch coverage, TimeProvider time)
+internal sealed class PolicyStatusService(
+    AgentLink agent,
+    PolicyDesk policies,
+    VaultWatch vaults,
+    FleetLink fleet,
+    CoverageWatch coverage,
+    TimeProvider time
+)
 {
     public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
     {

@@ -46,7 +46,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = runs.Name,
-["display_name"] = runs.DisplayName ?? runs.Name,
+            ["display_name"] = runs.DisplayName ?? runs.Name,
             ["kind"] = runs.Kind,
             ["status"] = runs.Truncated ? "truncated" : null,
             ["succeeded"] = runs.Succeeded,
@@ -62,7 +62,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = gap.Item,
-["display_name"] = DisplayNames.OfItem(gap.Item),
+            ["display_name"] = DisplayNames.OfItem(gap.Item),
             ["kind"] = gap.Kind,
             ["status"] = gap.Accepted ? "accepted" : "open",
             ["detail"] = gap.Reason,
@@ -72,7 +72,7 @@ internal static partial class ReportCsv
         new()
         {
             ["name"] = item.Item,
-["display_name"] = DisplayNames.OfItem(item.Item),
+            ["display_name"] = DisplayNames.OfItem(item.Item),
             ["status"] = item.Status,
             ["time_utc"] = item.At,
         };

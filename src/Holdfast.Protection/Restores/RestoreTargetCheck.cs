@@ -21,8 +21,12 @@ public sealed class RestoreTargetCheck
         if (BytePaths.IsDirectory(directory))
             return;
         if (WhyNotWritable(NearestExisting(BytePaths.Absolute(directory))) is { } cause)
-            throw new HoldfastException(ErrorKind.Invalid, "restore.target", $"Cannot create '{directory}': {cause}.",
-                "Choose another target.");
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "restore.target",
+                $"Cannot create '{directory}': {cause}.",
+                "Choose another target."
+            );
     }
 
     /// <summary>Checks the target of an image or a database, and returns the warnings.</summary>
@@ -44,8 +48,10 @@ public sealed class RestoreTargetCheck
     /// <summary>These are no errors: sparse or compressed files need less, and an owner can change a mode.</summary>
     public List<string> Warnings()
     {
-        var directories = _bytesByDirectory.ToLookup(entry => NearestExisting(BytePaths.Absolute(entry.Key)), entry => entry.Value)
-            .Where(directory => BytePaths.IsDirectory(directory.Key)).ToList();
+        var directories = _bytesByDirectory
+            .ToLookup(entry => NearestExisting(BytePaths.Absolute(entry.Key)), entry => entry.Value)
+            .Where(directory => BytePaths.IsDirectory(directory.Key))
+            .ToList();
         List<string> warnings = [];
         if (directories.Select(one => WhyNotWritable(one.Key)).FirstOrDefault(why => why is not null) is { } cause)
             warnings.Add($"The restore may fail: {cause}.");
@@ -53,8 +59,10 @@ public sealed class RestoreTargetCheck
         {
             var (path, needed) = (fileSystem.First().Key, fileSystem.Sum(directory => directory.Sum()));
             if (FreeBytes(path) is { } free && free < needed)
-                warnings.Add($"The data may not fit: the new files have {ByteSize.Describe(needed)}, "
-                    + $"and {NameText.ForPeople(path)} has {ByteSize.Describe(free)} free.");
+                warnings.Add(
+                    $"The data may not fit: the new files have {ByteSize.Describe(needed)}, "
+                        + $"and {NameText.ForPeople(path)} has {ByteSize.Describe(free)} free."
+                );
         }
 
         return warnings;
@@ -82,7 +90,12 @@ public sealed class RestoreTargetCheck
 
     private static ulong DeviceOf(string directory)
     {
-        using var opened = Descriptor.OpenAt(LibC.AtCurrentDirectory, LinuxPath.Of(directory).Terminated, LibC.PathOnly, 0);
+        using var opened = Descriptor.OpenAt(
+            LibC.AtCurrentDirectory,
+            LinuxPath.Of(directory).Terminated,
+            LibC.PathOnly,
+            0
+        );
         return FileStat.Of(opened).Device;
     }
 

@@ -109,7 +109,9 @@ internal sealed class ImageSnapshotRestore(
                 Unmatched: [],
                 snapshot.Facts.IsIncomplete,
                 RelativeSources: null,
-TargetWarnings: !exists && RestoreTargetCheck.OfWhole(file, length) is [_, ..] warnings ? warnings : null
+                TargetWarnings: !exists && RestoreTargetCheck.OfWhole(file, length) is [_, ..] warnings
+                    ? warnings
+                    : null
             )
         );
     }

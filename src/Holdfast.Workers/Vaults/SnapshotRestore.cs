@@ -192,7 +192,7 @@ internal sealed class SnapshotRestore(
                 relative,
                 result.Skipped,
                 LacksData(result) ? "incomplete" : "completed",
-targetWarnings.Count > 0 ? targetWarnings : null
+                targetWarnings.Count > 0 ? targetWarnings : null
             ),
             MatchFailure: mismatch,
             Failure: result.Failures == 0

@@ -21,7 +21,9 @@ internal static class SiblingSyntax
         string[] AsOption(string word) =>
             word.Split('=', 2) is [var name, var value]
             && ArgumentOrder.Find(command, $"--{JsonNamingPolicy.KebabCaseLower.ConvertName(name)}") is { } option
-            && CommandTree.TakesValue(option) ? [option.Name, value] : [word];
+            && CommandTree.TakesValue(option)
+                ? [option.Name, value]
+                : [word];
     }
 
     private static string[] OptionsAsSettings(ParseResult parsed, string[] arguments)

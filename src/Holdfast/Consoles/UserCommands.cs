@@ -24,7 +24,9 @@ internal static class UserCommands
     }
 
     private static Verb List() =>
-        new Verb("list", "List the users.", "holdfast user list").Does((run, stop) => run.ShowAsync(UserApi.List, users => Write(users, run.Report), stop));
+        new Verb("list", "List the users.", "holdfast user list").Does(
+            (run, stop) => run.ShowAsync(UserApi.List, users => Write(users, run.Report), stop)
+        );
 
     private static Verb Add()
     {
@@ -37,6 +39,7 @@ internal static class UserCommands
                 if (users.Any(user => user.Name.Equals(run.Get(name), StringComparison.OrdinalIgnoreCase)))
                     throw new HoldfastException(ErrorKind.Conflict, "user.exists", "That user already exists.", hint);
                 await ConsoleCommands.IssuePasswordAsync(run, run.Get(name), run.Get(level), stop);
-            });
+            }
+        );
     }
 }

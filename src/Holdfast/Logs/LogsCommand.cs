@@ -98,22 +98,28 @@ internal sealed class LogsCommand
     {
         var name = run.Get(_role);
         if (name?.Split('/') is ["policy", var policy])
-            return await ReadAsync(await LogReader.OfPolicyAsync(run.Agent, policy, CallOf, stop)
-                ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"No job belongs to {name}."));
+            return await ReadAsync(
+                await LogReader.OfPolicyAsync(run.Agent, policy, CallOf, stop)
+                    ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"No job belongs to {name}.")
+            );
         try
         {
             return await ReadAsync(new(run.Agent, CallOf(name)));
         }
         catch (HoldfastException error) when (error.Code == "role.not-found")
         {
-            if (await LogReader.OfPolicyAsync(run.Agent, name!, CallOf, stop) is not { } jobs) throw;
-return await ReadAsync(jobs);
+            if (await LogReader.OfPolicyAsync(run.Agent, name!, CallOf, stop) is not { } jobs)
+                throw;
+            return await ReadAsync(jobs);
         }
 
         async Task<(LogReader, LogPage)> ReadAsync(LogReader reader) => (reader, await reader.ReadAsync(limit, stop));
 
-        Contract<LogPage> CallOf(string? role) => Subject(run, role).With("source", run.Get(_source))
-            .With("since", run.GetTime(_since)?.ToString("O")).With("until", run.GetTime(_until)?.ToString("O"));
+        Contract<LogPage> CallOf(string? role) =>
+            Subject(run, role)
+                .With("source", run.Get(_source))
+                .With("since", run.GetTime(_since)?.ToString("O"))
+                .With("until", run.GetTime(_until)?.ToString("O"));
     }
 
     private Contract<LogPage> Subject(Invocation run, string? name) =>

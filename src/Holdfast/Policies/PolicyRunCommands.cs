@@ -34,7 +34,8 @@ internal static class PolicyRunCommands
                 var started = queued.Runs.Where(one => one.Run is not null).ToList();
                 var good = run.Get(wait) ? await WaitAsync(run, started, run.Get(timeout), stop) : started.Count;
                 return (int)(good == queued.Runs.Count ? ExitCode.Ok : ExitCode.Conflict);
-            });
+            }
+        );
     }
 
     public static Verb History()
@@ -42,7 +43,8 @@ internal static class PolicyRunCommands
         var (name, since) = (PolicyCommands.Name(), Arguments.Since());
         const string Summary = "Show the runs of a policy's jobs, newest first.";
         return new Verb("history", Summary, "holdfast policy history gold --since 7d") { name, since }.Does(
-            (run, stop) => ShowHistoryAsync(run, run.Get(name), run.GetTime(since), stop));
+            (run, stop) => ShowHistoryAsync(run, run.Get(name), run.GetTime(since), stop)
+        );
     }
 
     public static async Task ShowHistoryAsync(Invocation run, string name, DateTimeOffset? from, CancellationToken stop)
@@ -64,7 +66,12 @@ internal static class PolicyRunCommands
     }
 
     /// <summary>Waits for every run, also after one has failed. Returns how many completed.</summary>
-    private static async Task<int> WaitAsync(Invocation run, List<PolicyRun> runs, TimeSpan limit, CancellationToken stop)
+    private static async Task<int> WaitAsync(
+        Invocation run,
+        List<PolicyRun> runs,
+        TimeSpan limit,
+        CancellationToken stop
+    )
     {
         var (begun, completed) = (run.Surroundings.Time.GetTimestamp(), 0);
         foreach (var one in runs)

@@ -42,5 +42,6 @@ public sealed class PolicyCoverageTests
         Assert.Equal(PolicyStatus.Failed, Status());
     }
 
-    private PolicyStatus Status() => PolicyCoverage.Annotate(new("gold", PolicyStatus.Active), Gold, _world.Evaluate(), Now).Status;
+    private PolicyStatus Status() =>
+        PolicyCoverage.Annotate(new("gold", PolicyStatus.Active), Gold, _world.Evaluate(), Now).Status;
 }

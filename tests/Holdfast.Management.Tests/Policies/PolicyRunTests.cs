@@ -25,10 +25,23 @@ public sealed class PolicyRunTests
     [Fact]
     public void Only_the_backups_of_the_policy_are_started()
     {
-        JobInfo[] jobs = [Job("a", "backup"), Job("b", "prune"), Job("c", "restore"), Job("d-log", "database"), Job("e", "backup") with { Policy = "other" }];
+        JobInfo[] jobs =
+        [
+            Job("a", "backup"),
+            Job("b", "prune"),
+            Job("c", "restore"),
+            Job("d-log", "database"),
+            Job("e", "backup") with
+            {
+                Policy = "other",
+            },
+        ];
 
         Assert.Equal("a", Assert.Single(PolicyRunner.SelectBackups(Gold, "/srv/", jobs)).Name);
-        Assert.Equal("policy.item-not-found", Assert.Throws<HoldfastException>(() => PolicyRunner.SelectBackups(Gold, "/s", jobs)).Code);
+        Assert.Equal(
+            "policy.item-not-found",
+            Assert.Throws<HoldfastException>(() => PolicyRunner.SelectBackups(Gold, "/s", jobs)).Code
+        );
     }
 
     private static JobInfo Job(string name, string kind) =>

@@ -10,7 +10,10 @@ public sealed class RestoreTargetCheckTests
     {
         var target = Path.Join(Environment.ProcessPath, "a", "b");
 
-        Assert.Equal("restore.target", Assert.Throws<HoldfastException>(() => RestoreTargetCheck.RequireCreatable(target)).Code);
+        Assert.Equal(
+            "restore.target",
+            Assert.Throws<HoldfastException>(() => RestoreTargetCheck.RequireCreatable(target)).Code
+        );
     }
 
     [Fact]
