@@ -169,7 +169,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
         Directory.Move(In("away"), In(VaultName));
     }
 
-    [GeneratedRegex("^daily-.*data-[0-9a-f]+$")]
+    [GeneratedRegex("^daily: .*data( on [a-z0-9-]+)?$")]
     private static partial Regex BackupJobName();
 
     private async Task UsePickersAndYamlAsync(Window window)
