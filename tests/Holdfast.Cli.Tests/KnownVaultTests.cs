@@ -1,6 +1,6 @@
-using Holdfast.Cli.Consoles;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Tests;
 

@@ -1,5 +1,5 @@
-using Holdfast.Cli.Nodes;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Tests;
 

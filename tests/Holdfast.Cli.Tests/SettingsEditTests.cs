@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Holdfast.Cli.Consoles;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Tests;
 

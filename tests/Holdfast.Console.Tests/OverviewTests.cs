@@ -76,7 +76,7 @@ public sealed class OverviewTests(Browser browser) : IAsyncLifetime
         );
         await using var window = await browser.OpenAsync(_dev);
         await window.SignInAsync("admin", DevService.AdminPassword);
-        var row = window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = $"directory:{ledgers}" });
+        var row = window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = ledgers });
 
         await window.Page.Locator(".answer").GetByText("Coverage", new() { Exact = true }).ClickAsync();
         await Expect(row).ToContainTextAsync("It has no backup");

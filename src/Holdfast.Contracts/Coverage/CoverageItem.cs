@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Contracts.Coverage;
 
@@ -7,6 +9,10 @@ namespace Holdfast.Contracts.Coverage;
 public sealed record CoverageItem(string Kind, string Name)
 {
     public string Id => $"{Kind}:{Name}";
+
+    /// <summary>Gets the name to show, such as <c>/srv/data on a</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName => DisplayNames.OfItem(Id);
 
     /// <summary>Gets whether it has no gap. An accepted gap is still a gap.</summary>
     public bool Protected => Gaps.Count == 0;

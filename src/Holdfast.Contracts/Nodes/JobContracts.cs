@@ -20,6 +20,10 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="RerunOverwrites">The path in which another run would overwrite changes; null unless it is a restore or export with overwrite that has run before.</param>
 public sealed record JobInfo(string Name, string Kind, string Schedule, JobState State, string Reason, string? Owner, DateTimeOffset? Next, RunInfo? Last, RunInfo? Present, DateTimeOffset? RemoveAt = null, JobStatus? Status = null, string? RerunOverwrites = null)
 {
+    /// <summary>Gets the time zone of its schedule; null for UTC.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Zone { get; init; }
+
     /// <summary>Gets the policy that created it; null if a user declared it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Policy { get; init; }

@@ -7,6 +7,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Consoles;
 

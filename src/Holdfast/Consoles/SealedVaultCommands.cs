@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Consoles;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
-using Holdfast.Cli.Consoles;
 using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Vaults;
@@ -9,6 +8,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Settings;
 
 namespace Holdfast.Cli.Nodes;
 

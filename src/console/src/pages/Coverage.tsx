@@ -77,7 +77,7 @@ export function Coverage() {
           label="Coverage"
           initialRows={30}
           rows={sorted(data?.items ?? [], (item) => urgency[statusOf(item)], false)}
-          find={(item) => `${item.id} ${item.policies.join(' ')}`}
+          find={(item) => `${item.displayName ?? ''} ${item.id} ${item.policies.join(' ')}`}
           choices={choices}
           error={error}
           pending={isPending}
@@ -129,7 +129,7 @@ export function Coverage() {
 function Item({ of }: { of: CoverageItem }) {
   return (
     <Stack gap={4}>
-      <span>{of.id}</span>
+      <span title={of.id}>{of.displayName ?? of.id}</span>
       {of.gaps.map((gap) => (
         <div key={gap.kind}>
           <Text size="xs" c="dimmed">

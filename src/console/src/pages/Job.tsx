@@ -20,6 +20,7 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { ProgressBar } from '../parts/ProgressBar';
 import { setQuery, usePlace } from '../parts/router';
 import { Calendar } from '../parts/Calendar';
+import { scheduleInWords } from '../parts/schedule';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -37,7 +38,7 @@ export function Job({ job: name }: { job: string }) {
         <Panel title="Status">
           <Facts of={[
             ['Name', <span key="i" className="mono">{name}</span>],
-            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', <span key="c" className="mono">{job.schedule}</span>],
+            ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', scheduleInWords(job.schedule, job.zone)],
             [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />
           {data.progress && job.present && <div style={{ marginTop: 12 }}><ProgressBar of={data.progress} label={`Progress of ${name}`} /></div>}

@@ -16,6 +16,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
 import { Link, setQuery, usePlace } from '../parts/router';
 import { sorted } from '../parts/rows';
+import { scheduleInWords } from '../parts/schedule';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -61,7 +62,7 @@ function JobTable() {
       { title: 'Job', sort: titleOf, cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
       { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },
       { title: 'Details', look: 'wide', cell: row => <>{(row.status === 'scheduled' || row.status === 'idle') && row.last && row.last.status !== 'completed' ? `Last run: ${row.last.reason}` : row.reason}{row.state === 'running' && <JobProgress job={row.name} />}</> },
-      { title: 'Schedule', cell: row => <span className="mono">{row.schedule}</span>, look: 'tight' },
+      { title: 'Schedule', cell: row => scheduleInWords(row.schedule, row.zone) },
       { title: 'Next run', sort: row => row.next, cell: row => <When at={row.status === 'paused' ? null : row.next} />, look: 'tight' },
       { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.status} /><Text size="xs" c="dimmed"><When at={row.last.ended ?? row.last.due} /></Text></span> : '–') },
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'narrow' },

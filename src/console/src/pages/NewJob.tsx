@@ -2,6 +2,7 @@ import { useDraft } from '../parts/drafts';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { go } from '../parts/router';
+import { browserZone } from '../parts/timeZone';
 import { Summary } from './RoleEdit';
 
 const example = `kind: Job
@@ -9,7 +10,7 @@ name: new-job
 run: command
 command: [/usr/bin/df, -h]
 schedule: "0 2 * * *"
-zone: ${Intl.DateTimeFormat().resolvedOptions().timeZone}
+zone: ${browserZone()}
 `;
 
 export function NewJob() {

@@ -36,7 +36,7 @@ export function Things() {
           { title: 'State', cell: row => (row.unreachableVaults ? <VaultUnreachable /> : <State of={row.state} />), look: 'tight' },
           { title: 'Item', look: 'wide', cell: row => (
             <>
-              {row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>
+              {row.displayName ?? row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>
               {daysOf(row)}
               <Text size="xs" c="dimmed">{row.sentence} {row.hint}</Text>
             </>

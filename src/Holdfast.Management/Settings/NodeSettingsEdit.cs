@@ -1,12 +1,11 @@
 using System.Globalization;
-using Holdfast.Cli.Consoles;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
 
-namespace Holdfast.Cli.Nodes;
+namespace Holdfast.Management.Settings;
 
 /// <summary>Changes what a node is set to as it is typed, <c>jobs=2</c>: pure. What a value may be, the agent says.</summary>
-internal static class NodeSettingsEdit
+public static class NodeSettingsEdit
 {
     /// <summary>What stands for a password that is given elsewhere.</summary>
     public const string Asked = "-";

@@ -2,12 +2,11 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.Configuration;
-using Holdfast.Management.Settings;
 
-namespace Holdfast.Cli.Consoles;
+namespace Holdfast.Management.Settings;
 
 /// <summary>Changes settings as they are typed, <c>history.eventsDays=30</c>: pure. What a value may be, the service says.</summary>
-internal static class SettingsEdit
+public static class SettingsEdit
 {
     /// <summary>The word that empties a value or a list.</summary>
     public const string Nothing = "none";

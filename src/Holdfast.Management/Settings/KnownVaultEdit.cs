@@ -3,10 +3,10 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 
-namespace Holdfast.Cli.Consoles;
+namespace Holdfast.Management.Settings;
 
 /// <summary>Changes what is known of a vault as it is typed, <c>location=/srv/vault</c>: pure. What a value may be, the service says.</summary>
-internal static class KnownVaultEdit
+public static class KnownVaultEdit
 {
     /// <summary>What stands for a password that is given elsewhere.</summary>
     public const string Asked = "-";
