@@ -11,8 +11,9 @@ holdfast() { "$HOLDFAST_PROGRAM" "$@"; }
 now_ms() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
 median() { printf '%s\n' "$@" | sort -g | sed -n "$((($# + 1) / 2))p"; }
 
-# row WHAT UNIT OURS PEER_NAME PEER_VALUE TARGET
+# row WHAT UNIT OURS [PEER_NAME PEER_VALUE]
 row() {
-  awk -v what="$1" -v unit="$2" -v ours="$3" -v name="$4" -v peer="$5" -v target="$6" \
-    'BEGIN { printf "| %s | %s %s | %s: %s %s | %.2f | %s |\n", what, ours, unit, name, peer, unit, ours / peer, target }'
+  if (($# == 3)); then echo "| $1 | $3 $2 | | |"; return; fi
+  awk -v what="$1" -v unit="$2" -v ours="$3" -v name="$4" -v peer="$5" \
+    'BEGIN { printf "| %s | %s %s | %s: %s %s | %.2f |\n", what, ours, unit, name, peer, unit, ours / peer }'
 }

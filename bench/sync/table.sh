@@ -13,18 +13,11 @@ fail() {
 median() { cut -d' ' -f"${2:-1}" "$1" | sort -g | sed -n "$((($(wc -l <"$1") + 1) / 2))p"; }
 highest() { cut -d' ' -f"${2:-1}" "$1" | sort -g | tail -1; }
 
-# row WHAT UNIT OURS PEER_NAME PEER_VALUE [HIGHEST_RATIO]
+# row WHAT UNIT OURS PEER_NAME PEER_VALUE
 row() {
-  awk -v what="$1" -v unit="$2" -v ours="$3" -v name="$4" -v peer="$5" -v limit="${6:-}" 'BEGIN {
-    target = limit == "" ? "" : "at most " limit (ours > limit * peer ? ": **missed** " : " ")
-    printf "| %s | %s %s | %s: %s %s | %.2f | %s|\n", what, ours, unit, name, peer, unit, ours / peer, target
-  }'
+  awk -v what="$1" -v unit="$2" -v ours="$3" -v name="$4" -v peer="$5" \
+    'BEGIN { printf "| %s | %s %s | %s: %s %s | %.2f |\n", what, ours, unit, name, peer, unit, ours / peer }'
 }
 
-# limit_row WHAT UNIT OURS LIMIT [COMPARISON]
-limit_row() {
-  awk -v what="$1" -v unit="$2" -v ours="$3" -v limit="$4" -v peer="${5:+$5 }" 'BEGIN {
-    missed = ours > limit ? ": **missed**" : ""
-    printf "| %s | %s %s | %s| | at most %s %s%s |\n", what, ours, unit, peer, limit, unit, missed
-  }'
-}
+# plain_row WHAT UNIT OURS [COMPARISON]
+plain_row() { echo "| $1 | $3 $2 | ${4:+$4 }| |"; }

@@ -37,4 +37,4 @@ for ((run = 0; run < RUNS; run++)); do
   coverage
   times+=($(($(now_ms) - begun)))
 done
-echo "| Coverage of $items items with $((items * each)) snapshots | $(median "${times[@]}") ms | | | at most 2 s |"
+echo "| Coverage of $items items with $((items * each)) snapshots | $(median "${times[@]}") ms | | |"

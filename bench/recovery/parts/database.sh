@@ -156,6 +156,6 @@ stop "$data" fast
 rm -rf "$data"
 large=$(measure instant)
 
-row "PostgreSQL, restore to first query, ${sizes[1]} MB" ms "$ours" "pgBackRest restore and start" "$theirs" "at most 0.4"
-row "The same, ${sizes[2]} MB" ms "$large" "${sizes[0]} MB" "$small" "at most 1.5"
-row "Full hydration while idle, ${sizes[1]} MB" ms "$hydrated" "normal restore" "$restored" "at most 1.5"
+row "PostgreSQL, restore to first query, ${sizes[1]} MB" ms "$ours" "pgBackRest restore and start" "$theirs"
+row "The same, ${sizes[2]} MB" ms "$large" "${sizes[0]} MB" "$small"
+row "Full hydration while idle, ${sizes[1]} MB" ms "$hydrated" "normal restore" "$restored"

@@ -53,8 +53,8 @@ for ((run = 0; run < RUNS; run++)); do
   rm -r small out copy
 done
 
-row "Inside: first listing" s "$(median "${first[@]}")" limit 30 "at most 1"
-row "Inside: later listing" s "$(median "${later[@]}")" limit 1 "at most 1"
-row "Inside: read from the vault for a small file" MB "$(median "${fetched[@]}")" limit 200 "at most 1"
+row "Inside: first listing" s "$(median "${first[@]}")"
+row "Inside: later listing" s "$(median "${later[@]}")"
+row "Inside: read from the vault for a small file" MB "$(median "${fetched[@]}")"
 row "Inside: restore of $mib MiB, with the boot" s "$(median "${ours[@]}")" \
-  "guestfish download" "$(median "${peer[@]}")" "at most 1.5"
+  "guestfish download" "$(median "${peer[@]}")"

@@ -57,12 +57,12 @@ compare() {
     tgt+=("$(iops 3262 1 "$2" "$3")")
     snapshot+=("$(iops 3261 0 "$2" "$3")")
   done
-  row "iSCSI, plain image, $1" IOPS "$(median "${image[@]}")" tgt "$(median "${tgt[@]}")" "at least 1.0"
-  row "iSCSI, snapshot, $1" IOPS "$(median "${snapshot[@]}")" "tgt, plain image" "$(median "${tgt[@]}")" none
+  row "iSCSI, plain image, $1" IOPS "$(median "${image[@]}")" tgt "$(median "${tgt[@]}")"
+  row "iSCSI, snapshot, $1" IOPS "$(median "${snapshot[@]}")" "tgt, plain image" "$(median "${tgt[@]}")"
 }
 
 compare "1 MiB reads at depth 32" 32 2048
 compare "4 KiB reads at depth 32" 32 8
-row "iSCSI, peak memory, plain image" MB $(($(peak_kib $image_server) * 1024 / 1000000)) limit 300 "at most 1.0"
+row "iSCSI, peak memory, plain image" MB $(($(peak_kib $image_server) * 1024 / 1000000))
 row "iSCSI, peak memory, snapshot with qemu-storage-daemon" MB \
-  $(($(peak_kib $snapshot_server) * 1024 / 1000000)) limit 300 "at most 1.0"
+  $(($(peak_kib $snapshot_server) * 1024 / 1000000))

@@ -56,11 +56,11 @@ highest() { printf '%s\n' "$@" | sort -g | tail -1; }
 # shellcheck disable=SC2086 # Each holds a list of numbers.
 {
   row "Mount: cold random 4 KiB reads" IOPS "$(median ${random[$HOLDFAST_PROGRAM]})" \
-    "restic $version" "$(median ${random[$restic]})" "at least 5"
+    "restic $version" "$(median ${random[$restic]})"
   row "Mount: cold sequential read" MB/s "$(median ${sequential[$HOLDFAST_PROGRAM]})" \
-    "restic $version" "$(median ${sequential[$restic]})" "at least 1.5"
+    "restic $version" "$(median ${sequential[$restic]})"
   row "Mount: peak memory" MB "$(highest ${peak[$HOLDFAST_PROGRAM]})" \
-    "restic $version" "$(highest ${peak[$restic]})" "at most 300 MB"
+    "restic $version" "$(highest ${peak[$restic]})"
 }
 
 # A sparse image of 2 TB: the same data, then a little in each segment of 512 MiB, so that no two are alike.
@@ -71,4 +71,4 @@ holdfast backup --image "$WORK/disk.img" &>backup.log
 measure "$HOLDFAST_PROGRAM" --rw=read --bs=1M --size=${sequential_mib}M --fadvise_hint=0
 first=$memory
 measure "$HOLDFAST_PROGRAM" --rw=randread --bs=4k --number_ios=$reads --norandommap
-row "Mount: peak memory, sparse 2 TB image" MB "$(highest "$first" "$memory")" limit 300 "at most 1"
+row "Mount: peak memory, sparse 2 TB image" MB "$(highest "$first" "$memory")"

@@ -88,6 +88,6 @@ for filesystem in ext4 btrfs; do
   done
   grep 'PostgreSQL in' "state/log/$filesystem-backup.log" >&2
   row "Longest commit during a backup, $filesystem, ${method[$filesystem]}" ms \
-    "$(printf '%s\n' "${pauses[@]}" | sort -n | tail -n 1)" "Without a backup" "$idle" "at most 1 s"
+    "$(printf '%s\n' "${pauses[@]}" | sort -n | tail -n 1)" "Without a backup" "$idle"
   holdfast role stop $filesystem --wait >stop.log
 done

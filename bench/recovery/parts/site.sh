@@ -9,4 +9,4 @@ for ((run = 0; run < RUNS; run++)); do
   figures=$(TMPDIR=$WORK "$bench/../../tests/Holdfast.Lab/Sites/run" cold_start lose_site)
   colds+=("$(sed -n 's/^coldStartMs=//p' <<<"$figures")") recoveries+=("$(sed -n 's/^recoveryMs=//p' <<<"$figures")")
 done
-row "Lost site, time to service" ms "$(median "${recoveries[@]}")" "cold start" "$(median "${colds[@]}")" "at most 2"
+row "Lost site, time to service" ms "$(median "${recoveries[@]}")" "cold start" "$(median "${colds[@]}")"

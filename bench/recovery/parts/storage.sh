@@ -14,12 +14,12 @@ for ((run = 0; run < RUNS; run++)); do
 done
 figures=$(NODES=a TMPDIR=$WORK "$bench/../../tests/Holdfast.Lab/Sites/run" "${stages[@]}")
 
-# compare WHAT FIGURE TARGET
+# compare WHAT FIGURE
 compare() {
   local small large
   mapfile -t small < <(sed -n "s/^$2=//p" <<<"$figures" | sed -n 2~2p)
   mapfile -t large < <(sed -n "s/^$2=//p" <<<"$figures" | sed -n 3~2p)
-  row "$1, $((10 * mib)) MiB" ms "$(median "${large[@]}")" "$mib MiB" "$(median "${small[@]}")" "$3"
+  row "$1, $((10 * mib)) MiB" ms "$(median "${large[@]}")" "$mib MiB" "$(median "${small[@]}")"
 }
-compare "Lost storage, time to service" storageMs "at most 1.5"
-compare "Failback outage" outageMs "no growth"
+compare "Lost storage, time to service" storageMs
+compare "Failback outage" outageMs

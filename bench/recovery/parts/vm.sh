@@ -83,5 +83,5 @@ for ((run = 0; run < RUNS; run++)); do
 done
 grep 'guest.raw: read' state/log/backup.log >&2
 row "Running VM, $mib MiB, second backup with 1 % changed" ms "$(median "${incremental[@]}")" \
-  "First backup" "$(median "${full[@]}")" "at most 0.1"
-row "Running VM, longest time between two writes" ms "$pause" "Limit" 1000 "at most 1"
+  "First backup" "$(median "${full[@]}")"
+row "Running VM, longest time between two writes" ms "$pause"

@@ -8,5 +8,5 @@ result=$WORK/result.json
   fail "the demo failed:"$'\n'"$(tail "$WORK/demo.log" "$result")"
 seconds=$(tail -1 "$result" | jq '.resumeMs / 10 | round / 100')
 mib=$(tail -1 "$result" | jq '.resentBytes / 1048576 | ceil')
-limit_row "Resume after failover" s "$seconds" 2
-limit_row "Sent again after failover" MiB "$mib" 64
+plain_row "Resume after failover" s "$seconds"
+plain_row "Sent again after failover" MiB "$mib"

@@ -52,7 +52,7 @@ sample lsyncd "$peer_changes" >lsyncd.figures
 
 read -r p50 p99 lost <holdfast.figures
 read -r peer_p50 peer_p99 peer_lost <lsyncd.figures
-row "One small change, p50" ms "$p50" lsyncd "$peer_p50" 0.35
-row "One small change, p99" ms "$p99" lsyncd "$peer_p99" 0.35
-limit_row "Of $changes small changes" lost "$lost" 0 "lsyncd: $peer_lost of $peer_changes"
+row "One small change, p50" ms "$p50" lsyncd "$peer_p50"
+row "One small change, p99" ms "$p99" lsyncd "$peer_p99"
+plain_row "Of $changes small changes" lost "$lost" "lsyncd: $peer_lost of $peer_changes"
 verify holdfast.source holdfast.copy

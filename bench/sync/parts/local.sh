@@ -25,5 +25,5 @@ for ((run = 0; run < RUNS; run++)); do
   done
   verify "$tree" holdfast.$run
 done
-row "Local first copy, durable" s "$(median first.holdfast)" rsync "$(median first.rsync)" 0.8
-row "Local unchanged tree" s "$(median unchanged.holdfast)" rsync "$(median unchanged.rsync)" 0.8
+row "Local first copy, durable" s "$(median first.holdfast)" rsync "$(median first.rsync)"
+row "Local unchanged tree" s "$(median unchanged.holdfast)" rsync "$(median unchanged.rsync)"

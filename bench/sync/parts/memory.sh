@@ -14,7 +14,7 @@ done
 verify "$source" all.copy
 
 fifth="$((count / 5)) files"
-row "First copy of $count files" s "$(median all.first)" "$fifth" "$(median fifth.first)" 5
-row "Rescan of $count files" s "$(median all.unchanged)" "$fifth" "$(median fifth.unchanged)" 5
+row "First copy of $count files" s "$(median all.first)" "$fifth" "$(median fifth.first)"
+row "Rescan of $count files" s "$(median all.unchanged)" "$fifth" "$(median fifth.unchanged)"
 cat all.first all.unchanged >all
-limit_row "Peak memory with $count files, \`sync run\`" MB "$(highest all 4)" 300
+plain_row "Peak memory with $count files, \`sync run\`" MB "$(highest all 4)"

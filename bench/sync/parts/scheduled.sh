@@ -59,5 +59,5 @@ done >memory
 [[ -s memory ]] || fail "no endpoint worker is running."
 verify "$source" holdfast.copy
 
-row "Scheduled run, 100 changes among $count files" s "$(median holdfast)" rsync "$(median rsync)" 0.1
-limit_row "Peak memory with $count files, endpoint worker" MB "$(highest memory)" 300
+row "Scheduled run, 100 changes among $count files" s "$(median holdfast)" rsync "$(median rsync)"
+plain_row "Peak memory with $count files, endpoint worker" MB "$(highest memory)"

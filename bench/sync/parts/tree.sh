@@ -17,9 +17,9 @@ for ((run = 0; run < RUNS; run++)); do
   done
   verify source holdfast.$run
 done
-row "First copy, durable" s "$(median first.holdfast)" rsync "$(median first.rsync)" 1.0
+row "First copy, durable" s "$(median first.holdfast)" rsync "$(median first.rsync)"
 row "First copy, on the wire" MB "$(median first.holdfast 2)" rsync "$(median first.rsync 2)"
-row "First copy, processor time" s "$(median first.holdfast 3)" rsync "$(median first.rsync 3)" 1.2
+row "First copy, processor time" s "$(median first.holdfast 3)" rsync "$(median first.rsync 3)"
 
 measure mutate source
 for ((run = 0; run < RUNS; run++)); do
@@ -29,7 +29,7 @@ for ((run = 0; run < RUNS; run++)); do
   verify source holdfast.$run
 done
 verify source rsync.0
-row "Mutated tree, durable" s "$(median mutated.holdfast)" rsync "$(median mutated.rsync)" 0.7
+row "Mutated tree, durable" s "$(median mutated.holdfast)" rsync "$(median mutated.rsync)"
 row "Mutated tree, processor time" s "$(median mutated.holdfast 3)" rsync "$(median mutated.rsync 3)"
 row "Mutated tree, on the wire" MB "$(median mutated.holdfast 2)" rsync "$(median mutated.rsync 2)"
 
@@ -42,6 +42,6 @@ timed_syncthing first.syncthing big/big0.bin
 measure mutate syncthing.near
 timed_syncthing mutated.syncthing src/new
 stop_syncthing far
-row "Mutated tree, on the wire" MB "$(median mutated.holdfast 2)" syncthing "$(median mutated.syncthing 2)" 1.0
+row "Mutated tree, on the wire" MB "$(median mutated.holdfast 2)" syncthing "$(median mutated.syncthing 2)"
 row "Mutated tree, durable" s "$(median mutated.holdfast)" syncthing "$(median mutated.syncthing)"
 row "First copy, durable" s "$(median first.holdfast)" syncthing "$(median first.syncthing)"

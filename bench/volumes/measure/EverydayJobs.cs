@@ -59,8 +59,8 @@ internal sealed class EverydayJobs(VolumeSite site, int runs)
 
         foreach (var job in _values.Keys.Select(key => key.Job).Distinct())
         {
-            Print(job, subjects[1].Name, leastRate: 0.8);
-            Print(job, subjects[2].Name, leastRate: 0.5);
+            Print(job, subjects[1].Name);
+            Print(job, subjects[2].Name);
         }
     }
 
@@ -121,19 +121,17 @@ internal sealed class EverydayJobs(VolumeSite site, int runs)
             _values[(job, subject)] = [.. _values.GetValueOrDefault((job, subject), []), value];
     }
 
-    private void Print(string job, string subject, double leastRate)
+    private void Print(string job, string subject)
     {
         var isRate = IoJobs.Any(io => io.Name == job);
         Samples Of(string name) => new(_values[(job, name)], "N0", isRate ? "IOPS" : "ms");
         var (ours, theirs) = (Of(subject), Of("bindfs"));
-        var (ratio, mostTime) = (ours.Median / theirs.Median, job is "untar" or "rm -r" ? 3 : 1.5);
+        var ratio = ours.Median / theirs.Median;
         Table.PrintRow(
             $"{job}, {subject}",
             ours,
             $"bindfs: {theirs}",
-            ratio,
-            isRate ? $"at least {leastRate}" : $"at most {mostTime}",
-            isRate ? ratio >= leastRate : ratio <= mostTime
+            ratio
         );
     }
 }

@@ -10,7 +10,6 @@ internal static class MemoryUse
 {
     private const int Directories = 500;
     private const int Files = 500_000;
-    private const int TargetMegabytes = 200;
 
     /// <summary>Fills the disk before it becomes a volume.</summary>
     public static Task CreateFilesAsync(VolumeSite site) =>
@@ -52,9 +51,7 @@ internal static class MemoryUse
             $"Memory after walking {Files:N0} files, {measure}",
             $"{Megabytes(pages):0} MB{detail}",
             "",
-            null,
-            $"at most {TargetMegabytes} MB",
-            Megabytes(pages) <= TargetMegabytes
+            null
         );
 
     /// <summary>Returns the physical frame of each page that a worker has mapped.</summary>

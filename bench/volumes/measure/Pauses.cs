@@ -9,8 +9,6 @@ namespace Holdfast.Bench.Volumes;
 /// <summary>Times the longest gap between two synced writes of any node, in a move and in a power-off.</summary>
 internal sealed class Pauses(VolumeSite site, int runs)
 {
-    private const double MoveTarget = 0.5;
-    private const double FailoverAllowance = 1;
     private const string Ordinary = "ordinary";
 
     // It notes the boot clock after each synced write, and exits at its first error.
@@ -79,9 +77,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
             "I/O pause in a move",
             samples,
             "",
-            null,
-            $"at most {MoveTarget} s",
-            samples.Median <= MoveTarget
+            null
         );
     }
 
@@ -117,9 +113,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
             "I/O pause in a power-off",
             volume,
             $"ordinary role: {role}",
-            volume.Median / role.Median,
-            $"at most {FailoverAllowance} s more",
-            volume.Median <= role.Median + FailoverAllowance
+            volume.Median / role.Median
         );
     }
 

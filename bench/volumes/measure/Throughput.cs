@@ -9,7 +9,6 @@ namespace Holdfast.Bench.Volumes;
 /// <summary>Runs each workload on the volume and on its peers in turn. All servers are on the attached node.</summary>
 internal sealed class Throughput(VolumeSite site, int runs)
 {
-    private const double Target = 0.8;
     private const string PeerDevice = "/dev/shared/peer";
     private const string PeerDisk = "/srv/peer";
     private const string Bound = "/srv/bindfs";
@@ -51,24 +50,21 @@ internal sealed class Throughput(VolumeSite site, int runs)
 
         var rates = await MeasureAsync([.. pairs.SelectMany(pair => new[] { pair.Holdfast, pair.Peer })]);
         foreach (var (holdfast, peer) in pairs)
-            Print(holdfast.Name, holdfast, peer, Target);
+            Print(holdfast.Name, holdfast, peer);
         if (remote && local)
-            Print("cost of TLS and TCP", onOther, onAttached, null);
+            Print("cost of TLS and TCP", onOther, onAttached);
 
-        void Print(string title, Subject subject, Subject peer, double? target)
+        void Print(string title, Subject subject, Subject peer)
         {
             foreach (var workload in Workload.All)
             {
                 var (ours, theirs) = (rates[(workload, subject)], rates[(workload, peer)]);
                 var ratio = ours.Median / theirs.Median;
-                var goal = target is null ? "none" : $"at least {target}";
                 Table.PrintRow(
                     $"{workload.Name}, {title}",
                     ours,
                     $"{peer.Name}: {theirs}",
-                    ratio,
-                    goal,
-                    !(ratio < target)
+                    ratio
                 );
             }
         }

@@ -69,9 +69,7 @@ internal sealed class VmDiskPaths(VolumeSite site, int runs)
                 $"qemu, {name}, {subject}",
                 ours,
                 $"NBD: {theirs}",
-                ours.Median / theirs.Median,
-                "none",
-                true
+                ours.Median / theirs.Median
             );
         }
     }
