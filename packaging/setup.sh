@@ -22,7 +22,7 @@ declare -A package_of=(
   [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
   [restic]=restic [rclone]=rclone [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
-  [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
+  [apprise]=apprise [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
   [smbd]=samba [smbclient]=smbclient [/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so]=samba-vfs-modules [ganesha.nfsd]=nfs-ganesha [/usr/lib/x86_64-linux-gnu/ganesha/libfsalvfs.so]=nfs-ganesha-vfs [nfs-cp]=libnfs-utils [/usr/lib/python3/dist-packages/samba/__init__.py]=python3-samba
   [/usr/lib/python3/dist-packages/aiosmtpd/smtp.py]=python3-aiosmtpd [/lib/x86_64-linux-gnu/libnss_systemd.so.2]=libnss-systemd
   [qemu-system-x86_64]=qemu-system-x86 [cpio]=cpio [depmod]=kmod [lvcreate]=lvm2 [iscsid]=open-iscsi [tgtd]=tgt
@@ -67,7 +67,7 @@ sync_needs=(rsync git ssh sshd setfattr mkfs.exfat mount.exfat-fuse)
 deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server and Prometheus.
 mail_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
-management_needs=("${mail_needs[@]}" prometheus promtool)
+management_needs=("${mail_needs[@]}" prometheus promtool apprise)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM and a file server in it.
 machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.

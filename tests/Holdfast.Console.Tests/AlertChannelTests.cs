@@ -69,6 +69,82 @@ public sealed class AlertChannelTests(Browser browser)
     }
 
     [ConsoleFact]
+    public async Task Four_actions_send_all_alerts_to_a_second_channel()
+    {
+        var admin = browser.Service.Admin;
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var receiver = builder.Build();
+        receiver.MapPost("/", () => "ok");
+        await receiver.StartAsync();
+        var url = receiver.Urls.First();
+        await admin.PutAsync("channels/ops", new { name = "ops", webhook = new { url } });
+        try
+        {
+            await using var window = await browser.SignedInAsync();
+            await window.GoAsync("/alerts?tab=channels", "Alerts");
+            var dialog = window.Page.GetByRole(AriaRole.Dialog);
+            Func<Task>[] actions =
+            [
+                () => window.PressAsync("Add channel…"),
+                () => dialog.GetByLabel("Slack").CheckAsync(),
+                () => dialog.GetByLabel("URL").FillAsync(url),
+                () => window.PressAsync("Save and send test"),
+            ];
+
+            foreach (var action in actions)
+                await action();
+
+            Assert.Equal(4, actions.Length);
+            await window.SeesAsync("Channel slack delivered the test message.");
+            Assert.All((await admin.GetAsync("alert-rules")).EnumerateArray(), rule =>
+                Assert.Equal("ops,slack", string.Join(',', rule.GetProperty("deliversTo").EnumerateArray()))
+            );
+            Assert.Empty(window.Faults);
+        }
+        finally
+        {
+            (await admin.SendAsync(HttpMethod.Delete, "channels/slack")).Dispose();
+            (await admin.SendAsync(HttpMethod.Delete, "channels/ops")).Dispose();
+        }
+    }
+
+    [ConsoleFact]
+    public async Task A_rule_with_an_escalation_is_added_in_the_form()
+    {
+        var admin = browser.Service.Admin;
+        try
+        {
+            await using var window = await browser.SignedInAsync();
+            await window.GoAsync("/alerts?tab=rules", "Alerts");
+            await window.PressAsync("Add rule…");
+            var dialog = window.Page.GetByRole(AriaRole.Dialog);
+            await dialog.GetByLabel("Name").FillAsync("soon");
+            await dialog.GetByLabel("Trigger").SelectOptionAsync("certificate-expiring");
+            await dialog.GetByLabel("Expires within (days)").FillAsync("2");
+            await window.PressAsync("Add step");
+            await window.PressAsync("Save");
+            await window.SeesAsync("Step 2 must list at least one channel.");
+            await window.CheckLayoutAsync("rule-form");
+            await dialog.GetByLabel("The default channel").Last.CheckAsync();
+            await window.PressAsync("Save");
+            await window.SeesAsync("Rule soon saved.");
+
+            var rule = (await admin.GetAsync("alert-rules"))
+                .EnumerateArray()
+                .Single(each => each.GetProperty("name").ValueEquals("soon"));
+            Assert.Equal(2 * 86_400, rule.GetProperty("threshold").GetDouble());
+            Assert.Equal(900, rule.GetProperty("escalation")[1].GetProperty("afterSeconds").GetDouble());
+            Assert.Empty(window.Faults);
+        }
+        finally
+        {
+            (await admin.SendAsync(HttpMethod.Delete, "alert-rules/soon")).Dispose();
+        }
+    }
+
+    [ConsoleFact]
     public async Task A_failed_test_is_shown_on_the_channel_and_its_rules()
     {
         var command = new { command = (string[])["/bin/false"], user = Environment.UserName };

@@ -80,6 +80,33 @@ public sealed class SsoTests(Browser browser, SsoWorld world) : IClassFixture<Ss
         Assert.Equal("session.missing", (await token.RefusedAsync(HttpMethod.Get, "session")).Code);
     }
 
+    [ConsoleFact]
+    public async Task A_refusal_names_a_nested_claim_which_then_gives_access()
+    {
+        await world.ControlAsync(new { claims = new { realm_access = new { roles = Ops } } });
+        await world.SignInAsync(_window, "kim", ["guests"]);
+        await RefusedAsync("Your account has no access", "guests. Claims received: groups, realm_access.roles");
+
+        await Dev.RunAsync(0, ["sso", "set", "--groups-claim", "realm_access.roles"]);
+        await world.SignInAsync(_window, "kim", ["guests"]);
+
+        using var session = await world.ClientOfAsync(_window);
+        Assert.Equal("admin", (await session.GetAsync("session")).Field("level"));
+    }
+
+    [ConsoleFact]
+    public async Task A_group_overage_is_explained_and_revokes_nothing()
+    {
+        await world.SignInAsync(_window, "ola", Ops);
+        using var session = await world.ClientOfAsync(_window);
+        await world.ControlAsync(new { claims = new { _claim_names = new { groups = "src1" } } });
+
+        await world.SignInAsync(_window, "ola", []);
+
+        await RefusedAsync("Your account has too many groups", "overage");
+        Assert.Equal("admin", (await session.GetAsync("session")).Field("level"));
+    }
+
     [ConsoleTheory]
     [InlineData("""{"claims":{"iss":"http://127.0.0.2:1"}}""", "Issuer validation failed")]
     [InlineData("""{"claims":{"aud":"another-client"}}""", "Audience validation failed")]

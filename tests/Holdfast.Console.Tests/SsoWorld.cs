@@ -40,6 +40,7 @@ public sealed class SsoWorld : IAsyncLifetime
             [
                 .. $"sso set --issuer {Issuer} --client-id holdfast --client-secret --scopes profile".Split(' '),
                 .. $"--console-url {Service.Address} --group cn=ops,dc=example=admin --group support=viewer".Split(' '),
+                "--groups-claim=groups",
             ],
             ClientSecret + "\n"
         );

@@ -127,11 +127,6 @@ internal sealed class EverydayJobs(VolumeSite site, int runs)
         Samples Of(string name) => new(_values[(job, name)], "N0", isRate ? "IOPS" : "ms");
         var (ours, theirs) = (Of(subject), Of("bindfs"));
         var ratio = ours.Median / theirs.Median;
-        Table.PrintRow(
-            $"{job}, {subject}",
-            ours,
-            $"bindfs: {theirs}",
-            ratio
-        );
+        Table.PrintRow($"{job}, {subject}", ours, $"bindfs: {theirs}", ratio);
     }
 }

@@ -73,12 +73,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
         }
 
         var samples = Seconds(pauses);
-        Table.PrintRow(
-            "I/O pause in a move",
-            samples,
-            "",
-            null
-        );
+        Table.PrintRow("I/O pause in a move", samples, "", null);
     }
 
     private async Task PrintPowerOffsAsync()
@@ -109,12 +104,7 @@ internal sealed class Pauses(VolumeSite site, int runs)
         }
 
         var (volume, role) = (Seconds(pauses), Seconds(failovers));
-        Table.PrintRow(
-            "I/O pause in a power-off",
-            volume,
-            $"ordinary role: {role}",
-            volume.Median / role.Median
-        );
+        Table.PrintRow("I/O pause in a power-off", volume, $"ordinary role: {role}", volume.Median / role.Median);
     }
 
     private static Samples Seconds(List<double> values) => new(values, "0.00", "s");

@@ -60,12 +60,7 @@ internal sealed class Throughput(VolumeSite site, int runs)
             {
                 var (ours, theirs) = (rates[(workload, subject)], rates[(workload, peer)]);
                 var ratio = ours.Median / theirs.Median;
-                Table.PrintRow(
-                    $"{workload.Name}, {title}",
-                    ours,
-                    $"{peer.Name}: {theirs}",
-                    ratio
-                );
+                Table.PrintRow($"{workload.Name}, {title}", ours, $"{peer.Name}: {theirs}", ratio);
             }
         }
     }

@@ -65,12 +65,7 @@ internal sealed class VmDiskPaths(VolumeSite site, int runs)
             }
 
             var (ours, theirs) = (new Samples(volume[1..], "N0", "IOPS"), new Samples(peer[1..], "N0", "IOPS"));
-            Table.PrintRow(
-                $"qemu, {name}, {subject}",
-                ours,
-                $"NBD: {theirs}",
-                ours.Median / theirs.Median
-            );
+            Table.PrintRow($"qemu, {name}, {subject}", ours, $"NBD: {theirs}", ours.Median / theirs.Median);
         }
     }
 

@@ -14,6 +14,7 @@ namespace Holdfast.Contracts.Alerts;
         typeof(CamelCaseEnum<AlertSeverity>),
         typeof(CamelCaseEnum<AlertTrigger>),
         typeof(CamelCaseEnum<MailSecurity>),
+        typeof(CamelCaseEnum<WebhookFormat>),
     ]
 )]
 [JsonSerializable(typeof(AlertRule))]

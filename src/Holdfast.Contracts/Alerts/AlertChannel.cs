@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Contracts.Alerts;
 
@@ -16,6 +17,9 @@ public sealed record AlertChannel
 
     /// <summary>Gets a command.</summary>
     public CommandChannel? Command { get; init; }
+
+    /// <summary>Gets the lowest severity that it receives without being named in a rule; null for none.</summary>
+    public AlertSeverity? MinSeverity { get; init; }
 
     /// <summary>Gets, in an answer, which state of it this is; in a change, the state that it was made of: when it is another one meanwhile, nothing is changed. Null for whichever there is, <c>none</c> for one that must
     /// not be there yet.</summary>
@@ -55,6 +59,10 @@ public sealed record MailChannel
     /// <summary>Gets a new password, instead of <see cref="PasswordFile"/>. Only in requests; it is stored encrypted and never returned.</summary>
     public string? Password { get; init; }
 
+    /// <summary>Gets the OAuth 2 client that signs in as the user. The password is then its client secret.</summary>
+    [JsonPropertyName("oauth")]
+    public MailOAuth? OAuth { get; init; }
+
     /// <summary>Gets the sender's address.</summary>
     public required string From { get; init; }
 
@@ -67,6 +75,9 @@ public sealed record WebhookChannel
 {
     /// <summary>Gets the URL: https, or http where nobody listens on the way. No redirect is followed.</summary>
     public required string Url { get; init; }
+
+    /// <summary>Gets the service whose request body is sent; null for Holdfast's own JSON.</summary>
+    public WebhookFormat? Format { get; init; }
 
     /// <summary>Gets the file with the secret that messages are signed with, at the same absolute path on every node; null signs nothing.</summary>
     public string? SecretFile { get; init; }

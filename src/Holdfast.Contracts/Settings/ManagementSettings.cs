@@ -11,9 +11,10 @@ namespace Holdfast.Contracts.Settings;
 /// <param name="Revision">Of an answer: which state of the settings this is. Of a change: the state that it was made of, or null for whichever.</param>
 /// <param name="HeartbeatUrl">An HTTP or HTTPS URL that gets a POST while the cluster has quorum and alerts are evaluated; null for none.</param>
 /// <param name="HeartbeatSeconds">The time between two heartbeats. The default is 60; 10 to 86,400.</param>
+/// <param name="TrustedProxies">The addresses or networks of reverse proxies whose X-Forwarded headers count.</param>
 public sealed record ManagementSettings(
     HistorySettings? History = null, SessionSettings? Sessions = null, SecondPersonSettings? SecondPerson = null, string? ConsoleAddress = null, int RequestsPerSecond = 100, string? Revision = null,
-    string? HeartbeatUrl = null, int HeartbeatSeconds = 60)
+    string? HeartbeatUrl = null, int HeartbeatSeconds = 60, IReadOnlyList<string>? TrustedProxies = null)
 {
     /// <summary>Gets for how long history is kept.</summary>
     public HistorySettings History { get; init; } = History ?? new();
@@ -23,6 +24,9 @@ public sealed record ManagementSettings(
 
     /// <summary>Gets which acts need a second person.</summary>
     public SecondPersonSettings SecondPerson { get; init; } = SecondPerson ?? new();
+
+    /// <summary>Gets the addresses or networks of the trusted reverse proxies.</summary>
+    public IReadOnlyList<string> TrustedProxies { get; init; } = TrustedProxies ?? [];
 }
 
 /// <summary>For how many days each kind of history is kept; 1 to 36,500. What is still open stays.</summary>

@@ -42,7 +42,8 @@ internal sealed class AlertDesk(Documents documents, ChannelSecrets secrets, Clu
     public ImmutableArray<AlertMute> Mutes => [.. (documents.Find(MutesDocument, AlertJson.Default.AlertMutes)?.Mutes ?? []).Where(mute => mute.Until > time.GetUtcNow())];
 
     /// <summary>Gets what the engine judges by now.</summary>
-    public AlertSettings Settings => new(Rules, [.. Channels.Select(channel => channel.Name)], follower.Status is { } cluster ? [.. Mutes, .. MaintenanceMutes.Of(cluster, time.GetUtcNow())] : Mutes);
+    public AlertSettings Settings => AlertSettings.Of(Rules, Channels,
+        follower.Status is { } cluster ? [.. Mutes, .. MaintenanceMutes.Of(cluster, time.GetUtcNow())] : Mutes);
 
     /// <summary>Sets a rule.</summary>
     /// <exception cref="HoldfastException">Codes <c>alert-rule.invalid</c>, <c>alert-rule.changed</c>.</exception>

@@ -207,7 +207,7 @@ internal sealed class AlertDraft
         if (reason != alert.Muted || telling != alert.Telling) alert = Put(alert with { Muted = reason, Telling = telling });
         if (telling is null || alert.Status != AlertStatus.Open) return;
 
-        var routing = new AlertRouting(_settings.Channels);
+        var routing = new AlertRouting(_settings);
         var opening = alert.Flapping ? "flapping" : "opened";
 
         // A channel that was added after its step was taken still has to learn of the open alert.

@@ -48,5 +48,9 @@ public static class AlertEngine
     }
 
     /// <summary>The messages to be sent now, oldest first.</summary>
-    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now) => state.Outbox.Where(delivery => delivery.NextTry <= now || delivery.NextTry - now > AlertTiming.Memory); // No back-off is that long: the clock was set back.
+    /// <remarks>A channel gets an alert's messages in order, or a retry would reopen a resolved incident.</remarks>
+    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now) => state.Outbox
+        .DistinctBy(delivery => (delivery.Channel, delivery.Message.Alert))
+        // No back-off is as long as Memory: the clock was set back.
+        .Where(delivery => delivery.NextTry <= now || delivery.NextTry - now > AlertTiming.Memory);
 }

@@ -36,12 +36,13 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
 
     public void Failed(string id, string reason, bool permanent)
     {
+        var position = _waiting.TakeWhile(waiting => waiting.Id != id).Count();
         if (Take(id) is not { } delivery) return;
         var tries = delivery.Tries + 1;
         var isLast = permanent || delivery.Message.Kind == "test" || now - delivery.Created >= AlertTiming.GiveUp; // Only an older version queues tests.
         if (isLast || tries >= AlertTiming.FailingAfter) SetFailing(delivery.Channel, reason);
         if (isLast) Dropped++;
-        else _waiting.Add(delivery with { Tries = tries, NextTry = now + AlertTiming.BackOff(tries) });
+        else _waiting.Insert(position, delivery with { Tries = tries, NextTry = now + AlertTiming.BackOff(tries) });
     }
 
     /// <summary>Leaves out what is for channels that are no more.</summary>

@@ -4,28 +4,29 @@ using Holdfast.Contracts.Alerts;
 namespace Holdfast.Management.Alerts;
 
 /// <summary>Decides which channels receive the alerts of a rule. See ADR 52.</summary>
-/// <param name="channels">The names of the existing channels, oldest first.</param>
-internal sealed class AlertRouting(ImmutableArray<string> channels)
+internal sealed class AlertRouting(AlertSettings settings)
 {
     /// <summary>Gets what <c>admins</c> means in a rule: the channel of that name, or else the first one.</summary>
     public string? DefaultChannel =>
-        channels.Contains(DefaultAlertRules.Channel) ? DefaultAlertRules.Channel : channels.FirstOrDefault();
+        Channels.Contains(DefaultAlertRules.Channel) ? DefaultAlertRules.Channel : Channels.FirstOrDefault();
+
+    private ImmutableArray<string> Channels => settings.Channels;
 
     /// <summary>The existing channels that a rule notifies in any escalation step.</summary>
     public ImmutableArray<string> ChannelsOf(AlertRule rule) =>
-        Resolve(rule.Escalation.SelectMany(step => step.Channels));
+        [.. rule.Escalation.SelectMany((_, step) => ChannelsOf(rule, step)).Distinct()];
 
     /// <summary>The channels to notify when an alert reaches an escalation step.</summary>
     public IEnumerable<string> Recipients(AlertRule rule, int step, AlertSignal signal)
     {
         // A policy's channels replace the first step, but a misspelled or deleted one must not silence the alert.
-        if (step == 0 && Resolve(signal.Channels) is { IsEmpty: false } ofPolicy)
-            return ofPolicy;
+        if (step == 0 && Resolve(signal.Channels, rule.Severity) is { IsEmpty: false } ofPolicy)
+            return ofPolicy.Union(Subscribers(rule.Severity));
 
         // A channel cannot report its own failure. If the rule has no other channel, the next existing one does.
-        return ChannelsOf(rule) is [var only] && !IsOther(only)
-            ? channels.Where(IsOther).Take(1)
-            : Resolve(rule.Escalation[step].Channels).Where(IsOther);
+        return signal.Trigger == AlertTrigger.ChannelFailing && !ChannelsOf(rule).Any(IsOther)
+            ? Channels.Where(IsOther).Take(1)
+            : ChannelsOf(rule, step).Where(IsOther);
 
         bool IsOther(string channel) => signal.Subject != AlertOutbox.SubjectOf(channel);
     }
@@ -34,20 +35,36 @@ internal sealed class AlertRouting(ImmutableArray<string> channels)
     /// <param name="failing">The last delivery error of each failing channel.</param>
     public string? ProblemOf(AlertRule rule, IReadOnlyDictionary<string, string> failing)
     {
-        var step = rule.Escalation.FirstOrDefault(step => Resolve(step.Channels).All(failing.ContainsKey));
+        var (index, step) = rule
+            .Escalation.Index()
+            .FirstOrDefault(item => ChannelsOf(rule, item.Index).All(failing.ContainsKey));
         if (rule.Disabled || step is null)
             return null;
-        if (channels.IsEmpty)
+        if (Channels.IsEmpty)
             return "No alert channel is configured.";
-        return Resolve(step.Channels) is [var channel, ..]
-            ? $"Channel {channel} is failing: {failing[channel]}."
+        if (ChannelsOf(rule, index) is [var channel, ..])
+            return $"Channel {channel} is failing: {failing[channel]}.";
+        return step.Channels[0] == DefaultAlertRules.Channel
+            ? $"The default channel, {DefaultChannel}, receives only alerts of a higher severity."
             : $"Channel {step.Channels[0]} does not exist.";
     }
 
-    private ImmutableArray<string> Resolve(IEnumerable<string> names) =>
+    private ImmutableArray<string> ChannelsOf(AlertRule rule, int step) =>
+        [.. Resolve(rule.Escalation[step].Channels, rule.Severity).Union(step == 0 ? Subscribers(rule.Severity) : [])];
+
+    private IEnumerable<string> Subscribers(AlertSeverity severity) =>
+        Channels.Where(channel => MinSeverityOf(channel) <= severity);
+
+    private ImmutableArray<string> Resolve(IEnumerable<string> names, AlertSeverity severity)
+    {
+        // A pager for critical alerts must not get warnings just because it was added first.
+        string[] byDefault = DefaultChannel is not { } first || MinSeverityOf(first) > severity ? [] : [first];
+        return
         [
-            .. names
-                .Select(name => name == DefaultAlertRules.Channel ? DefaultChannel ?? name : name)
-                .Intersect(channels),
+            .. names.SelectMany(name => name == DefaultAlertRules.Channel ? byDefault : [name]).Intersect(Channels),
         ];
+    }
+
+    private AlertSeverity? MinSeverityOf(string channel) =>
+        settings.MinSeverities.TryGetValue(channel, out var severity) ? severity : null;
 }

@@ -7,4 +7,21 @@ namespace Holdfast.Management.Alerts;
 /// <param name="Rules">The rules.</param>
 /// <param name="Channels">The names of the existing channels, oldest first.</param>
 /// <param name="Mutes">Mutes, and the maintenance of cluster and roles as such .</param>
-public sealed record AlertSettings(ImmutableArray<AlertRule> Rules, ImmutableArray<string> Channels, ImmutableArray<AlertMute> Mutes);
+public sealed record AlertSettings(ImmutableArray<AlertRule> Rules, ImmutableArray<string> Channels, ImmutableArray<AlertMute> Mutes)
+{
+    /// <summary>Gets the minimum severity of each channel that has one.</summary>
+    public ImmutableDictionary<string, AlertSeverity> MinSeverities { get; private init; } =
+        ImmutableDictionary<string, AlertSeverity>.Empty;
+
+    public static AlertSettings Of(
+        ImmutableArray<AlertRule> rules,
+        ImmutableArray<AlertChannel> channels,
+        ImmutableArray<AlertMute> mutes
+    ) =>
+        new(rules, [.. channels.Select(channel => channel.Name)], mutes)
+        {
+            MinSeverities = channels
+                .Where(channel => channel.MinSeverity is not null)
+                .ToImmutableDictionary(channel => channel.Name, channel => channel.MinSeverity!.Value),
+        };
+}

@@ -38,6 +38,10 @@ internal static class AlertText
             .Replace("<", "&lt;", StringComparison.Ordinal)
             .Replace(">", "&gt;", StringComparison.Ordinal);
 
+    /// <summary>Shortens text to a length that includes the ellipsis, without splitting a surrogate pair.</summary>
+    public static string Truncate(string text, int length) =>
+        text.Length <= length ? text : $"{text[..(length - (char.IsLowSurrogate(text[length - 1]) ? 2 : 1))]}…";
+
     private static string Status(AlertMessage message)
     {
         var severity = message.Severity.ToString().ToLowerInvariant();

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.People.Sso;
 
 namespace Holdfast.Management.Alerts;
 
@@ -93,6 +94,13 @@ public static class AlertValidator
         var hasPassword = keepsSecret || mail.Password is not null || mail.PasswordFile is not null;
         if (mail.User is null && hasPassword) wrong("mail.user", "is missing; a password needs a user.");
         if (mail.User is not null && !hasPassword) wrong("mail.passwordFile", "is missing; a user needs a password or a passwordFile.");
+        if (mail.OAuth is { } oauth)
+        {
+            if (mail.User is null && !hasPassword) wrong("mail.user", "is missing; OAuth signs in as a mailbox.");
+            if (!SsoValidator.IsProtected(oauth.TokenUrl)) wrong("mail.oauth.tokenUrl", "must be an https URL.");
+            if (string.IsNullOrWhiteSpace(oauth.ClientId)) wrong("mail.oauth.clientId", "is missing.");
+        }
+
         CheckSecret(mail.Password, keepsSecret, mail.PasswordFile, "mail.password", wrong);
         CheckFile(mail.PasswordFile, "mail.passwordFile", wrong);
         if (!IsAddress(mail.From)) wrong("mail.from", $"is '{mail.From}'; it must be an address such as holdfast@example.org.");
@@ -107,6 +115,10 @@ public static class AlertValidator
     {
         if (!Uri.TryCreate(webhook.Url, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http") || url.Host.Length == 0) wrong("webhook.url", $"is '{webhook.Url}'; it must be an https or http URL.");
         else if (url.UserInfo.Length > 0) wrong("webhook.url", "must not contain credentials, because operators can read it. Use a secret to sign requests.");
+        else if (webhook.Format == WebhookFormat.Ntfy && WebhookPayloads.NtfyTopicOf(url) is null)
+            wrong("webhook.url", "must end with the topic, such as https://ntfy.example.org/backups.");
+        if (webhook is { Format: WebhookFormat.PagerDuty, Secret: null, SecretFile: null } && !keepsSecret)
+            wrong("webhook.secret", "is missing; PagerDuty needs the integration key of a service.");
         CheckSecret(webhook.Secret, keepsSecret, webhook.SecretFile, "webhook.secret", wrong);
         CheckFile(webhook.SecretFile, "webhook.secretFile", wrong);
         if (webhook.TimeoutSeconds is < 1 or > 60) wrong("webhook.timeoutSeconds", $"is {webhook.TimeoutSeconds}; it must be from 1 to 60.");

@@ -46,8 +46,20 @@ internal sealed partial class ChannelSecrets(AgentLink agent, FormatGuard format
             "Nothing was changed. Enter the password or secret again."
         );
 
-        static (bool, string?, int?, string?) UseOf(AlertChannel channel) =>
-            (channel.Webhook is not null, channel.Mail?.Host, channel.Mail?.Port, channel.Mail?.User);
+        static (bool, string?, int?, string?, string?) UseOf(AlertChannel channel) =>
+            (
+                channel.Webhook is not null,
+                channel.Mail?.Host,
+                channel.Mail?.Port,
+                channel.Mail?.User,
+                RecipientOf(channel)
+            );
+
+        // A signing secret never leaves the cluster, but these secrets are sent as they are.
+        static string? RecipientOf(AlertChannel channel) =>
+            channel.Webhook is { Format: WebhookFormat.Ntfy or WebhookFormat.PagerDuty } webhook
+                ? $"{webhook.Format} {new Uri(webhook.Url).GetLeftPart(UriPartial.Authority)}"
+                : channel.Mail?.OAuth?.TokenUrl;
     }
 
     /// <summary>Decrypts the secret of a channel; null if it has none.</summary>

@@ -6,7 +6,7 @@ namespace Holdfast.Management.Alerts;
 /// <summary>Tells users where alerts are delivered, and where they are not.</summary>
 internal sealed class DeliveryReport(AlertSettings settings, AlertState state)
 {
-    private readonly AlertRouting _routing = new(settings.Channels);
+    private readonly AlertRouting _routing = new(settings);
 
     /// <summary>Gets the enabled rules that have no working channel.</summary>
     public ImmutableArray<AlertRule> UndeliverableRules =>
@@ -45,7 +45,7 @@ internal sealed class DeliveryReport(AlertSettings settings, AlertState state)
     public string UsageOf(string channel) =>
         settings.Rules.Count(rule => !rule.Disabled && _routing.ChannelsOf(rule).Contains(channel)) switch
         {
-            0 => "No alert rule uses it; add it to a rule or a policy to receive alerts.",
+            0 => "No alert rule uses it; choose the severity that it receives (--severity), or add it to a rule.",
             1 => "It receives the alerts of 1 rule.",
             var count => $"It receives the alerts of {count} rules.",
         };

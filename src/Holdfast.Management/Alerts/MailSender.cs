@@ -77,7 +77,18 @@ public sealed class MailSender(string cluster, TimeProvider time)
             ? await SecretFile.ReadAsync(file, cancellationToken)
             : channel.Password;
         if (channel.User is { } user && password is not null)
-            await client.AuthenticateAsync(user, password, cancellationToken);
+        {
+            if (channel.OAuth is { } oauth)
+            {
+                var token = await OAuthTokenClient.RequestAsync(oauth, password, cancellationToken);
+                await client.AuthenticateAsync(new SaslMechanismOAuth2(user, token), cancellationToken);
+            }
+            else
+            {
+                await client.AuthenticateAsync(user, password, cancellationToken);
+            }
+        }
+
         await client.SendAsync(message, cancellationToken);
         await client.DisconnectAsync(quit: true, cancellationToken);
         return client.Rejection();
@@ -101,6 +112,8 @@ public sealed class MailSender(string cluster, TimeProvider time)
     private static string? Describe(Exception exception, MailChannel channel) =>
         exception switch
         {
+            OperationCanceledException when channel.OAuth is { } oauth =>
+                $"no response from it or from {new Uri(oauth.TokenUrl).Host} within {Timeout.TotalSeconds:0} s",
             OperationCanceledException => $"no response within {Timeout.TotalSeconds:0} s",
             SslHandshakeException => $"TLS handshake failed: {exception.GetBaseException().Message}",
             AuthenticationException => $"authentication as {channel.User} failed: {exception.Message}",

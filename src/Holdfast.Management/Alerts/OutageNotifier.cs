@@ -23,9 +23,9 @@ public static class OutageNotifier
     )
     {
         var rules = AlertDesk.WithDefaults(Find(request, AlertDesk.RulesDocument, AlertJson.Default.AlertRules));
-        var settings = new AlertSettings(
+        var settings = AlertSettings.Of(
             [.. rules.Where(rule => rule.Trigger == AlertTrigger.StoreUnreachable)],
-            [.. ChannelsOf(request).Select(channel => channel.Name)],
+            ChannelsOf(request),
             Find(request, AlertDesk.MutesDocument, AlertJson.Default.AlertMutes)?.Mutes ?? []
         );
         var cause = $"Node {request.Node} reaches neither the store nor a node that has quorum.";

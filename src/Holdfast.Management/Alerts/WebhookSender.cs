@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using Holdfast.Contracts.Alerts;
 
@@ -15,6 +16,10 @@ namespace Holdfast.Management.Alerts;
 /// <param name="cluster">The cluster's name.</param>
 public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposable
 {
+    // Escaping every non-ASCII character could exceed ntfy's limit on the size of a request.
+    private static readonly JsonSerializerOptions Compact =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false, // A receiver must not send us, and what we sign, somewhere else.
@@ -29,21 +34,32 @@ public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposab
     public async Task SendAsync(WebhookChannel channel, AlertDelivery delivery, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var body = JsonSerializer.SerializeToUtf8Bytes(new WebhookBody(delivery.Id, now, cluster, delivery.Message), AlertJson.Default.WebhookBody);
-        using var request = new HttpRequestMessage(HttpMethod.Post, channel.Url) { Content = new ByteArrayContent(body) };
+        var secret = channel.SecretFile is { } file ? await SecretFile.ReadAsync(file, cancellationToken) : channel.Secret;
+        var body = channel.Format is null
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                new WebhookBody(delivery.Id, now, cluster, delivery.Message), AlertJson.Default.WebhookBody)
+            : Encoding.UTF8.GetBytes(WebhookPayloads.Of(channel, secret, cluster, delivery).ToJsonString(Compact));
+        using var request = new HttpRequestMessage(HttpMethod.Post, WebhookPayloads.TargetOf(channel));
+        request.Content = new ByteArrayContent(body);
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json", "utf-8");
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("holdfast", null));
         request.Headers.Add("Holdfast-Delivery", delivery.Id);
-        var secret = channel.SecretFile is { } file ? await SecretFile.ReadAsync(file, cancellationToken) : channel.Secret;
-        if (secret is not null) request.Headers.Add("Holdfast-Signature", Sign(secret, now, body));
+        if (secret is not null && channel.Format == WebhookFormat.Ntfy)
+            request.Headers.Authorization = secret.All(letter => letter is > ' ' and < '\x7f')
+                ? new AuthenticationHeaderValue("Bearer", secret)
+                : throw new AlertDeliveryException("its access token has an invalid character", permanent: false);
+        else if (secret is not null && channel.Format != WebhookFormat.PagerDuty)
+            request.Headers.Add("Holdfast-Signature", Sign(secret, now, body));
 
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(channel.TimeoutSeconds), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
         try
         {
-            // The head of the answer is all of it that counts: a body without an end is not waited for.
+            // The body of a successful response is not awaited, because it may never end.
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            if (!answer.IsSuccessStatusCode) throw new AlertDeliveryException($"{Host(channel)} returned HTTP {(int)answer.StatusCode}{(IsRedirect(answer.StatusCode) ? " (redirects are not followed)" : "")}", IsPermanent(answer.StatusCode));
+            if (answer.IsSuccessStatusCode) return;
+            var reason = await ReceiverError.DescribeAsync(answer, new Uri(channel.Url), secret, either.Token);
+            throw new AlertDeliveryException(reason, IsPermanent(answer.StatusCode));
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {

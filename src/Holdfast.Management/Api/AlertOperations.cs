@@ -14,6 +14,8 @@ namespace Holdfast.Management.Api;
 /// <summary>Alerts, and what makes and carries them.</summary>
 internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, RepositoryDatabase repository, FormatGuard format)
 {
+    private const int ChannelOptionsFormat = 4;
+
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
     [
@@ -46,9 +48,14 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
         AlertApi.ListChannels.HandledBy((_, _) => Task.FromResult<ImmutableArray<AlertChannel>>([.. desk.Channels.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),
         AlertApi.PutChannel.HandledBy(async (http, by, channel) =>
         {
+            // An older node cannot read any channel once one of them has an unknown field.
+            if (channel is { MinSeverity: not null } or { Webhook.Format: not null } or { Mail.OAuth: not null })
+                await format.RequireAsync(
+                    "A channel with a severity, a format or OAuth", http.RequestAborted, ChannelOptionsFormat);
             await desk.PutChannelAsync(NodeApi.Part(http, "name"), channel, by, http.RequestAborted);
             var report = alerts.Report();
-            return new Done($"Channel {channel.Name} saved. {report.UsageOf(channel.Name)} {report.DefaultChannelNotice}");
+            var saved = $"Channel {channel.Name} saved. {report.UsageOf(channel.Name)} {report.DefaultChannelNotice}";
+            return new Done($"{saved} {WebhookPayloads.WarningFor(channel.Webhook)}".TrimEnd());
         }),
         AlertApi.DeleteChannel.HandledBy(async (http, by) =>
         {

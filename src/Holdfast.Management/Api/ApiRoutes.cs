@@ -7,6 +7,7 @@ using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Hosting;
 using Holdfast.Management.People;
+using Holdfast.Management.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -14,7 +15,8 @@ using Microsoft.AspNetCore.Routing;
 namespace Holdfast.Management.Api;
 
 /// <summary>Routes requests to operations: who it is, whether they may, whether the change is theirs, and only then what they want.</summary>
-internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotency idempotency, ConnectionGuard connections)
+internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotency idempotency, ConnectionGuard connections,
+    SettingsDesk settings)
 {
     public const string Base = "/api/v1";
     public const string SessionCookie = "holdfast-session";
@@ -51,6 +53,7 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
     {
         try
         {
+            TrustedProxies.Apply(http.Request.Headers, settings.Current.TrustedProxies);
             var person = Find(http) ?? new Person("", AccessLevel.None, AddressOf(http));
             limits.Require(person, operation);
             if (person.Level == AccessLevel.None) NodeApi.AllowBody(http, LongestOfNobody);

@@ -140,11 +140,11 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new ReportOperations(reportBuilder, reportStore, mailer, format, time).All(),
-            .. new SettingsOperations(settings, _repository, new DatabaseTest(time)).All(),
+            .. new SettingsOperations(settings, _repository, new DatabaseTest(time), format).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
-        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time));
+        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time), settings);
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options,
             [new VaultMetrics(vaults, probes, _capacity).Write, text => JobMetrics.Write(text, alertWatch.Jobs), _reports.WriteMetrics]);
         _loops =

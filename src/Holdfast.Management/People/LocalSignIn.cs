@@ -24,9 +24,9 @@ internal sealed class LocalSignIn(
         CancellationToken cancellationToken
     )
     {
-        await VerifyPasswordAsync(request.Name, request.Password, address, cancellationToken);
+        var user = await VerifyPasswordAsync(request.Name, request.Password, address, cancellationToken);
         await format.RequireAsync("A second factor", cancellationToken, SignInRecord.SinceFormat);
-        return enrollments.Begin(request.Name);
+        return enrollments.Begin(user.Name);
     }
 
     /// <returns>The user with their session, the secret for the cookie, and the codes of a new factor.</returns>
@@ -64,6 +64,7 @@ internal sealed class LocalSignIn(
         CancellationToken cancellationToken
     )
     {
+        name = UserName.Normalize(name); // Before the throttle, or each spelling would get its own attempts.
         PersonRecord? user = null;
         return await throttle.TryPasswordAsync(name, address, IsRight, cancellationToken) ? user! : throw Refused();
 

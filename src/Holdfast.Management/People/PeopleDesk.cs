@@ -4,11 +4,13 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
 using Holdfast.Management.Link;
+using Holdfast.Management.Recoveries;
 
 namespace Holdfast.Management.People;
 
 /// <summary>Local users and the tokens of programs.</summary>
-internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignInThrottle throttle, SignInSecrets secrets, TokenUsage usage, Func<ManagementSettings> settings, TimeProvider time)
+internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignInThrottle throttle, SignInSecrets secrets, TokenUsage usage, Func<ManagementSettings> settings,
+    FormatGuard format, TimeProvider time)
 {
     private const int ShortestPassword = 12;
     private const int LongestPassword = 200;
@@ -58,7 +60,9 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
     /// <exception cref="HoldfastException">Codes <c>person.invalid</c>, <c>person.last-admin</c>.</exception>
     public async Task<string?> PutAsync(string name, PersonPut put, Person by, CancellationToken cancellationToken)
     {
-        EntityName.Require(name, "user");
+        UserName.Require(name);
+        if (UserName.IsEmail(name))
+            await format.RequireAsync("An email address as a user name", cancellationToken, UserName.EmailSinceFormat);
         if (put is { Password: not null, OneTimePassword: true }) throw Invalid("password", "cannot be combined with oneTimePassword.");
         if (put.Password is { } chosen) RequirePassword(chosen);
         if (put.Level is AccessLevel.None) throw Invalid("level", "cannot be none; disable the user instead.");

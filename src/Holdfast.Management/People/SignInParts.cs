@@ -29,7 +29,7 @@ internal sealed class SignInParts : IDisposable
         var secrets = new SignInSecrets(agent, loggers.CreateLogger<SignInSecrets>());
         _alerts = new SignInAlerts(time);
         _watch = new SignInWatch(store, usage, _provider, format, time, loggers.CreateLogger<SignInWatch>());
-        People = new PeopleDesk(store, sessions, throttle, secrets, usage, settings, time);
+        People = new PeopleDesk(store, sessions, throttle, secrets, usage, settings, format, time);
 
         var enrollments = new Enrollments(cluster, time);
         var local = new LocalSignIn(store, sessions, throttle, secrets, enrollments, _alerts, format, time);

@@ -24,5 +24,7 @@ internal static class SettingsRevision
     {
         foreach (var property in type.Properties.Where(one => one.Name is "heartbeatUrl" or "heartbeatSeconds"))
             property.ShouldSerialize = (_, value) => !Equals(value, property.Get!(Defaults));
+        foreach (var property in type.Properties.Where(one => one.Name is "trustedProxies"))
+            property.ShouldSerialize = (_, value) => value is IReadOnlyList<string> { Count: > 0 };
     }
 }

@@ -31,6 +31,7 @@ public static class SettingsRules
         if (settings.ConsoleAddress is { } address && !IsAddress(address)) problems.Add(new("consoleAddress", $"is '{address}'; it must be an address such as https://holdfast.example.org:7400, without a path."));
         Within("heartbeatSeconds", settings.HeartbeatSeconds, 10, 86_400);
         if (settings.HeartbeatUrl is { } heartbeat && !IsUrl(heartbeat)) problems.Add(new("heartbeatUrl", $"must be an HTTP or HTTPS URL of at most {LongestUrl} characters, without a user name or password."));
+        problems.AddRange(TrustedProxies.Validate(settings.TrustedProxies));
         return problems.ToImmutable();
 
         void Within(string field, int value, int least, int most)

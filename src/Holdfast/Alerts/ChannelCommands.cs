@@ -24,8 +24,9 @@ internal static class ChannelCommands
             Save(
                 new Verb(
                     "add",
-                    "Add a channel. The first one receives the alerts of the default rules.",
+                    "Add a channel. The first one receives the default alerts; give later ones a --severity.",
                     "holdfast alert channel add ops --webhook https://chat.example.org/hooks/abc",
+                    "holdfast alert channel add chat --webhook - --format teams --severity warning",
                     "holdfast alert channel add mail --smtp smtp.example.org --from holdfast@example.org --to ops@example.org --user holdfast --ask-secret",
                     "holdfast alert channel add pager --command /usr/local/bin/page-on-call --user nobody"
                 ),
@@ -140,12 +141,13 @@ internal static class ChannelCommands
             return;
         }
 
-        var table = new TextTable("CHANNEL", "DEFAULT", "STATE", "DESTINATION");
+        var table = new TextTable("CHANNEL", "DEFAULT", "STATE", "SEVERITY", "DESTINATION");
         foreach (var channel in channels)
             table.Row(
                 channel.Name,
                 channel.IsDefault == true ? "yes" : Phrases.Nothing,
                 channel.Problem is null ? "active" : "failing",
+                channel.MinSeverity is { } severity ? Phrases.Word(severity) : Phrases.Nothing,
                 DestinationOf(channel)
             );
         table.Write(report.Out, report.Palette, report.Width);
@@ -158,7 +160,8 @@ internal static class ChannelCommands
         {
             { Mail: { } mail } => $"email to {string.Join(", ", mail.To)} via {mail.Host}:{mail.Port}",
             // The path of a chat service's URL is a credential.
-            { Webhook: { } webhook } => $"webhook at {new Uri(webhook.Url).Authority}",
+            { Webhook: { } webhook } =>
+                $"{webhook.Format?.ToString() ?? "webhook"} at {new Uri(webhook.Url).Authority}",
             { Command: { } command } => $"command {command.Command[0]} as {command.User}",
             _ => Phrases.Nothing,
         };

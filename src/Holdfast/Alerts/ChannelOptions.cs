@@ -14,6 +14,19 @@ internal sealed class ChannelOptions
         "Post JSON to this URL. With '-', the URL is prompted for or read from standard input.",
         "URL"
     );
+    private readonly Option<string?> _format = Arguments
+        .Text("--format", "The webhook's body: json (the default), slack, teams, discord, ntfy or pagerduty.", "FORMAT")
+        .AcceptOnlyFromAmong("json", "slack", "teams", "discord", "ntfy", "pagerduty");
+    private readonly Option<string?> _severity = Arguments
+        .Text("--severity", "Receive all alerts at or above info, warning or critical. 'none' clears it.", "SEVERITY")
+        .AcceptOnlyFromAmong("info", "warning", "critical", "none");
+    private readonly Option<string?> _tokenUrl = Arguments.Text(
+        "--oauth-token-url",
+        "Sign in to the mail server with a token from this OAuth 2 endpoint. An empty value clears it.",
+        "URL"
+    );
+    private readonly Option<string?> _clientId = Arguments.Text("--oauth-client-id", "The OAuth 2 client.", "ID");
+    private readonly Option<string?> _scope = Arguments.Text("--oauth-scope", "The OAuth 2 scope.", "SCOPE");
     private readonly Option<string?> _smtp = Arguments.Text("--smtp", "Send email through this server.", "HOST");
     private readonly Option<string?> _command = Arguments.Text(
         "--command",
@@ -43,16 +56,17 @@ internal sealed class ChannelOptions
     private readonly Option<bool> _askSecret = new("--ask-secret")
     {
         Description =
-            "Prompt for the mail password or the webhook's signing secret, or read it from standard input. It is stored encrypted.",
+            "Prompt for the password, client secret, signing secret, ntfy token or PagerDuty key, "
+            + "or read it from standard input. It is stored encrypted.",
     };
     private readonly Option<string?> _secretFile = Arguments.Text(
         "--secret-file",
-        "Read the password or signing secret from this path, on every node, instead of storing it.",
+        "Read the secret from this path, on every node, instead of storing it.",
         "FILE"
     );
     private readonly Option<bool> _noSecret = new("--no-secret")
     {
-        Description = "Remove the signing secret, or the mail account and its password.",
+        Description = "Remove the webhook's secret, or the mail account and its password.",
     };
     private readonly DurationOption _timeout = new(
         "--timeout",
@@ -62,15 +76,16 @@ internal sealed class ChannelOptions
 
     public ChannelOptions(Verb verb)
     {
-        foreach (var option in All)
+        foreach (var option in All.Prepend(_severity))
             verb.Add(option);
     }
 
     private Option[] Secrets => [_askSecret, _secretFile, _noSecret];
 
-    private Option[] ForMail => [_smtp, _port, _security, _caFile, _from, _to, _user, .. Secrets];
+    private Option[] ForMail =>
+        [_smtp, _port, _security, _caFile, _from, _to, _user, _tokenUrl, _clientId, _scope, .. Secrets];
 
-    private Option[] ForWebhook => [_webhook, _timeout, .. Secrets];
+    private Option[] ForWebhook => [_webhook, _format, _timeout, .. Secrets];
 
     private Option[] ForCommand => [_command, _user, _timeout];
 
@@ -103,6 +118,7 @@ internal sealed class ChannelOptions
         {
             Name = present.Name,
             Revision = present.Revision,
+            MinSeverity = Choice(run.Get(_severity), present.MinSeverity),
             SecretId = type == TypeOf(present) && !Secrets.Any(run.Has) ? present.SecretId : null,
         };
         return type == _webhook ? next with { Webhook = await WebhookAsync(run, present.Webhook, cancellationToken) }
@@ -126,7 +142,8 @@ internal sealed class ChannelOptions
             Url = run.Get(_webhook) is "-"
                 ? await AskAsync(run, "webhook URL", cancellationToken)
                 : run.Get(_webhook) ?? present!.Url,
-            Secret = run.Get(_askSecret) ? await AskAsync(run, "signing secret", cancellationToken) : null,
+            Format = Choice(run.Get(_format), present?.Format),
+            Secret = run.Get(_askSecret) ? await AskAsync(run, "webhook's secret", cancellationToken) : null,
             SecretFile = Secrets.Any(run.Has) ? run.Get(_secretFile) : present?.SecretFile,
             TimeoutSeconds = TimeoutSeconds(run) ?? present?.TimeoutSeconds ?? 0,
         };
@@ -150,9 +167,29 @@ internal sealed class ChannelOptions
             From = run.Get(_from) ?? present?.From ?? throw Missing(_from),
             To = run.Has(_to) ? [.. run.Get(_to)] : present?.To ?? throw Missing(_to),
             User = run.Get(_user) ?? (run.Get(_noSecret) ? null : present?.User),
-            Password = run.Get(_askSecret) ? await AskAsync(run, "mail password", cancellationToken) : null,
+            OAuth = OAuthOf(run, run.Get(_noSecret) ? null : present?.OAuth),
+            Password = run.Get(_askSecret)
+                ? await AskAsync(run, "mail password or client secret", cancellationToken)
+                : null,
             PasswordFile = Secrets.Any(run.Has) ? run.Get(_secretFile) : present?.PasswordFile,
         };
+
+    private MailOAuth? OAuthOf(Invocation run, MailOAuth? present) =>
+        run.Get(_tokenUrl) is "" ? null
+        : !run.Has(_tokenUrl) && !run.Has(_clientId) && !run.Has(_scope) ? present
+        : new()
+        {
+            TokenUrl = run.Get(_tokenUrl) ?? present?.TokenUrl ?? throw Missing(_tokenUrl),
+            ClientId = run.Get(_clientId) ?? present?.ClientId ?? throw Missing(_clientId),
+            Scope = run.Get(_scope) is "" ? null : run.Get(_scope) ?? present?.Scope,
+        };
+
+    // The choices 'none' and 'json' are not in the enums, and clear the value.
+    private static T? Choice<T>(string? text, T? present)
+        where T : struct, Enum =>
+        text is null ? present
+        : Enum.TryParse<T>(text, ignoreCase: true, out var value) ? value
+        : null;
 
     private CommandChannel CommandOf(Invocation run, CommandChannel? present) =>
         new()

@@ -29,7 +29,7 @@ internal sealed class SsoSetCommand
     );
     private readonly Option<string?> _claim = Arguments.Text(
         "--groups-claim",
-        "The claim that lists a user's groups. The default is groups.",
+        "The claim that lists a user's groups, such as realm_access.roles. The default is groups.",
         "CLAIM"
     );
     private readonly Option<string[]> _scopes = Arguments.List(

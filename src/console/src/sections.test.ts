@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import routeTable from './Pages.tsx?raw';
 import { allowedSections, ownsPath, sections } from './sections';
@@ -10,6 +11,10 @@ test('the navigation has at most eight entries', () => {
 
 test.each(routes)('%s belongs to exactly one tab', (route) => {
   expect(sections.flatMap(({ pages }) => pages).filter((page) => ownsPath(page, route))).toHaveLength(1);
+});
+
+test.each(sections.flatMap(({ pages }) => pages))('the guide of $to exists', ({ guide }) => {
+  expect(existsSync(`../../docs/guides/${guide}.md`)).toBe(true);
 });
 
 test('an entry has only the pages that the user may open, and is hidden without any', () => {

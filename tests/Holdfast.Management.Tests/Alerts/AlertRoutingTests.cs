@@ -24,6 +24,53 @@ public sealed class AlertRoutingTests
         Assert.Null(Report.Warning);
     }
 
+    [Theory]
+    [InlineData(null, AlertSeverity.Info, "opened→ops,opened→chat")]
+    [InlineData(AlertSeverity.Warning, AlertSeverity.Warning, "opened→ops,opened→chat")]
+    [InlineData(null, AlertSeverity.Critical, "opened→ops")]
+    [InlineData(AlertSeverity.Critical, AlertSeverity.Warning, "opened→chat")]
+    public void A_warning_reaches_each_channel_of_its_severity_once(AlertSeverity? ops, AlertSeverity chat, string told)
+    {
+        Subscribe(ops, chat);
+
+        _world.See(AlertWorld.Failed());
+
+        Assert.Equal(told.Split(','), _world.Told);
+        Assert.Null(Report.Warning);
+    }
+
+    [Fact]
+    public void A_severity_that_no_channel_receives_is_reported()
+    {
+        Subscribe(AlertSeverity.Critical, null);
+
+        Assert.Contains("receives only alerts of a higher severity", Report.Warning);
+    }
+
+    [Fact]
+    public void The_channels_of_a_policy_do_not_replace_those_with_a_severity()
+    {
+        Subscribe(AlertSeverity.Critical, AlertSeverity.Warning);
+
+        _world.See(AlertWorld.Failed() with { Channels = ["ops"] });
+
+        Assert.Equal(["opened→ops", "opened→chat"], _world.Told);
+    }
+
+    [Fact]
+    public void A_resolution_does_not_overtake_a_notification_that_is_retried()
+    {
+        _world.See(AlertWorld.Failed());
+        _world.See();
+
+        _world.Tell(new AlertInput.NotDelivered(_world.Sent[0].Id, "busy", false));
+
+        Assert.Empty(AlertEngine.Due(_world.State, _world.Now));
+        _world.Pass(5);
+        _world.Deliver();
+        Assert.Equal("closed", Assert.Single(AlertEngine.Due(_world.State, _world.Now)).Message.Kind);
+    }
+
     [Fact]
     public void A_rule_stored_by_the_first_release_is_delivered_and_keeps_its_stored_form()
     {
@@ -87,4 +134,11 @@ public sealed class AlertRoutingTests
         Assert.Null(Report.Annotate(rule with { Disabled = true }).Problem);
         Assert.Null(Report.Annotate(rule with { Escalation = [] }).Problem);
     }
+
+    private void Subscribe(AlertSeverity? ops, AlertSeverity? chat) =>
+        _world.Settings = AlertSettings.Of(
+            DefaultAlertRules.All,
+            [new() { Name = "ops", MinSeverity = ops }, new() { Name = "chat", MinSeverity = chat }],
+            []
+        );
 }

@@ -1,5 +1,5 @@
 """A mail server for tests: prints its port, then each message that it takes as one line of JSON. Ends with its standard input."""
-import asyncio, json, ssl, sys
+import asyncio, base64, json, ssl, sys
 
 from aiosmtpd.controller import UnthreadedController
 from aiosmtpd.smtp import AuthResult, LoginPassword
@@ -11,6 +11,10 @@ class Handler:
             return "550 no such mailbox"
         envelope.rcpt_tos.append(address)
         return "250 OK"
+
+    async def auth_XOAUTH2(self, server, args):
+        expected = b"user=holdfast\x01auth=Bearer access-token\x01\x01"
+        return AuthResult(success=base64.b64decode(args[1]) == expected, handled=False)
 
     async def handle_DATA(self, server, session, envelope):
         if b"later" in envelope.content:

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Holdfast.Management.Api;
 using Holdfast.Management.Tests.Alerts;
+using Holdfast.Testing.Manual;
 
 namespace Holdfast.Management.Tests.Service;
 
@@ -54,6 +55,101 @@ public sealed class AlertCommandTests(DevService dev)
         }
 
         Assert.Equal("""{"value":null}""", await agent.GetStringAsync($"v1/management/secrets/channel-{secretId}"));
+    }
+
+    [Fact, Slow]
+    public async Task Mail_signs_in_with_an_OAuth_token_and_the_client_secret_goes_only_to_its_provider()
+    {
+        await using var server = await MailServer.StartAsync(isSecure: true);
+        await using var provider = await HttpReceiver.StartAsync(response: """{"access_token":"access-token"}""");
+        await AlertAsync(
+            $"channel add oauth --smtp localhost --port {server.Port} --ca-file {server.CertificateFile} "
+                + "--from a@example.org --to b@example.org --user holdfast --ask-secret "
+                + $"--oauth-token-url {provider.Url}/token --oauth-client-id app --oauth-scope smtp",
+            input: "a&b\n"
+        );
+        try
+        {
+            await AlertAsync("channel set oauth --to c@example.org");
+            await AlertAsync("channel test oauth");
+
+            Assert.True((await server.NextAsync()).GetProperty("user").GetBoolean());
+            Assert.Equal(
+                "grant_type=client_credentials&client_id=app&client_secret=a%26b&scope=smtp",
+                provider.Requests.First().Body
+            );
+            foreach (var url in (string[])[$"{provider.Url}/other", ""])
+                Assert.Contains("secret-needed", await AlertAsync($"channel set oauth --oauth-token-url {url}", 2));
+        }
+        finally
+        {
+            await AlertAsync("channel remove oauth");
+        }
+    }
+
+    [Fact, Slow]
+    public async Task A_second_channel_gets_alerts_of_its_severity_in_its_format()
+    {
+        await using var pager = await HttpReceiver.StartAsync(202);
+        await using var other = await HttpReceiver.StartAsync(410, "channel_is_archived");
+        await AlertAsync($"channel add first --webhook {other.Url} --format slack");
+        try
+        {
+            await AlertAsync(
+                $"channel add pager --webhook {pager.Url} --format pagerduty --severity warning --ask-secret",
+                input: "key\n"
+            );
+            Assert.Contains("It receives the alerts of", await AlertAsync("channel set pager --timeout 20s"));
+            Assert.Contains("channel_is_archived", await AlertAsync("channel test first", 4));
+
+            await Wait.AssertAsync(() =>
+                Task.FromResult(
+                    Assert.Single(pager.Requests, request =>
+                        request.Body.Contains("channel:first", StringComparison.Ordinal)
+                    )
+                )
+            );
+            Assert.Equal("key", JsonElement.Parse(pager.Requests.First().Body).Text("routing_key"));
+            Assert.Contains("secret-needed", await AlertAsync($"channel set pager --webhook {other.Url}", 2));
+            Assert.Contains("No alert rule uses it", await AlertAsync("channel set pager --severity none"));
+        }
+        finally
+        {
+            await AlertAsync("channel remove first");
+            await AlertAsync("channel remove pager");
+        }
+    }
+
+    [Fact, Slow]
+    public async Task The_Apprise_recipe_of_the_manual_delivers_and_reports_a_failure()
+    {
+        using var directory = new TempDirectory("holdfast-apprise-");
+        await using var working = await HttpReceiver.StartAsync();
+        await using var broken = await HttpReceiver.StartAsync(500);
+        var page = await File.ReadAllTextAsync(Path.Join(DevService.Root(), "docs/reference/alert-channels.md"));
+        var script = CodeBlock.Parse(page).Single(block => block.Text.Contains("#!/bin/sh", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(
+            directory["script"],
+            script.Text.Replace("/etc/holdfast-apprise.conf", directory["conf"], StringComparison.Ordinal)
+        );
+        await PointAtAsync(working);
+        string[] command = ["--command", $"/bin/sh {directory["script"]}", "--user", Environment.UserName];
+        await dev.RunAsync(0, ["alert", "channel", "add", "apprise", .. command]);
+        try
+        {
+            await AlertAsync("channel test apprise");
+            Assert.Contains("This is a test of channel apprise.", string.Concat(working.Requests));
+
+            await PointAtAsync(broken);
+            Assert.Contains("code 75", await AlertAsync("channel test apprise", 4));
+        }
+        finally
+        {
+            await AlertAsync("channel remove apprise");
+        }
+
+        Task PointAtAsync(HttpReceiver receiver) =>
+            File.WriteAllTextAsync(directory["conf"], $"json://{new Uri(receiver.Url).Authority}/\n");
     }
 
     [Fact]

@@ -58,6 +58,24 @@ public sealed class ReleasedSignInTests
             Assert.Equal("done", done.GetProperty("approval").Field("state"));
 
             var notYet = (HttpStatusCode.Conflict, "format.not-yet");
+            var url = "http://127.0.0.1:1";
+            (string Path, object Body)[] newer =
+            [
+                (
+                    "channels/c",
+                    new
+                    {
+                        name = "c",
+                        minSeverity = "info",
+                        webhook = new { url },
+                    }
+                ),
+                ("channels/c", new { name = "c", webhook = new { url, format = "teams" } }),
+                ("people/anna@example.org", new { password = Password }),
+                ("settings", new { secondPerson = new { all = true }, trustedProxies = (string[])["127.0.0.1"] }),
+            ];
+            foreach (var (path, body) in newer)
+                Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, path, body));
             var client = new
             {
                 issuer = "http://127.0.0.1:1",

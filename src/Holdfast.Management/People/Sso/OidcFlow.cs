@@ -1,5 +1,7 @@
+using System.Buffers.Text;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
+using System.Text.Json;
 using Holdfast.Contracts.Users;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
@@ -13,7 +15,11 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace Holdfast.Management.People.Sso;
 
 /// <summary>What the provider states about a user.</summary>
-internal sealed record SsoClaims(string Subject, string? Name, IReadOnlyList<string> Groups);
+internal sealed record SsoClaims(string Subject, string? Name, IReadOnlyList<string> Groups)
+{
+    /// <summary>Gets everything that arrived, to explain a refusal.</summary>
+    public ClaimSet Received { get; init; } = new([]);
+}
 
 /// <summary>
 /// The authorization code flow with PKCE, run by ASP.NET Core's handler. The handler is created per request and not
@@ -52,20 +58,27 @@ internal sealed class OidcFlow(SsoProvider provider, ILoggerFactory loggers)
         var options = await OptionsAsync(sso, http.RequestAborted);
         options.ClientSecret = secret;
         (SsoClaims, string)? result = null;
+        List<JsonElement> documents = [];
         var failure = "The request is not a response of the provider.";
         options.Events.OnTokenValidated = context =>
         {
             // The handler accepts an unsigned token from the token endpoint.
-            if (string.IsNullOrEmpty(new JsonWebToken(context.TokenEndpointResponse?.IdToken).EncodedSignature))
+            var token = new JsonWebToken(context.TokenEndpointResponse?.IdToken);
+            if (string.IsNullOrEmpty(token.EncodedSignature))
                 context.Fail("The ID token is not signed.");
-            options.GetClaimsFromUserInfoEndpoint = !context.Principal!.HasClaim(claim =>
-                claim.Type == sso.GroupsClaim
-            );
+            documents.Add(JsonElement.Parse(Base64Url.DecodeFromChars(token.EncodedPayload)));
+            options.GetClaimsFromUserInfoEndpoint = new ClaimSet(documents).ValuesOf(sso.GroupsClaim).Count == 0;
+            return Task.CompletedTask;
+        };
+        options.Events.OnUserInformationReceived = context =>
+        {
+            // The handler compares its subject with the token's before it issues the ticket.
+            documents.Add(context.User.RootElement.Clone());
             return Task.CompletedTask;
         };
         options.Events.OnTicketReceived = context =>
         {
-            result = (ClaimsOf(context.Principal!, sso.GroupsClaim), context.ReturnUri ?? "/");
+            result = (ClaimsOf(context.Principal!, new ClaimSet(documents), sso.GroupsClaim), context.ReturnUri ?? "/");
             context.HandleResponse();
             return Task.CompletedTask;
         };
@@ -106,7 +119,7 @@ internal sealed class OidcFlow(SsoProvider provider, ILoggerFactory loggers)
         options.Scope.Clear();
         foreach (var scope in (sso.Scopes ?? []).Prepend("openid"))
             options.Scope.Add(scope);
-        foreach (var claim in NameClaims.Append(sso.GroupsClaim))
+        foreach (var claim in NameClaims)
             options.ClaimActions.MapJsonKey(claim, claim);
 
         // The return is a GET from another site, which carries Lax cookies. The default, None, needs HTTPS.
@@ -133,13 +146,16 @@ internal sealed class OidcFlow(SsoProvider provider, ILoggerFactory loggers)
         return handler;
     }
 
-    private static SsoClaims ClaimsOf(ClaimsPrincipal user, string groupsClaim)
+    private static SsoClaims ClaimsOf(ClaimsPrincipal user, ClaimSet received, string groupsClaim)
     {
         return new(
             Values("sub").FirstOrDefault() ?? "",
             NameClaims.SelectMany(Values).FirstOrDefault(),
-            [.. Values(groupsClaim)]
-        );
+            received.ValuesOf(groupsClaim)
+        )
+        {
+            Received = received,
+        };
 
         // FindAll would ignore the case of the name.
         IEnumerable<string> Values(string name) =>

@@ -34,6 +34,18 @@ internal static class SsoRules
         );
     }
 
+    /// <summary>Lists the groups, and the other claims by name only: their values may be personal.</summary>
+    public static string Describe(SsoClaims claims)
+    {
+        return $"Groups received: {List(claims.Groups, 10)}. Claims received: {List([.. claims.Received.Names], 30)}.";
+
+        static string List(IReadOnlyList<string> names, int limit) =>
+            names.Count == 0
+                ? "none"
+                : string.Join(", ", names.Take(limit))
+                    + (names.Count > limit ? $" and {names.Count - limit} more" : "");
+    }
+
     /// <summary>Records a sign-in. At the limit, users who can no longer have a session or token make room.</summary>
     public static PeopleRecord WithUser(PeopleRecord people, SsoUserRecord user)
     {

@@ -16,7 +16,7 @@ internal sealed partial class SsoSignIn(
     ILogger<SsoSignIn> logger
 )
 {
-    private const int LongestReason = 600;
+    private const int LongestReason = 1500;
 
     public SsoFailure? LastFailure { get; private set; }
 
@@ -59,6 +59,15 @@ internal sealed partial class SsoSignIn(
     )
     {
         var user = SsoRules.UserOf(sso, claims, time.GetUtcNow());
+
+        // The groups are unknown, not empty, so the user keeps their sessions and tokens.
+        if (claims.Received.HasOverage(sso.GroupsClaim))
+            throw new HoldfastException(
+                ErrorKind.Forbidden,
+                "sso.groups-overage",
+                $"The provider omitted the groups of {user.Name}, as Entra ID does above 200 groups (overage). "
+                    + "Make it send only the groups that are assigned to the application, or use app roles."
+            );
         var level = Identities.LevelOf(SsoRules.WithUser(store.Current, user), user.Id);
         var self = new Person(Identities.AuditNameOf(user), level, address);
         if (level == AccessLevel.None)
@@ -70,7 +79,7 @@ internal sealed partial class SsoSignIn(
             throw new HoldfastException(
                 ErrorKind.Forbidden,
                 "sso.no-access",
-                $"{user.Name} (subject {user.Subject}) has no access: {reason}."
+                $"{user.Name} (subject {user.Subject}) has no access: {reason}. {SsoRules.Describe(claims)}"
             );
         }
 

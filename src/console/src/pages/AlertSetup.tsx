@@ -5,23 +5,18 @@ import { useList } from '../api/hooks';
 import type { AlertChannel as Channel, AlertRule as Rule } from '../api/management';
 import { Act } from '../parts/Act';
 import { ChannelDialog } from '../parts/alerts/ChannelDialog';
-import { destinationOf } from '../parts/alerts/channelDraft';
+import { destinationOf, severityLabels } from '../parts/alerts/channelDraft';
+import { RuleDialog } from '../parts/alerts/RuleDialog';
 import { State } from '../parts/Badge';
 import { DataTable } from '../parts/DataTable';
-import { DocumentDialog } from '../parts/DocumentDialog';
 import { Panel } from '../parts/Panel';
 
 const touches = ['/channels', '/alert-rules', '/overview'];
-
-/** Leaves the read-only fields out of the editor. */
-const editable = (row: Rule) => ({ ...row, deliversTo: undefined, problem: undefined });
 
 function DeliveryState({ problem, label }: { problem: string | undefined; label: string }) {
   if (!problem) return <State of="active" />;
   return <><State of="problem" text={label} /><Text size="xs" c="dimmed">{problem}</Text></>;
 }
-
-const newRule = { trigger: 'job-failed', severity: 'warning', escalation: [{ afterSeconds: 0, channels: ['admins'] }] };
 
 /** When an alert is raised. */
 export function Rules() {
@@ -45,7 +40,10 @@ export function Rules() {
           </Group>
         ) },
       ]} />
-      {edited && <DocumentDialog title={edited === 'new' ? 'New rule' : `Rule ${edited.name}`} document={edited === 'new' ? newRule : editable(edited)} name={edited === 'new' ? null : edited.name} route="PUT /alert-rules/{name}" touches={touches} onClose={() => setEdited(null)} />}
+      {edited && (
+        <RuleDialog rule={edited === 'new' ? null : edited} triggers={rules.items.map(rule => rule.trigger)}
+          touches={touches} onClose={() => setEdited(null)} />
+      )}
     </Panel>
   );
 }
@@ -57,9 +55,10 @@ export function Channels() {
   const [edited, setEdited] = useState<Channel | 'new' | null>(null);
   return (
     <Panel title="Channels" flush actions={can('PUT /channels/{name}') && <Button variant="default" onClick={() => setEdited('new')}>Add channel…</Button>}>
-      <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="No notifications are sent. The first channel you add receives the default alerts." columns={[
+      <DataTable<Channel> label="Channels" rows={channels.items} error={channels.error} pending={channels.pending} rowKey={row => row.name} empty="No notifications are sent. Add a channel to receive alerts." columns={[
         { title: 'Channel', cell: row => <>{row.name} {row.isDefault && <State of="default" plain />}</>, look: 'tight' },
         { title: 'Destination', cell: destinationOf },
+        { title: 'Receives', cell: row => severityLabels[row.minSeverity ?? 'none'] },
         { title: 'State', cell: row => <DeliveryState problem={row.problem} label="Failing" /> },
         { title: '', cell: row => (
           <Group gap={6} wrap="nowrap">
@@ -70,7 +69,8 @@ export function Channels() {
           </Group>
         ) },
       ]} />
-      {edited && <ChannelDialog channel={edited === 'new' ? null : edited} touches={touches} onClose={() => setEdited(null)} />}
+      {edited && <ChannelDialog channel={edited === 'new' ? null : edited}
+        takenNames={channels.items.map(row => row.name)} touches={touches} onClose={() => setEdited(null)} />}
     </Panel>
   );
 }

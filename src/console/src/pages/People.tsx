@@ -77,7 +77,8 @@ function PersonDialog({ person, onMade, onClose }: { person: Person | null; onMa
   return (
     <ConfirmDialog title={person ? `Edit ${person.name}` : 'Add user'} verb="Save" onConfirm={keep} onClose={onClose}>
       <Stack gap="sm">
-        <TextInput label="Name" required readOnly={person !== null} value={name} onChange={event => setName(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
+        <TextInput label="Name" description="A name or an email address, in lowercase."
+          required readOnly={person !== null} value={name} onChange={event => setName(event.currentTarget.value)} autoComplete="off" spellCheck={false} />
         <Select label="Access level" data={levels} value={level} onChange={value => setLevel((value ?? 'viewer') as Level)} />
         <Switch label="Generate a one-time password" description="It is shown once. The user must change it at the next sign-in." checked={oneTime} disabled={person === null} onChange={event => setOneTime(event.currentTarget.checked)} />
         <Switch label="Disabled: cannot sign in" checked={disabled} onChange={event => setDisabled(event.currentTarget.checked)} />

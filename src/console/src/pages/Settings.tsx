@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, NumberInput, Stack, Switch, Text, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, NumberInput, Stack, Switch, TagsInput, Text, TextInput } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import { useCan } from '../api/features';
 import { useChange, useGet } from '../api/hooks';
@@ -56,6 +56,9 @@ function Form({ start }: { start: SettingsData }) {
             <Days label="Maximum token lifetime" value={settings.sessions.longestTokenDays} readOnly={readOnly} onChange={longestTokenDays => set({ ...settings, sessions: { ...settings.sessions, longestTokenDays } })} />
             <Days label="Rate limit per user" unit="requests/s" value={settings.requestsPerSecond} readOnly={readOnly} onChange={requestsPerSecond => set({ ...settings, requestsPerSecond })} />
             <TextInput label="Console URL" description="Optional. Used for links in alerts." placeholder="https://holdfast.example.org:7400" value={settings.consoleAddress ?? ''} readOnly={readOnly} onChange={event => set({ ...settings, consoleAddress: event.currentTarget.value || null })} />
+            <TagsInput label="Trusted reverse proxies" description="Optional. IP addresses or networks."
+              value={settings.trustedProxies} readOnly={readOnly}
+              onChange={trustedProxies => set({ ...settings, trustedProxies })} />
           </Fields>
         </Panel>
         <Panel title="Heartbeat">

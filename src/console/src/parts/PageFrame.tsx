@@ -1,6 +1,7 @@
 import { Group, Stack, Text, Title } from '@mantine/core';
 import { useEffect, useRef, type ReactNode } from 'react';
-import { Link } from './router';
+import { guideOf } from '../sections';
+import { Link, usePlace } from './router';
 
 interface Props {
   title: string;
@@ -23,6 +24,7 @@ export const cameFromInside = () => {
 /** The frame of every page. Coming to a page from another puts the focus on its title, so that a screen reader says where one is. */
 export function PageFrame({ title, trail = [], badge, lead, actions, children }: Props) {
   const heading = useRef<HTMLHeadingElement>(null);
+  const { path } = usePlace();
   useEffect(() => {
     document.title = `${title} · Holdfast`;
     // A page that finishes loading must not take the focus from a dialog in which the user is typing.
@@ -42,7 +44,10 @@ export function PageFrame({ title, trail = [], badge, lead, actions, children }:
             <Title order={1} ref={heading} tabIndex={-1} style={{ overflowWrap: 'anywhere' }}>{title}</Title>
             {badge}
           </Group>
-          {actions && <Group gap="xs">{actions}</Group>}
+          <Group gap="xs">
+            {actions}
+            <Text size="sm"><a href={guideOf(path)} target="_blank" rel="help">Guide</a></Text>
+          </Group>
         </Group>
         {lead && <Text c="dimmed" size="sm" component="div" maw={820}>{lead}</Text>}
       </Stack>

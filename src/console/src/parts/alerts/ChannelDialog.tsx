@@ -1,4 +1,4 @@
-import { Button, Group, Modal, SegmentedControl, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, Modal, NativeSelect, Radio, SimpleGrid, Stack, Text, TextInput } from '@mantine/core';
 import { useState, type FormEvent } from 'react';
 import { useChange } from '../../api/hooks';
 import type { AlertChannel } from '../../api/management';
@@ -6,7 +6,16 @@ import { call } from '../../api/world';
 import { labelsFrom } from '../fieldLabels';
 import { ProblemNote } from '../ProblemNote';
 import { tell } from '../toasts';
-import { draftOf, hasStoredSecret, requestOf, type ChannelDraft, type ChannelType } from './channelDraft';
+import {
+  draftOf,
+  hasStoredSecret,
+  requestOf,
+  severityLabels,
+  suggestName,
+  typeLabels,
+  type ChannelDraft,
+  type ChannelType,
+} from './channelDraft';
 import { CommandFields, MailFields, WebhookFields } from './ChannelFields';
 
 const labelOf = labelsFrom({
@@ -18,8 +27,10 @@ const labelOf = labelsFrom({
   'mail.user': 'User',
   'mail.passwordFile': 'Password file',
   'mail.caFile': 'CA certificate file',
+  'mail.oauth.tokenUrl': 'Token URL',
+  'mail.oauth.clientId': 'Client ID',
   'webhook.url': 'URL',
-  'webhook.secretFile': 'Signing secret file',
+  'webhook.secretFile': 'Secret file',
   'webhook.timeoutSeconds': 'Timeout',
   'command.command': 'Program',
   'command.user': 'Run as user',
@@ -29,19 +40,15 @@ const labelOf = labelsFrom({
 interface Props {
   /** Null to add one. */
   channel: AlertChannel | null;
+  takenNames: string[];
   touches: string[];
   onClose: () => void;
 }
 
-const types: { value: ChannelType; label: string }[] = [
-  { value: 'mail', label: 'Email' },
-  { value: 'webhook', label: 'Webhook' },
-  { value: 'command', label: 'Command' },
-];
-const fields = { mail: MailFields, webhook: WebhookFields, command: CommandFields };
+const severities = Object.entries(severityLabels).map(([value, label]) => ({ value, label }));
 
 /** Adds or edits a channel. After a failed test it stays open, on the channel as it was saved. */
-export function ChannelDialog({ channel, touches, onClose }: Props) {
+export function ChannelDialog({ channel, takenNames, touches, onClose }: Props) {
   const [saved, setSaved] = useState(channel);
   const [draft, setDraft] = useState(() => draftOf(channel));
   const [busy, setBusy] = useState<'save' | 'test' | null>(null);
@@ -49,11 +56,12 @@ export function ChannelDialog({ channel, touches, onClose }: Props) {
   const put = useChange('PUT /channels/{name}', touches);
   const test = useChange('POST /channels/{name}/test', touches);
   const edit = (change: Partial<ChannelDraft>) => setDraft((present) => ({ ...present, ...change }));
+  const suggestedName = suggestName(draft.type, takenNames);
 
   const submit = async (event: FormEvent) => {
     event.preventDefault();
     const sendsTest = (event.nativeEvent as SubmitEvent).submitter?.getAttribute('value') === 'test';
-    const body = requestOf(draft, saved);
+    const body = requestOf({ ...draft, name: draft.name.trim() || suggestedName }, saved);
     const params = { name: body.name };
     setBusy(sendsTest ? 'test' : 'save');
     setError(null);
@@ -75,7 +83,7 @@ export function ChannelDialog({ channel, touches, onClose }: Props) {
     }
   };
 
-  const Fields = fields[draft.type];
+  const Fields = draft.type === 'mail' ? MailFields : draft.type === 'command' ? CommandFields : WebhookFields;
   return (
     <Modal
       opened
@@ -85,21 +93,32 @@ export function ChannelDialog({ channel, touches, onClose }: Props) {
     >
       <form onSubmit={(event) => void submit(event)}>
         <Stack gap="sm">
+          <Radio.Group
+            label="Type"
+            value={draft.type}
+            onChange={(type) => edit({ type: type as ChannelType, secret: '', secretFile: '', timeout: '' })}
+          >
+            <SimpleGrid cols={{ base: 2, xs: 4 }} spacing="xs" mt={4}>
+              {Object.entries(typeLabels).map(([value, label]) => (
+                <Radio key={value} value={value} label={label} />
+              ))}
+            </SimpleGrid>
+          </Radio.Group>
           <TextInput
             label="Name"
             description="Lowercase letters, digits and hyphens."
-            required
+            placeholder={suggestedName}
             readOnly={saved !== null}
             spellCheck={false}
             data-autofocus
             value={draft.name}
             onChange={(event) => edit({ name: event.currentTarget.value })}
           />
-          <SegmentedControl
-            aria-label="Type"
-            data={types}
-            value={draft.type}
-            onChange={(type) => edit({ type: type as ChannelType, secret: '', secretFile: '', timeout: '' })}
+          <NativeSelect
+            label="Receives"
+            data={severities}
+            value={draft.minSeverity}
+            onChange={(event) => edit({ minSeverity: event.currentTarget.value as ChannelDraft['minSeverity'] })}
           />
           <Fields draft={draft} edit={edit} hasSecret={hasStoredSecret(draft, saved)} />
           {test.isError && <Text size="sm">The channel is saved, but its test failed.</Text>}

@@ -1,6 +1,6 @@
 import { Checkbox, NumberInput, PasswordInput, Select, SimpleGrid, Textarea, TextInput } from '@mantine/core';
 import type { ChangeEvent, ReactNode } from 'react';
-import { usualPorts, type ChannelDraft, type Security } from './channelDraft';
+import { usualPorts, type ChannelDraft, type ChannelType, type Security } from './channelDraft';
 
 interface Props {
   draft: ChannelDraft;
@@ -8,7 +8,7 @@ interface Props {
   hasSecret: boolean;
 }
 
-type TextKey = Exclude<keyof ChannelDraft, 'type' | 'security' | 'removeSecret'>;
+type TextKey = Exclude<keyof ChannelDraft, 'type' | 'security' | 'removeSecret' | 'minSeverity' | 'usesOAuth'>;
 
 const bind = ({ draft, edit }: Props, key: TextKey) => ({
   value: draft[key],
@@ -58,10 +58,20 @@ export function MailFields(form: Props) {
             label="User"
             description="Leave empty if the server needs no sign-in."
             autoComplete="off"
-            required={draft.secret !== ''}
+            required={draft.secret !== '' || draft.usesOAuth}
             {...bind(form, 'user')}
           />
-          <SecretFields {...form} label="Password" required={draft.user !== '' && !hasSecret && !draft.secretFile} />
+          <Checkbox
+            label="Sign in with OAuth 2"
+            checked={draft.usesOAuth}
+            onChange={(event) => edit({ usesOAuth: event.currentTarget.checked })}
+          />
+          {draft.usesOAuth && <OAuthFields {...form} />}
+          <SecretFields
+            {...form}
+            label={draft.usesOAuth ? 'Client secret' : 'Password'}
+            required={draft.user !== '' && !hasSecret && !draft.secretFile}
+          />
           <TextInput
             label="CA certificate file"
             description="For a private certificate authority: a PEM file at this path on every node."
@@ -73,19 +83,51 @@ export function MailFields(form: Props) {
   );
 }
 
+function OAuthFields(form: Props) {
+  return (
+    <>
+      <TextInput
+        label="Token URL"
+        type="url"
+        description="For Microsoft 365: https://login.microsoftonline.com/TENANT/oauth2/v2.0/token"
+        required
+        {...bind(form, 'tokenUrl')}
+      />
+      <TextInput label="Client ID" required {...bind(form, 'clientId')} />
+      <TextInput
+        label="Scope"
+        description="For Microsoft 365: https://outlook.office365.com/.default"
+        {...bind(form, 'scope')}
+      />
+    </>
+  );
+}
+
+const services: Partial<Record<ChannelType, { url: string; secret?: string }>> = {
+  slack: { url: 'The incoming webhook of a Slack app.' },
+  teams: { url: 'From a workflow that posts when a webhook request is received.' },
+  discord: { url: 'From the Integrations settings of a Discord channel.' },
+  ntfy: { url: 'The server and topic, such as https://ntfy.example.org/backups.', secret: 'Access token' },
+  pagerduty: { url: 'The Events API v2, such as https://events.pagerduty.com/v2/enqueue.', secret: 'Integration key' },
+};
+
 export function WebhookFields(form: Props) {
   const { draft, edit, hasSecret } = form;
+  const service = services[draft.type] ?? { url: 'Receives each alert as JSON.', secret: 'Signing secret' };
+  const needsSecret = draft.type === 'pagerduty';
   return (
     <>
       <TextInput
         label="URL"
         type="url"
-        description="Receives JSON with a Slack-style text field. Only administrators can read its path."
+        description={`${service.url} Only administrators can read its path.`}
         required
         {...bind(form, 'url')}
       />
-      <SecretFields {...form} label="Signing secret" required={false} />
-      {hasSecret && (
+      {service.secret && (
+        <SecretFields {...form} label={service.secret} required={needsSecret && !hasSecret && !draft.secretFile} />
+      )}
+      {hasSecret && !needsSecret && (
         <Checkbox
           label="Remove the stored secret"
           checked={draft.removeSecret}

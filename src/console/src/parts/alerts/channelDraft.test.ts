@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { AlertChannel } from '../../api/management';
-import { destinationOf, draftOf, requestOf } from './channelDraft';
+import { destinationOf, draftOf, requestOf, suggestName } from './channelDraft';
 
 const mail = {
   name: 'ops',
@@ -25,6 +25,23 @@ it('saves an unedited channel as it is, with its secret', () => {
 
   expect(requestOf(draftOf(mail), mail)).toEqual(mail);
   expect(requestOf(draftOf(command), command)).toEqual(command);
+});
+
+it('keeps the severity, format and OAuth client of an unedited channel', () => {
+  const pager: AlertChannel = {
+    name: 'pager',
+    revision: 'r',
+    secretId: 's',
+    minSeverity: 'critical',
+    webhook: { url: 'http://127.0.0.1/', format: 'pagerduty', timeoutSeconds: 10 },
+  };
+  const oauth = { ...mail, mail: { ...mail.mail!, oauth: { tokenUrl: 'http://127.0.0.1/', clientId: 'c' } } };
+
+  for (const channel of [pager, oauth]) expect(requestOf(draftOf(channel), channel)).toEqual(channel);
+});
+
+it('suggests a name that is free', () => {
+  expect(suggestName('slack', ['slack', 'slack-2'])).toBe('slack-3');
 });
 
 it('drops the stored secret when it is replaced, removed or no longer applies', () => {

@@ -66,7 +66,12 @@ export function SsoDialog({ present, onClose }: { present: SsoSettings | null; o
       />
       <Group grow>
         <TextInput label="Scopes besides openid" {...bind('scopes')} />
-        <TextInput label="Groups claim" required {...bind('groupsClaim')} />
+        <TextInput
+          label="Groups claim"
+          description="Use dots for a nested claim, such as realm_access.roles."
+          required
+          {...bind('groupsClaim')}
+        />
       </Group>
       {groups.map((group, index) => (
         <Group key={index} align="flex-end" gap="xs" wrap="nowrap">

@@ -5,6 +5,7 @@ const seeAdministrator = "An administrator finds the reason with 'holdfast sso s
 
 const problems = new Map<string, [string, string]>([
   ['sso.no-access', ['Your account has no access to this cluster.', seeAdministrator]],
+  ['sso.groups-overage', ['Your account has too many groups for the provider to send.', seeAdministrator]],
   ['sso.unavailable', ['The identity provider is unavailable.', 'Sign in as a local user, or try again later.']],
 ]);
 
