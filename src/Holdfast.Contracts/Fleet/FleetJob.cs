@@ -12,7 +12,7 @@ public sealed record FleetJobList(string Revision, IReadOnlyList<FleetJob> Jobs)
 /// <param name="Name">Stable and unique. Snapshots are retained by machine and job.</param>
 /// <param name="Machines">A pattern of names with * and ?; null for any.</param>
 /// <param name="Label">A label that the machine must have; null for any.</param>
-/// <param name="Kind">files, command, machine, image or database.</param>
+/// <param name="Kind">files, command, machine, image, database or sqlserver.</param>
 /// <param name="Schedule">Job keys, such as schedule, window, bandwidth and pre-command.</param>
 /// <param name="Command">The command whose output a job of kind command saves.</param>
 /// <param name="DataName">The file name of that output, or the name of a database.</param>
@@ -37,5 +37,7 @@ public sealed record FleetJob(
     string? CheckSchedule = null,
     IReadOnlyList<JobVault>? Copies = null,
     bool AllowEmpty = false,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? CheckRead = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? CheckRead = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? MinBytes = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyDictionary<string, string>? SqlServer = null
 );

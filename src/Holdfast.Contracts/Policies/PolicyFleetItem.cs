@@ -36,6 +36,12 @@ public sealed record PolicyFleetItem
 
     public string? File { get; init; }
 
+    /// <summary>Gets the size below which the command's output is incomplete. Needs record format 4.</summary>
+    public string? MinSize { get; init; }
+
+    /// <summary>Gets the SQL Server database that is staged in its directory. Needs record format 4.</summary>
+    public IReadOnlyDictionary<string, string>? SqlServer { get; init; }
+
     /// <summary>Gets whether it is a Linux machine with its disk layout. Null means no.</summary>
     public bool? WholeMachine
     {

@@ -26,6 +26,9 @@ public sealed record PolicyThing
     /// <summary>Gets the file systems that a volume must have to be meant (<c>ext4</c>); empty means any.</summary>
     public ImmutableArray<string> FileSystems { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the SQL Server database that is staged in its directory. Needs record format 4.</summary>
+    public IReadOnlyDictionary<string, string>? SqlServer { get; init; }
+
     /// <summary>Gets how to reach a database that the inventory does not know.</summary>
     public DatabaseServer? Server { get; init; }
 }

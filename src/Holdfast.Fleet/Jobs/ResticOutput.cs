@@ -3,6 +3,7 @@ using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Jobs;
 
@@ -64,6 +65,16 @@ internal static class ResticOutput
         return exitCode == 0
             ? new(FleetRunState.Completed, "The backup completed.", snapshot, bytes)
             : new(FleetRunState.Incomplete, Explain("The backup is incomplete.", output), snapshot, bytes);
+    }
+
+    /// <summary>Judges a completed dump by its size.</summary>
+    public static RunOutcome JudgeDump(RunOutcome outcome, long? minimum, long? previous)
+    {
+        if (DumpSize.FindShortfall(outcome.Bytes ?? 0, minimum) is { } shortfall)
+            return outcome with { State = FleetRunState.Incomplete, Reason = $"The dump {shortfall}. Check its command." };
+        return outcome.Bytes is { } bytes && DumpSize.FindShrinkage(bytes, previous) is { } shrinkage
+            ? outcome with { Reason = $"The backup completed, but the dump {shrinkage}. Check its content." }
+            : outcome;
     }
 
     private static string Describe(long exitCode) =>

@@ -104,6 +104,13 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
 
             var arrived = vaults.ReconcileArrivals(machine).Where(arrival => arrival.Run?.Id == runId);
             var outcome = ResticOutput.Judge(run, exitCode, output, arrived.Select(arrival => arrival.Id));
+            if (run.Kind == "command" && outcome.State == FleetRunState.Completed)
+            {
+                var minimum = catalog.For(machine).FirstOrDefault(job => job.Name == run.Job)?.Job.MinBytes;
+                var completed = machine.ReadRuns().Where(one => one.Job == run.Job && one.State == outcome.State);
+                outcome = ResticOutput.JudgeDump(outcome, minimum, completed.MaxBy(one => one.Started)?.BytesTotal);
+            }
+
             if (outcome.Snapshot is { } id)
             {
                 machine.UpdateArrivals(arrivals =>

@@ -49,7 +49,8 @@ internal sealed record ScheduledJob(
                 { Kind: "image", Paths.Count: not 1 } => "paths: an image has one path.",
                 { Kind: "command", Command: null or "" } => "command: is empty.",
                 { Kind: "files" or "command" or "machine" or "image" or "database" } => null,
-                _ => "kind: must be files, command, machine, image or database.",
+                { Kind: SqlServerSource.FleetKind } => job.SqlServer is null ? "sqlServer: is missing." : null,
+                _ => "kind: must be files, command, machine, image, database or sqlserver.",
             };
             if (problem is not null)
                 throw FleetErrors.Invalid(problem);
@@ -108,6 +109,9 @@ internal sealed record ScheduledJob(
         var timeout = job.Schedule.GetValueOrDefault("command-timeout")?.Text is { } text
             ? BackupSettings.ParseTimeout(text)
             : null;
+        var sqlServer = job.SqlServer is { } settings
+            ? SqlServerSource.Read(settings, job.Paths, job.AllowEmpty || job.Exclude.Count > 0, (key, problem) => throw FleetErrors.Invalid($"{key}: {problem}"))
+            : null;
         return new MessageWriter()
             .Add("kind", job.Kind)
             .AddAll("path", job.Paths)
@@ -121,6 +125,9 @@ internal sealed record ScheduledJob(
             .Add("post-command", Hook("post-command"))
             .Add("command-timeout-seconds", (long?)timeout?.TotalSeconds)
             .Add("allow-empty", job.AllowEmpty ? "yes" : null)
+            .Add("instance", sqlServer?.Instance)
+            .Add("login-file", sqlServer?.LoginFile)
+            .AddAll("sql", sqlServer is null ? [] : SqlServerScripts.Backup(sqlServer))
             .ToString();
 
         string? Hook(string key) =>

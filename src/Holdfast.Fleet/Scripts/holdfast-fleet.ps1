@@ -116,17 +116,19 @@ function Test-File([string] $Name) { [IO.File]::Exists((Get-Path $Name)) }
 
 function Read-File([string] $Name) { [IO.File]::ReadAllText((Get-Path $Name)) }
 
-function Write-File([string] $Name, [string] $Text) {
-    $path = Get-Path $Name
+function Write-File([string] $Name, [string] $Text) { Write-Path (Get-Path $Name) $Text }
+
+function Write-Path([string] $Path, [string] $Text) {
     $bytes = $Utf8.GetBytes($Text)
-    $stream = [IO.File]::Create("$path.new")
+    [IO.File]::Delete("$Path.new")
+    $stream = [IO.File]::Open("$Path.new", 'CreateNew')
     try {
         $stream.Write($bytes, 0, $bytes.Length)
         $stream.Flush($true)
     }
     finally { $stream.Dispose() }
-    if (Test-File $Name) { [IO.File]::Replace("$path.new", $path, [NullString]::Value) }
-    else { [IO.File]::Move("$path.new", $path) }
+    if ([IO.File]::Exists($Path)) { [IO.File]::Replace("$Path.new", $Path, [NullString]::Value) }
+    else { [IO.File]::Move("$Path.new", $Path) }
 }
 
 function Get-List([string] $Lines, [string] $Key) {
@@ -467,6 +469,65 @@ function Invoke-Backup([string] $Job) {
     if ($code -eq 0 -and $State.HasErrors) { 3 } else { $code }
 }
 
+function Get-StagedFile([string] $Staging) {
+    [IO.Directory]::GetFiles($Staging) | ForEach-Object { [IO.Path]::GetFileName($_) } |
+        Where-Object { $_ -cmatch '^holdfast-[0-9T-]+Z-[0-9A-F]{8}\.(bak|dif|trn)\z' }
+}
+
+# Returns the exit code, and leaves the output in sqlcmd.out.
+function Invoke-SqlBatch([string] $Job, [string[]] $Verified) {
+    $lines = @("DECLARE @files nvarchar(max) = N'") + $Verified + "';" + @(Get-List $Job 'sql')
+    Write-File 'sqlcmd.sql' (($lines -join "`n") + "`n")
+    Write-File 'sqlcmd.out' ''
+    $start = Get-StartInfo @(
+        'sqlcmd', '-b', '-x', '-C', '-w', '4000', '-d', 'master', '-S', (Get-Value $Job 'instance'),
+        '-i', (Get-Path 'sqlcmd.sql'), '-o', (Get-Path 'sqlcmd.out'))
+    foreach ($file in Get-List $Job 'login-file') {
+        $login = [IO.File]::ReadAllLines($file)
+        if ($login.Count -lt 2) { throw "$file must have the login and its password on two lines." }
+        $start.EnvironmentVariables['SQLCMDUSER'] = $login[0]
+        $start.EnvironmentVariables['SQLCMDPASSWORD'] = $login[1]
+    }
+    Invoke-Step $start
+}
+
+# The job's T-SQL decides which backups are due. It prints restore.sql, and the files that later snapshots need.
+function Invoke-SqlServerBackup([string] $Job) {
+    $staging = Get-Value $Job 'path'
+    $restore = Join-Path $staging 'restore.sql'
+    $header = "-- Holdfast SQL Server backups, format 1, job $(Get-Value $Job 'tag')`n"
+    if (-not [IO.File]::Exists($restore)) { Write-Path $restore $header }
+    $previous = [IO.File]::ReadAllText($restore)
+    if (-not $previous.StartsWith($header, [StringComparison]::Ordinal)) {
+        throw "$restore belongs to another job. If that job is gone, delete the file."
+    }
+    $code = Invoke-SqlBatch $Job @(Get-StagedFile $staging | Where-Object { $previous.Contains($_) })
+    $output = Read-File 'sqlcmd.out'
+    $messages = @($output -split '\r?\n' | Where-Object { $_ -cnotmatch '^(restore |keep |staged |$)' })
+    $messages | ForEach-Object { Add-Log $_ }
+    if ($code -eq 130) { return $code }
+    if ($code -or (Get-Value $output 'staged') -ne 'yes') {
+        throw "sqlcmd did not finish (exit code $code): $(($Log | Select-Object -Last 6) -join ' / ')"
+    }
+    $present, $needed = @(Get-StagedFile $staging), @(Get-List $output 'keep')
+    foreach ($name in $needed) {
+        if ($name -notin $present) { throw "$name is not in $staging. The server must run on this machine." }
+    }
+    Write-Path $restore ($header + (@(Get-List $output 'restore') -join "`n") + "`n")
+    # A shadow copy could change the differential base.
+    $code = Invoke-Backup "vss no`n$Job"
+    # Until a complete snapshot has it, a log backup is the only copy of its log.
+    if ($code) { return $code }
+    foreach ($name in $present | Where-Object { $_ -notin $needed }) {
+        try {
+            [IO.File]::Delete((Join-Path $staging $name))
+            Add-Log "Deleted the superseded $name, which this snapshot has."
+        }
+        catch { Add-Log "warning: the superseded $name could not be deleted: $_" }
+    }
+    0
+}
+
 function Invoke-Hook([string] $Job, [string] $Hook, [string] $Result) {
     $command, $limit = (Get-Value $Job $Hook), (Get-Value $Job 'command-timeout-seconds')
     if (-not $command) { return 0 }
@@ -479,7 +540,9 @@ function Invoke-BackupWithHook([string] $Job) {
     $code, $after, $State.NeedsPostCommand = 1, 0, $true
     try {
         $before = Invoke-Hook $Job 'pre-command'
-        $code = if ($before) { $before } else { Invoke-Backup $Job }
+        $code = if ($before) { $before }
+            elseif ((Get-Value $Job 'kind') -eq 'sqlserver') { Invoke-SqlServerBackup $Job }
+            else { Invoke-Backup $Job }
     }
     finally {
         $result = if ($code) { 'failed' } else { 'ok' }
@@ -499,14 +562,15 @@ function Invoke-Restore([string] $Job) {
 function Invoke-Job([string] $Job) {
     $kind = Get-Value $Job 'kind'
     $hasHook = (Get-Value $Job 'pre-command') -or (Get-Value $Job 'post-command')
-    $needs = if ($kind -eq 'restore') { 'restores' } elseif ($kind -eq 'command' -or $hasHook) { 'commands' }
+    $needs = if ($kind -eq 'restore') { 'restores' }
+        elseif ($kind -in 'command', 'sqlserver' -or $hasHook) { 'commands' }
     if ($needs -and @(Get-Allowed) -notcontains $needs) {
         Add-Log "This machine does not allow $needs. To allow them, add 'allow $needs' to $(Get-Path 'config')."
         return 77
     }
     try {
         if ($kind -eq 'restore') { Invoke-Restore $Job }
-        elseif ($kind -in 'files', 'command') { Invoke-BackupWithHook $Job }
+        elseif ($kind -in 'files', 'command', 'sqlserver') { Invoke-BackupWithHook $Job }
         else { throw "restic cannot run a job of kind '$kind'." }
     }
     catch {
@@ -595,7 +659,7 @@ function Uninstall-Client {
     if ([IO.Directory]::Exists((Get-Path 'cache'))) { Remove-Item -LiteralPath (Get-Path 'cache') -Recurse -Force }
     [IO.File]::Delete($Restic)
     $names = 'config', 'ca.pem', 'download', 'holdfast-fleet.ps1', 'command.cmd', 'result', 'errors.log', 'lock'
-    foreach ($name in $names + 'credential') {
+    foreach ($name in $names + 'sqlcmd.sql' + 'sqlcmd.out' + 'credential') {
         $name, "$name.new" | ForEach-Object { [IO.File]::Delete((Get-Path $_)) }
     }
     try { [IO.Directory]::Delete($Directory) } catch [IO.IOException] { Write-Warning "$Directory was kept: $_" }

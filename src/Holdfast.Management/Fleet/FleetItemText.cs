@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using YamlDotNet.RepresentationModel;
@@ -25,7 +27,7 @@ internal static class FleetItemText
             .. list
                 .Children.Select((item, index) => YamlFields.Of(item, $"{Key}[{index}]", reading))
                 .OfType<YamlFields>()
-                .Select(ReadItem),
+                .Select(fields => ReadItem(fields, reading)),
         ];
     }
 
@@ -37,6 +39,8 @@ internal static class FleetItemText
             .Add("paths", item.Paths)
             .Add("command", item.Command)
             .Add("file", item.File)
+.Add("min-size", item.MinSize)
+.Add(SqlServerSource.Key, item.SqlServer ?? ImmutableDictionary<string, string>.Empty)
             .Add("whole-machine", item.WholeMachine == true ? "on" : null)
             .Add("image", item.Image)
             .Add("database", item.Database)
@@ -45,7 +49,7 @@ internal static class FleetItemText
             .Add("allow-empty", item.AllowEmpty == true ? "on" : null)
             .Add("exclude", item.Exclude);
 
-    private static PolicyFleetItem ReadItem(YamlFields fields)
+    private static PolicyFleetItem ReadItem(YamlFields fields, YamlReading reading)
     {
         var item = new PolicyFleetItem
         {
@@ -55,6 +59,8 @@ internal static class FleetItemText
             Paths = [.. fields.TakeList("paths").Select(path => path.Text)],
             Command = fields.TakeText("command"),
             File = fields.TakeText("file"),
+MinSize = fields.TakeText("min-size"),
+SqlServer = Policies.PolicyText.ReadSqlServer(fields, reading),
             WholeMachine = fields.TakeBoolean("whole-machine", false),
             Image = fields.TakeText("image"),
             Database = fields.TakeText("database"),

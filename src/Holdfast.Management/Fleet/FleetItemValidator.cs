@@ -109,6 +109,11 @@ internal static partial class FleetItemValidator
         if (item.Command is not null && !FileName().IsMatch(item.File ?? ""))
             Report("file", "must name the command's output with letters, digits, '.', '_' and '-', such as shop.bak.");
 
+        if (item.MinSize is { } size && (item.Command is null || !ByteSize.TryParse(size, out _)))
+            Report("min-size", "must be a size such as 10M, and applies only to a command.");
+        if (item.SqlServer is { } sqlServer)
+            SqlServerSource.Read(sqlServer, item.Paths, item.AllowEmpty == true || !item.Exclude.IsEmpty, Report);
+
         if (item.Image is { } image && !IsLinuxPath(image))
             Report("image", "must be the absolute path of a device or an image file on Linux.");
         if (item.Database is null)

@@ -42,6 +42,7 @@ internal static class FleetJobCompiler
             { WholeMachine: true } => "machine",
             { Image: not null } => "image",
             { Database: not null } => "database",
+            { SqlServer: not null } => SqlServerSource.FleetKind,
             _ => "files",
         };
 
@@ -94,6 +95,8 @@ internal static class FleetJobCompiler
                 select new JobVault(vault.Location, vault.PasswordFile),
             ],
             item.AllowEmpty == true,
-            CheckRead: policy.Verification.CheckRead
+            CheckRead: policy.Verification.CheckRead,
+            MinBytes: ByteSize.TryParse(item.MinSize ?? "", out var minimum) ? minimum : null,
+            SqlServer: item.SqlServer
         );
 }

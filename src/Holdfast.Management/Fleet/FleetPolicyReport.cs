@@ -71,13 +71,13 @@ internal static class FleetPolicyReport
             var excluding = machines.FindAll(one =>
                 one is { Os: "windows" or "macos", Settings.DefaultExcludes: not false }
             );
-            if (excluding.Count > 0 && !item.Paths.IsEmpty)
+            if (excluding.Count > 0 && item is { Paths.IsEmpty: false, SqlServer: null })
                 yield return new(
                     $"fleet[{index}]",
                     $"is subject to the default exclusions on {MachineNames.Of(excluding)}. See 'holdfast fleet show'."
                 );
 
-            var needsHoldfast = FleetJobCompiler.KindOf(item) is not ("files" or "command");
+            var needsHoldfast = item is { Paths.IsEmpty: true, Command: null };
             if (machines.FindAll(machine => needsHoldfast && machine.Client == "restic") is [_, ..] unable)
                 yield return new(
                     $"fleet[{index}]",

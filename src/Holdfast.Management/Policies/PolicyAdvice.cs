@@ -24,6 +24,12 @@ internal static class PolicyAdvice
                 yield return new("rpoSeconds", $"is {Durations.Format(rpo)}, but backups are up to {Durations.Format(pause)} apart and take time to run, so the RPO will be missed. Back up more often.");
         }
 
+        const string Experimental = "is experimental: it has never run against a real SQL Server. Test a restore.";
+        foreach (var (index, _) in policy.Things.Index().Where(one => one.Item.SqlServer is not null))
+            yield return new($"things[{index}].sql-server", Experimental);
+        foreach (var (index, _) in (policy.Fleet ?? []).Index().Where(one => one.Item.SqlServer is not null))
+            yield return new($"fleet[{index}].sql-server", Experimental);
+
         if (policy.Rpo is null)
             yield return new("rpoSeconds", "is not set, so coverage uses the RPO that the schedule implies.");
         if (policy is { Rto: not null, Verification.ProofWhen: null }) yield return new("verification.proofWhen", "is not set, so the RTO cannot be estimated from test restores.");

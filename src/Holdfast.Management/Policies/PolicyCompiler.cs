@@ -110,6 +110,7 @@ public static class PolicyCompiler
     private static JobText Files(Policy policy, ProtectedThing thing, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "backup").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("consistency", policy.Consistency)
             .Add("allow-empty", thing.AllowEmpty ? "on" : null)
+            .Add(Contracts.Jobs.SqlServerSource.Key, thing.SqlServer ?? ImmutableDictionary<string, string>.Empty)
             .Add("machine", thing.Kind == ThingKind.Machine ? "on" : null)
             .Add("paths", thing.Kind == ThingKind.Machine ? [] : thing.Paths).Add("one-file-system", thing.Kind is ThingKind.Tree or ThingKind.Machine ? null : "on").Add("exclude", thing.Exclude).Add("tags", [$"hf:thing={thing.Key.Replace(',', '_')}"]); // A comma separates tags.
 

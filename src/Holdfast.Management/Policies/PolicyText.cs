@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Fleet;
@@ -103,6 +104,7 @@ public static class PolicyText
     {
         var node = new YamlBuilder().Add(documentedKeys && thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems)
             .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
+        if (thing.SqlServer is { } sqlServer) node.Add(SqlServerSource.Key, sqlServer);
         if (thing.Server is { } server)
             node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket));
         return node;
@@ -205,12 +207,16 @@ public static class PolicyText
         {
             Kind = kind ?? default, Name = name ?? "", Node = node, With = fields.TakeText("with"), Exclude = Texts(fields, "exclude"), FileSystems = Texts(fields, "file-systems"),
             AllowEmpty = fields.TakeBoolean("allow-empty", false),
+            SqlServer = ReadSqlServer(fields, reading),
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("protected item");
         if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database, cluster, machine or node.", item);
         return kind is null ? null : thing;
     }
+
+    internal static IReadOnlyDictionary<string, string>? ReadSqlServer(YamlFields item, YamlReading reading) =>
+        Within(item, SqlServerSource.Key, reading) is { } settings ? Texts(settings, reading) : null;
 
     private static DatabaseServer ReadServer(YamlFields fields)
     {

@@ -30,6 +30,8 @@ public static partial class PolicyValidator
 
         if (policy.User != "root" && policy.Things.Any(thing => thing is { Kind: ThingKind.Machine })) Wrong("user", "must be root to back up a machine.");
         if (policy is { Vaults.IsEmpty: true } and not { Things.IsEmpty: true, Fleet: not null }) Wrong("vaults", "is empty; list at least one vault.");
+        if (policy.Vaults.Length > 1 && policy.Things.Any(thing => thing?.SqlServer is not null))
+            Wrong("vaults", "must be one vault for a sql-server item. Use a copy job for the others.");
         CheckTexts(policy.Vaults, "vaults", Wrong);
         CheckTexts(policy.AlertChannels, "alertChannels", Wrong);
         CheckTexts(policy.Schedule?.Preferred ?? [], "schedule.preferred", Wrong);
@@ -64,6 +66,14 @@ public static partial class PolicyValidator
         }
 
         if (thing.Name.Any(char.IsControl)) wrong($"{field}.name", "contains a control character.");
+        if (thing.SqlServer is { } sqlServer)
+        {
+            if (thing is { Kind: not ThingKind.Tree } or { Node: null, With: null })
+                wrong($"{field}.{SqlServerSource.Key}", "applies only to a directory that has 'node' or 'with'.");
+            var mayOmitFiles = thing.AllowEmpty == true || !thing.Exclude.IsEmpty;
+            SqlServerSource.Read(sqlServer, [thing.Name], mayOmitFiles, (key, text) => wrong($"{field}.{key}", text));
+        }
+
         if (thing.Kind == ThingKind.Cluster)
         {
             if (thing is not { Node: null, With: null, Server: null, AllowEmpty: null, Exclude.IsEmpty: true, FileSystems.IsEmpty: true }) wrong(field, "is a cluster item, which has only the cluster's name.");

@@ -16,6 +16,9 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     /// <summary>Gets whether a backup may find it without data.</summary>
     public bool AllowEmpty { get; init; }
 
+    /// <summary>Gets the SQL Server database that is staged in its directory.</summary>
+    public IReadOnlyDictionary<string, string>? SqlServer { get; init; }
+
     /// <summary>Gets whether it is the database of a replicated role, which needs no <see cref="Server"/>.</summary>
     public bool IsReplicated => this is { Kind: ThingKind.Database, Server: null };
 

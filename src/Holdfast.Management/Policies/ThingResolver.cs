@@ -40,7 +40,9 @@ internal static class ThingResolver
             {
                 if (one.Node is { } at && inventory.Nodes.FirstOrDefault(known => known.Name == at) is { RunsJobs: false })
                     problems.Add(new(field, $"matches {one.Key}, but {at} cannot run jobs; remove the item, or make {at} a member."));
-                found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true };
+                if (found.TryGetValue(one.Key, out var twin) && (twin.SqlServer ?? thing.SqlServer) is not null)
+                    problems.Add(new(field, $"repeats {one.Name}. Each sql-server item needs its own directory."));
+                found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true, SqlServer = thing.SqlServer };
             }
         }
 

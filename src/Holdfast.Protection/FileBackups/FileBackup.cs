@@ -58,6 +58,9 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
             request = request with { Trees = request.Trees with { Filter = filter, Scan = null } };
         }
 
+        if (request.SqlServer is { } staging)
+            await staging.StageAsync(token);
+
         // Before the volume snapshots, because the next backup reads again whatever changed after this time.
         var started = Now(request);
         var readSince = request.Trees.Resume?.Began ?? started;
@@ -92,6 +95,8 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         {
             var recorder = request.Participant?.CreateRecorder(sources, result) ?? new();
             snapshot = await recorder.WriteAsync(vault, held, snapshot, token);
+            if (!snapshot.Facts.IsIncomplete)
+                request.SqlServer?.DeleteSuperseded();
         }
 
         return new(snapshot, result)
@@ -155,8 +160,8 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         CancellationToken token
     )
     {
-        if (request is { Stream: not null, AllowEmpty: false } && result.Counts.ProcessedBytes == 0)
-            return [new(sources.Paths[0], "is empty: the input had no data", IsMissed: true)];
+        if (request.Stream is not null)
+            return await AuditStreamAsync(request, sources.Paths[0], result.Counts.ProcessedBytes, token);
         var found = await SourceAudit.RunAsync(vault, result, parents.Earlier, request.AllowEmpty, token);
         var missing = request.MissingPaths.Select(PathParts.Clean).Select(SourceFinding.Missing);
         if (sources.Machine is not { } machine)
@@ -165,6 +170,18 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         var earlier = parents.Earlier.Where(snapshot => snapshot.Facts.IsMachine && snapshot.Facts.Node == node);
         var absent = machine.FindAbsent(earlier, sources.Filter, request.AllowEmpty);
         return [.. missing, .. absent, .. found.Where(finding => !machine.Explains(finding))];
+    }
+
+    private async Task<List<SourceFinding>> AuditStreamAsync(FileBackupRequest request, string path, long bytes, CancellationToken token)
+    {
+        if (DumpSize.FindShortfall(bytes, request.MinimumStreamBytes) is { } shortfall)
+            return [new(path, shortfall, IsMissed: true) { Advice = "Check the dump, or lower --min-size" }];
+        if (bytes == 0)
+            return request.AllowEmpty ? [] : [new(path, "is empty: the input had no data", IsMissed: true)];
+        var last = (await SnapshotFiles.ListAsync(vault, (_, _) => { }, token))
+            .Where(one => one.Hostname == request.Host && one.Paths.Contains(path) && !one.Facts.IsIncomplete)
+            .MaxBy(one => one.Time);
+        return DumpSize.FindShrinkage(bytes, last?.Facts.UsedBytes) is { } shrinkage ? [new(path, shrinkage, IsMissed: false)] : [];
     }
 
     private DateTimeOffset Now(FileBackupRequest request) =>

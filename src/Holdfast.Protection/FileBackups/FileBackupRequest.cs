@@ -50,6 +50,12 @@ public sealed record FileBackupRequest
 
     public string StreamName { get; init; } = "stdin";
 
+    /// <summary>Gets the size below which the snapshot of a stream is incomplete.</summary>
+    public long? MinimumStreamBytes { get; init; }
+
+    /// <summary>Gets what fills the only source, after the pre-command.</summary>
+    public Sources.SqlServerStaging? SqlServer { get; init; }
+
     /// <summary>Gets how to back up this whole machine, instead of the sources.</summary>
     public MachineOptions? Machine { get; init; }
 

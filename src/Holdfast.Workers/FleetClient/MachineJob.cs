@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Client;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
@@ -40,7 +41,7 @@ internal sealed class MachineJob(
     private const long CheckpointBytes = 256 << 20;
 
     private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(30);
-    private static readonly string[] CommandKeys = ["command", "pre-command", "post-command"];
+    private static readonly string[] CommandKeys = ["command", "pre-command", "post-command", "sql"];
 
     private readonly long _started = environment.Time.GetTimestamp();
     private string _snapshotOwner = "";
@@ -107,7 +108,7 @@ internal sealed class MachineJob(
             await (
                 job["kind"] switch
                 {
-                    "files" or "machine" or "command" => BackUpFilesAsync(vault, hooks, token),
+                    "files" or "machine" or "command" or SqlServerSource.FleetKind => BackUpFilesAsync(vault, hooks, token),
                     "image" => BackUpImageAsync(vault, hooks, token),
                     "database" => BackUpDatabaseAsync(vault, hooks, token),
                     "restore" => RestoreAsync(opened, token),
@@ -169,6 +170,9 @@ internal sealed class MachineJob(
             StreamName = dump is null ? "" : Required("name"),
             VolumeSnapshots = new(_snapshotOwner, Required("run"), new(UsesLvm: true), Report.Log),
             Hooks = hooks,
+            SqlServer = job["sql"] is null
+                ? null
+                : new(Required("tag"), Required("path"), Required("instance"), job["login-file"], [.. job.All("sql")], Report.Log),
         };
         if (job["kind"] == "machine")
         {

@@ -14,7 +14,8 @@ public sealed record BackupJob(
     string? Source,
     bool OneFileSystem,
     bool AllowEmpty,
-    bool Machine = false
+    bool Machine = false,
+    SqlServerSource? SqlServer = null
 ) : VaultJob(Vault)
 {
     public const string MachineKey = "machine";
@@ -46,6 +47,11 @@ public sealed record BackupJob(
                     "one-file-system",
                     "Exclude other file systems mounted below the paths: on or off (the default). Subvolumes of the same btrfs file system are included."
                 ),
+                Map(
+                    SqlServerSource.Key,
+                    "Experimental. A database that SQL Server first backs up into the job's only path: database, "
+                        + "instance, login-file, full-every and differential-every."
+                ),
                 SharedKeys.Host,
                 .. BackupSettings.Properties,
             ],
@@ -69,6 +75,10 @@ public sealed record BackupJob(
         reader.CheckAbsolute("volumes", volumes.Keys);
         foreach (var (volume, setting) in volumes.Where(volume => volume.Value is not ("in" or "out")))
             reader.Refuse($"volumes.{volume}", $"is '{setting}'; it must be in or out.");
+        var mayOmitFiles = volumes.Count > 0 || reader.List("exclude").Count > 0 || reader.Switch("allow-empty");
+        var sqlServer = reader.Map(SqlServerSource.Key) is { Count: > 0 } settings
+            ? SqlServerSource.Read(settings, paths, mayOmitFiles, (key, problem) => reader.Refuse(key, problem))
+            : null;
         return new(
             JobVault.Read(reader),
             BackupSettings.Read(reader, "full", "incremental"),
@@ -79,7 +89,8 @@ public sealed record BackupJob(
             reader.Text("source"),
             reader.Switch("one-file-system"),
             reader.Switch("allow-empty"),
-            isMachine
+            isMachine,
+            sqlServer
         );
     }
 }

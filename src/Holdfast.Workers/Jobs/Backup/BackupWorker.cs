@@ -94,6 +94,9 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                     ExcludesOtherVolumes = job.OneFileSystem,
                 },
                 Hooks = hooks,
+                SqlServer = job.SqlServer is { } sql
+                    ? new(assignment.Job, sql.Directory, sql.Instance, sql.LoginFile, SqlServerScripts.Backup(sql), talk.Log)
+                    : null,
                 Participant = new ClusterBackupParticipant(job.Host, assignment, guests, talk),
             };
             var backup = new FileBackup(vault, Time);

@@ -52,7 +52,7 @@ export function FleetItemFields({ items, problemOf, onChange }: Props) {
   );
 }
 
-type TextKey = 'name' | 'machines' | 'label' | 'command' | 'file' | 'image' | 'database' | 'data';
+type TextKey = 'name' | 'machines' | 'label' | 'command' | 'file' | 'minSize' | 'image' | 'database' | 'data';
 
 function ItemFields({ item, onChange }: { item: FleetItem; onChange: (item: FleetItem) => void }) {
   const kind = kindOf(item);
@@ -96,6 +96,7 @@ function ItemFields({ item, onChange }: { item: FleetItem; onChange: (item: Flee
         {(kind === 'paths' || kind === 'wholeMachine') && list('exclude', 'Exclude', '*.tmp')}
         {kind === 'command' && text('command', 'Command', 'mysqldump shop')}
         {kind === 'command' && text('file', 'Save its output as', 'shop.sql')}
+        {kind === 'command' && text('minSize', 'Minimum size', 'none, or a size such as 10M')}
         {kind === 'image' && text('image', 'Device or image file', '/dev/vg/vm')}
         {kind === 'database' && (
           <>
@@ -111,6 +112,11 @@ function ItemFields({ item, onChange }: { item: FleetItem; onChange: (item: Flee
           </>
         )}
       </SimpleGrid>
+      {item.sqlServer && (
+        <Text size="xs">
+          SQL Server backs up {item.sqlServer.database} into this path (experimental). Edit its settings as YAML.
+        </Text>
+      )}
       {kind !== 'image' && kind !== 'database' && (
         <Checkbox
           label="Allow a backup without data"
