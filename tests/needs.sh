@@ -25,6 +25,7 @@ needs_of() {
       backup)
         needs+=("${volume_needs[@]}" "${s3_needs[@]}" "${database_needs[@]}" "${disk_needs[@]}" "${machine_needs[@]}")
         needs+=(ssh sshd)
+        needs+=(podman runc)
         ;;
       postgres | postgres-operations) needs+=("${console_needs[@]}") ;;
       sync) needs+=("${sync_needs[@]}" "${share_needs[@]}" "${console_needs[@]}") ;;

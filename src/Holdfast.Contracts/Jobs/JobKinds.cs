@@ -66,6 +66,8 @@ public static class JobKinds
                 RecordFormat.RequireKey("allow-empty", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(DatabaseJob.RoleKey))
                 RecordFormat.RequireKey(DatabaseJob.RoleKey, 2, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey(SqlServerSource.Key))
+                RecordFormat.RequireKey(SqlServerSource.Key, SqlServerSource.SinceFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))

@@ -64,7 +64,7 @@ public sealed record PolicyFleetItem
 
     public string? Data { get; init; }
 
-    /// <summary>Gets <c>postgresql</c> (the default) or <c>mariadb</c>.</summary>
+    /// <summary>Gets the database's engine. The default is <c>postgresql</c>.</summary>
     public string? Engine { get; init; }
 }
 

@@ -21,10 +21,10 @@ public static class DatabaseProcesses
         ];
 
     /// <summary>Returns the server that runs in a directory of the host, or null.</summary>
-    public static DatabaseProcess? At(string data)
+    public static DatabaseProcess? At(string data, string proc = "/proc")
     {
         var path = MountTable.RealPath(data);
-        return Find().FirstOrDefault(server => server.Data == data || server.Data == path);
+        return Find(proc).FirstOrDefault(server => server.Data == data || server.Data == path);
     }
 
     private static DatabaseProcess? TryInspect(ProcessEntry process)

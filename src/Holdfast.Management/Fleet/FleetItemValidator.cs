@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
@@ -127,8 +128,8 @@ internal static partial class FleetItemValidator
             Report("database", "must be a name of letters, digits, '.', '_' and '-'.");
         if (!IsLinuxPath(item.Data ?? ""))
             Report("data", "must be the absolute path of the data directory on Linux.");
-        if (item.Engine is not (null or "postgresql" or "mariadb"))
-            Report("engine", $"is '{item.Engine}'; it must be postgresql or mariadb.");
+        if (item.Engine is not null && EngineCapabilities.Find(item.Engine) is null)
+            Report("engine", $"is '{item.Engine}'; it must be {EngineCapabilities.Choices}.");
 
         void Report(string key, string message) => report($"{field}.{key}", message);
 

@@ -222,6 +222,15 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
         if (batch.Policies.FirstOrDefault(policy => policy.Fleet is not null) is { } remote)
             Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, Contracts.Fleet.FleetServerLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
+        foreach (var policy in batch.Policies.Where(policy => policy.Things.Any(item => item.SqlServer is not null)
+            || policy.Fleet?.Any(item => item is not { SqlServer: null, MinSize: null }) == true))
+        {
+            var key = policy.Fleet?.Any(item => item.MinSize is not null) == true ? "min-size" : SqlServerSource.Key;
+            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+            Cluster.Upgrades.RecordFormat.RequireKey(
+                key, SqlServerSource.SinceFormat, current, $"Policy {policy.Name}");
+        }
+
         if (batch.Policies.FirstOrDefault(PolicyChecks.NeedsHealingFormat) is { } reading)
         {
             var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Holdfast.Linux.Databases;
 using Holdfast.Linux.Native;
 using Holdfast.Linux.Processes;
 
@@ -11,7 +12,8 @@ internal sealed record DatabaseSite(FileOwner Owner)
     /// <summary>Gets additional environment variables. Unlike arguments, they may hold a password.</summary>
     public ImmutableDictionary<string, string?> Variables { get; init; } = ImmutableDictionary<string, string?>.Empty;
 
-    private string Root { get; init; } = "";
+    /// <summary>Gets the container whose programs are used; null for those of the host.</summary>
+    public DatabaseContainer? Container { get; private init; }
 
     /// <summary>Programs that work on restored files run on this host.</summary>
     public static implicit operator DatabaseSite(FileOwner owner) => new(owner);
@@ -20,15 +22,26 @@ internal sealed record DatabaseSite(FileOwner Owner)
     public static DatabaseSite OfServer(string dataDirectory, FileOwner owner)
     {
         ArgumentException.ThrowIfNullOrEmpty(dataDirectory);
-        return new(owner);
+        return new(owner) { Container = DatabaseContainer.At(dataDirectory) };
     }
 
     /// <summary>Translates an absolute path that the server reported into one that this process can open.</summary>
-    public string HostPath(string serverPath) => Root + serverPath;
+    public string HostPath(string serverPath) => TryHostPath(serverPath) ?? throw OutsideVolumes(serverPath);
+
+    /// <summary>Refuses a host path that a container's symlink leads to a file outside that container.</summary>
+    public void RequireInside(string hostPath)
+    {
+        if (Container?.Contains(RealPath.Of(hostPath)) == false)
+            throw OutsideVolumes(hostPath);
+    }
+
+    public string? TryHostPath(string serverPath) => Container is null ? serverPath : Container.HostPathOf(serverPath);
 
     /// <exception cref="HoldfastException"><c>tool.missing</c></exception>
     public ProcessSpec SpecOf(string program, IEnumerable<string> arguments)
     {
+        if (Container is not null)
+            return SpecInside(Container, program, arguments);
         var switches = FileOwner.Self.User == 0 && Owner.User != 0;
         // Servers are not in every user's PATH.
         var path = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
@@ -52,6 +65,23 @@ internal sealed record DatabaseSite(FileOwner Owner)
             User = switches ? new(Owner.User, Owner.Group, Groups: []) : null,
         };
     }
+
+    private ProcessSpec SpecInside(DatabaseContainer container, string program, IEnumerable<string> arguments)
+    {
+        try
+        {
+            return container.SpecOf(program, arguments, Variables.SetItem("LC_ALL", "C").SetItem("TZ", "UTC"));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw ContainerError(error.Message, "Run the backup as root, and the server as another user.");
+        }
+    }
+
+    private HoldfastException OutsideVolumes(string path) => ContainerError($"'{path}' is not in a volume, or a symlink leads out of it", "Keep the server's files in volumes, without absolute symlinks.");
+
+    private HoldfastException ContainerError(string cause, string hint) =>
+        new(ErrorKind.Conflict, "database.container-unusable", $"The database in container {Container?.Name} cannot be backed up: {cause}.", hint);
 
     private static bool Exists(string program, string path) =>
         program.Contains('/')

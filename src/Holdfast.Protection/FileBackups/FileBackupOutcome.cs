@@ -45,7 +45,7 @@ public sealed record FileBackupOutcome(Snapshot Snapshot, BackupResult Result)
         return new HoldfastException(
             ErrorKind.Conflict,
             "backup.source-empty",
-            $"No data was backed up from {NameText.ForPeople(first)}{others}.",
+            $"No usable data was backed up from {NameText.ForPeople(first)}{others}.",
             Findings.FirstOrDefault(finding => finding.IsMissed)?.Advice is { } advice
                 ? $"{NameText.ForPeople(advice)}."
                 : $"Check the source, its mount and the exclude patterns. If this is intended, {allowEmpty}."

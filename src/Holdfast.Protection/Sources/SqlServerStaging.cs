@@ -23,8 +23,7 @@ public sealed partial class SqlServerStaging(
 
     private string[] _superseded = [];
 
-    /// <summary>Gets the directories in which sqlcmd is looked for.</summary>
-    public string SearchPath { get; init; } =
+    private static string SearchPath =>
         $"{Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin"}:/opt/mssql-tools18/bin:/opt/mssql-tools/bin";
 
     private string RestoreScript => Path.Join(directory, "restore.sql");

@@ -41,6 +41,8 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _standardInput = new("--stdin") { Description = "Back up standard input as one file." };
     private readonly Option<bool> _fromCommand = new("--stdin-from-command") { Description = "Run the command given after -- and back up its output as one file. If it fails, no snapshot is saved." };
     private readonly Option<bool> _allowEmpty = new("--allow-empty") { Description = "Accept a source that is empty, fully excluded or only a symlink, and empty input." };
+    private readonly Option<string?> _minSize = Arguments.Text(
+        "--min-size", "Treat standard input or command output below this size as incomplete (k, M, G, T).", "SIZE");
     private readonly Option<string> _standardInputName = new("--stdin-filename") { Description = "The file name for standard input or command output.", HelpName = "NAME", DefaultValueFactory = _ => "stdin" };
     private readonly Option<string[]> _tags = Arguments.List("--tag", "Tags for the snapshot.", "TAG,TAG");
     private readonly Option<string?> _host = Arguments.Text("--host", "The host name to record.", "HOST");
@@ -64,7 +66,8 @@ internal sealed class TreeBackupOptions
         command.Add(_paths);
         foreach (var option in _lists.All) command.Add(option);
         foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, .. _format.All, _backingFiles, _volume, _freeze, _standardInput,
-            _fromCommand, _standardInputName, _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
+            _fromCommand, _standardInputName, _minSize,
+            _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
 
     /// <summary>Whether a volume is to be backed up, and not files.</summary>
@@ -79,7 +82,8 @@ internal sealed class TreeBackupOptions
     {
         if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
         foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _standardInput,
-            _fromCommand, _standardInputName, _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
+            _fromCommand, _standardInputName, _minSize,
+            _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
         {
             if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
         }
@@ -117,6 +121,8 @@ internal sealed class TreeBackupOptions
             if (run.Has(option)) throw new UsageException("image-missing", $"{option.Name} requires --image.", "Name the volume with --image.");
         }
 
+        if (!isStream && run.Get(_minSize) is not null)
+            throw new UsageException("argument-missing", "--min-size needs --stdin or --stdin-from-command.");
         if (isStream == hasSources) throw new UsageException(isStream ? "paths-and-stdin" : "paths-missing", isStream ? "Paths and file lists cannot be combined with --stdin or --stdin-from-command." : "No source was given.", "Name paths, or use --files-from, --stdin or --image.");
         var paths = IsMachine(run) ? [] : _lists.Read(run, named, onWarning);
         string[] excludes = [.. run.Get(_excludes), .. run.Get(_excludeFiles).SelectMany(file => PatternFile.Read(file, onWarning))];
@@ -152,6 +158,7 @@ internal sealed class TreeBackupOptions
             SkipIfUnchanged = run.Get(_skipIfUnchanged),
             AllowEmpty = run.Get(_allowEmpty),
             Stream = command is not null ? new CommandOutputStream(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
+            MinimumStreamBytes = run.Get(_minSize) is { } minimum ? SizeText.Parse(minimum) : null,
             StreamName = run.Get(_standardInputName),
         };
     }

@@ -111,6 +111,17 @@ public sealed class MissedSourceTests : FileCommandTest
         FailsAsync(Missed, "backup", "--image", Scratch.Write("disk", ""));
 
     [Fact]
+    public async Task A_dump_that_shrinks_is_a_warning_and_one_below_its_minimum_fails()
+    {
+        await SucceedsAsync("backup", "--min-size", "1k", "--stdin-from-command", "--", "seq", "1000");
+
+        await FailsAsync(Missed, "backup", "--min-size", "1k", "--stdin-from-command", "--", "echo", "denied");
+        var shrunk = await SucceedsAsync("backup", "--stdin-from-command", "--", "echo", "denied");
+
+        Assert.Contains("shrank from", shrunk.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Empty_input_fails_and_the_post_command_is_told()
     {
         string[] backup = ["backup", "--stdin", "--post-command", $"echo $HOLDFAST_RESULT >> {Scratch["told"]}"];

@@ -13,6 +13,20 @@ public sealed class FleetClientTests(FleetSite site) : IClassFixture<FleetSite>
     private const string OddName = "it's \"é\" [1]* $HOME";
     private const string WaitForRelease = "touch started; until [ -e release ]; do sleep 0.1; done";
 
+    [Theory, ClientData("holdfast")]
+    public async Task The_server_judges_a_dump_by_its_size(string client)
+    {
+        using var machine = await TestMachine.EnrolledAsync(site, client, allow: true);
+        var job = machine.Job() with { Kind = "command", Paths = [], DataName = "shop.sql", Command = "echo denied" };
+        await machine.CompletedAsync(await machine.BackUpAsync(job with { Command = "seq 1000", MinBytes = 1000 }));
+
+        await machine.MakeDueAsync(job with { MinBytes = 1000 });
+        await machine.RunAsync("run");
+
+        Assert.Equal(FleetRunState.Incomplete, (await machine.RunsAsync())[0].State);
+        Assert.Contains("shrank from", (await machine.BackUpAsync(job)).Reason);
+    }
+
     [Theory, ClientData("holdfast"), ClientData("shell"), ClientData("powershell")]
     public async Task A_machine_backs_up_and_its_replacement_restores(string client)
     {

@@ -89,6 +89,7 @@ internal sealed class TestMachine(FleetSite site, string client, string? name = 
             _ => new(ProductProgram.FileName, ProductProgram.Arguments(["fleet", .. arguments])),
         };
         start.WorkingDirectory = Temp.Path;
+        start.Environment["PATH"] = $"{Temp["bin"]}:{start.Environment["PATH"]}";
         start.Environment["HOLDFAST_FLEET"] = Home;
         start.Environment["HOLDFAST_STATE"] = Temp["state"];
         start.Environment["HOLDFAST_RUN"] = Temp["run"];

@@ -148,6 +148,7 @@ internal static class ConfigurationReference
             | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
             | `with` | The role that the item moves with. | none |
             | `exclude` | Patterns to exclude. | none |
+            | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
             | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
@@ -163,6 +164,8 @@ internal static class ConfigurationReference
             | `label` | A label that the machines must have. | any |
             | `paths` | Absolute paths, such as `/home` or `'C:\Users'`. | |
             | `command`, `file` | A one-line shell command, and the file name under which its output is saved. | |
+            | `min-size` | The size, such as `10M`, below which the command's output is incomplete. | none |
+            | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the only path. | none |
             | `whole-machine` | `on` backs up a Linux machine with its disk layout. | `off` |
             | `image` | The absolute path of a device or image file. | |
             | `database`, `data` | The name of a database server, and its data directory. | |

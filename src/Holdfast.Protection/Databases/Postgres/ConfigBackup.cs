@@ -5,7 +5,7 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Saves a server's configuration files and their includes as <c>/config/ORIGINAL/PATH</c>.</summary>
-internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, DateTimeOffset now)
+internal sealed class ConfigBackup(DatabaseSite site, IBlobSink sink, Node like, DateTimeOffset now)
 {
     /// <summary>The directory in the snapshot.</summary>
     public const string Folder = "config";
@@ -35,16 +35,16 @@ internal sealed class ConfigBackup(FileOwner owner, IBlobSink sink, Node like, D
     }
 
     private async Task<byte[]?> ReadAsync(string path, CancellationToken cancellationToken) =>
-        BytePaths.Resolve(path) is { } file && File.Exists(file) && DataLinks.MayFollow(file, owner)
+        site.TryHostPath(path) is { } onHost && BytePaths.Resolve(onHost) is { } file && File.Exists(file) && DataLinks.MayFollow(file, site.Owner)
             ? _entries[path] = await File.ReadAllBytesAsync(file, cancellationToken)
             : null;
 
     private string[]? List(string directory)
     {
-        if (!Directory.Exists(directory))
+        if (site.TryHostPath(directory) is not { } onHost || !Directory.Exists(onHost))
             return null;
         _entries[directory.TrimEnd('/')] = null;
-        return [.. Directory.EnumerateFiles(directory).Select(path => Path.GetFileName(path))];
+        return [.. Directory.EnumerateFiles(onHost).Select(path => Path.GetFileName(path))];
     }
 
     private async Task<Node> SaveAsync(string name, string path, CancellationToken cancellationToken)

@@ -5,7 +5,7 @@ using Holdfast.Protection.Scanning;
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Finds the symlinks in a data directory or tablespace, so that the backup saves their targets.</summary>
-internal sealed class DataLinks(FileOwner owner, List<string> warnings)
+internal sealed class DataLinks(DatabaseSite site, List<string> warnings)
 {
     /// <summary>Whether a server cannot do without a snapshot path, such as <c>/data/base/5</c>.</summary>
     public static bool IsEssential(string path) =>
@@ -72,7 +72,8 @@ internal sealed class DataLinks(FileOwner owner, List<string> warnings)
             target is null ? "its target does not exist"
             : directories.Any(above => $"{above}/".StartsWith($"{target}/", StringComparison.Ordinal))
                 ? "it forms a loop"
-            : !MayFollow(target, owner) ? $"'{target}' does not belong to the database user"
+            : site.Container?.Contains(target) == false ? "it leads out of the container"
+            : !MayFollow(target, site.Owner) ? $"'{target}' does not belong to the database user"
             : null;
         if (problem is null)
             return target;

@@ -59,8 +59,9 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
 
     internal async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
     {
-        var programs = PostgresPrograms.Find(PostgresPrograms.MajorOf(DataFolder), Options.Programs);
+        var major = PostgresPrograms.MajorOf(DataFolder);
         var site = DatabaseSite.OfServer(DataFolder, FileOwner.Of(DataFolder));
+        var programs = site.Container is null ? PostgresPrograms.Find(major, Options.Programs) : "";
         var address = PostgresAddress.OfRunning(Options.Name, DataFolder);
         return await PsqlSession.OpenAsync(
             Options.Name, programs, site, address, Options.Role, "postgres", cancellationToken);

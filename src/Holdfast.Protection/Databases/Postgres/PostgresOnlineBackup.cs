@@ -56,7 +56,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         var chunker = new Chunker(vault.Config.ChunkerPolynomial);
         IBlobSource before = parent is null ? vault : new QuietFiles(vault, PostgresBase.Of(parent).ReadFrom);
         var sources = Sources();
-        var links = new DataLinks(FileOwner.Of(_folder), _warnings);
+        var links = new DataLinks(_session.Site, _warnings);
         _backup = new TreeBackup(before, vault, chunker, _options.Time);
         var result = await _backup.RunAsync(
             new BackupRequest { Sources = [.. sources.SelectMany(links.Expand)], Filter = DataFolderFilter.Filter, Parent = parent?.Snapshot.Tree, Zone = TimeZoneInfo.Utc, CountTotals = true, OnIssue = onIssue }, cancellationToken);
@@ -89,7 +89,9 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         details.AddRange(new MemberDirectory(_folder).ReadPredecessors().Select(id => KeyValuePair.Create(DatabaseCatalog.ReplacesFact, id)));
         if (MemberDirectory.IsMember(_folder)) details.Add(new(MemberDirectory.TimelineFact, facts.Timeline.ToString(CultureInfo.InvariantCulture)));
         if (CopyMarker.SourceOf(_folder) is { } original) details.Add(new(CopyMarker.Fact, original));
-        if (archiver.Spool is { } spool) details.Add(new(ArchiveHealth.SpoolFact, spool));
+        if (_session.Site.Container is { } container) details.Add(new(ContainerOrigin.Fact, container.Name));
+        if (archiver.Spool is { } named && _session.Site.TryHostPath(named) is { } spool)
+            details.Add(new(ArchiveHealth.SpoolFact, spool));
         return new(result with { Tree = tree }, [.. sources.Select(source => source.Path)], details)
         {
             Warnings = _warnings, ArchiveProblem = await archiver.FindProblemAsync(_session, _options.Time, cancellationToken),
@@ -110,7 +112,8 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
     private List<BackupSource> Sources()
     {
         List<BackupSource> sources = [new("/data") { ReadFrom = _folder }];
-        foreach (var (id, location) in _server.Tablespaces) sources.Add(new($"/tablespace-{id}") { ReadFrom = location });
+        foreach (var (id, location) in _server.Tablespaces) sources.Add(new($"/tablespace-{id}") { ReadFrom = _session.Site.HostPath(location) });
+        if (_session.Site.Container is not null) return sources; // ConfigBackup translates its paths.
         // Distributions keep them elsewhere; recovery does not need them, but people do.
         sources.AddRange(from file in _server.ConfigFiles
                          where !file.StartsWith(_folder.TrimEnd('/') + "/", StringComparison.Ordinal) && File.Exists(file)
@@ -126,6 +129,8 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
             .Concat(MemberDirectory.IsMember(_folder) ? member.HistoryFilesOf(member.ReadHistory()) : Directory.EnumerateFiles(folder, "*.history").Select(path => Path.GetFileName(path)));
         // The same blobs as in a WAL backup, so that the two copies are stored once and compared by their IDs.
         var paths = names.Select(name => Path.Combine(folder, name));
+        foreach (var path in paths.Append(Path.Combine(_folder, "global/pg_control")))
+            _session.Site.RequireInside(path);
         var files = await new LogFileWriter(vault, _options.Time).SaveContentAsync(paths, token);
         return (await files.SaveAsync(vault, token)).Id;
     }
@@ -138,7 +143,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         List<(string, Node)> additions =
         [
             ("data/global", control),
-            ("", await new ConfigBackup(FileOwner.Of(_folder), vault, like, now).SaveAsync(_server.ConfigFiles, _warnings, cancellationToken)),
+            ("", await new ConfigBackup(_session.Site, vault, like, now).SaveAsync(_server.ConfigFiles, _warnings, cancellationToken)),
             ("data", await TreeEditor.FileAsync(vault, like, "backup_label", Encoding.UTF8.GetBytes(label), now, cancellationToken)),
             ("data", TreeEditor.Folder(like, "pg_wal", log, now)),
         ];

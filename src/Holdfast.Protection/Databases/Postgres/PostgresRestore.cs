@@ -34,7 +34,8 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
             _warnings.Add("The source was a replicated role. The backup lacks that role's parameters, pg-hba and archive settings.");
 
         var major = string.Concat(plan.Snapshot.Facts.Version.TakeWhile(char.IsAsciiDigit));
-        var programs = PostgresPrograms.TryFind(major, options.Programs);
+        var isContainer = ContainerOrigin.Has(plan.Snapshot);
+        var programs = isContainer ? null : PostgresPrograms.TryFind(major, options.Programs);
         var restored = PostgresInstructions.AddTo(
             new(Path.GetFullPath(request.Folder), plan.Snapshot, request.Target, [.. plan.Log.Select(file => file.Node.Name)], new Dictionary<string, string>(), bytes)
             {
@@ -43,6 +44,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
                 ReusedTimelines = reused,
             },
             programs, layout.Owner, configuration, request.ReplaceSource);
+        restored = ContainerOrigin.Explain(restored, layout.Owner);
         if (request.DryRun) return restored;
 
         request.Meter?.SetTotal(bytes);
@@ -58,7 +60,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
         var settings = await wal.SettingsAsync(scan, programs, cancellationToken);
         var limits = RecoveryLimits.Combine(await ControlDataAsync(layout, programs, cancellationToken), scan.Limits);
         configuration.RaiseLimits(limits);
-        configuration.CheckCertificates(_folder, layout.SkippedLinks, Output);
+        if (!isContainer) configuration.CheckCertificates(_folder, layout.SkippedLinks, Output);
         configuration.Write(Output, settings, layout.Owner);
         RestoreFiles.Write(Path.Combine(Output, "recovery.signal"), "", layout.Owner);
 

@@ -21,13 +21,15 @@ internal sealed class PsqlSession : IAsyncDisposable
         _error = process.StandardError.ReadToEndAsync();
     }
 
+    public required DatabaseSite Site { get; init; }
+
     /// <summary>Opens one and waits until the server answers.</summary>
     /// <exception cref="HoldfastException"><c>database.unreachable</c> with what psql said.</exception>
     public static async Task<PsqlSession> OpenAsync(string name, string programs, DatabaseSite site, PostgresAddress address, string role, string database, CancellationToken cancellationToken)
     {
         var process = DatabaseProgram.Start(site, Path.Combine(programs, "psql"), [
             "-X", "-q", "-A", "-t", "-w", "-v", "ON_ERROR_STOP=1", "-h", address.Host, "-p", address.Port.ToString(CultureInfo.InvariantCulture), "-U", role, "-d", ConnectionString(database, PostgresSessionSettings.ForQueries(null))]);
-        var session = new PsqlSession(name, process);
+        var session = new PsqlSession(name, process) { Site = site };
         try
         {
             // Older servers do not know these two and would refuse them in the connection string.

@@ -33,7 +33,7 @@ internal sealed class RestoreLayout(
     public async Task<long> PlanAsync(CancellationToken cancellationToken)
     {
         var data = await AddTreeAsync("/data", folder, cancellationToken);
-        Owner = FileOwner.OfRestored(data.User, new FileOwner(data.Uid, data.Gid));
+        Owner = ContainerOrigin.OwnerOf(backup, data.User, new FileOwner(data.Uid, data.Gid));
         var map = await FindAsync("/data/tablespace_map", cancellationToken) is { } node
             ? Encoding.UTF8.GetString(await _files.ReadAsync(node, cancellationToken))
             : "";

@@ -91,7 +91,8 @@ internal sealed class WalStaging(
     {
         if (plan.Target is not RecoveryTarget.Moment moment || request.FetchCommand is not null || scan.ReachedTarget)
             return false;
-        if (request.Deferred is not null) // The owner cannot reach these files, and pg_waldump must not run as root.
+        // The owner cannot reach these files, and pg_waldump must not run as root.
+        if (request.Deferred is not null || ContainerOrigin.Has(plan.Snapshot))
             return scan.LastRecord is not null;
         if (programs is null)
             return false;

@@ -11,6 +11,7 @@ import {
   TextInput,
 } from '@mantine/core';
 import type { FleetItem } from '../../api/fleet';
+import { defaultEngine, engineChoices } from '../database/engines';
 import { itemKinds, kindOf, withKind, type ItemKind } from './fleetItems';
 
 interface Props {
@@ -104,8 +105,8 @@ function ItemFields({ item, onChange }: { item: FleetItem; onChange: (item: Flee
             {text('data', 'Data directory', '/var/lib/postgresql/15/main')}
             <Select
               label="Engine"
-              data={['postgresql', 'mariadb']}
-              value={item.engine ?? 'postgresql'}
+              data={engineChoices}
+              value={item.engine ?? defaultEngine}
               allowDeselect={false}
               onChange={(engine) => onChange({ ...item, engine })}
             />
