@@ -75,7 +75,10 @@ internal sealed class JobCatalog
     /// <summary>Why a job is not given to a machine; null if it is.</summary>
     public string? ObstacleOf(ScheduledJob job, Machine machine)
     {
-        if (job.Job.Kind is not ("files" or "command" or SqlServerSource.FleetKind) && machine.Claims?.Client == "restic")
+        if (
+            job.Job.Kind is not ("files" or "command" or SqlServerSource.FleetKind)
+            && machine.Claims?.Client == "restic"
+        )
             return $"A backup of kind {job.Job.Kind} needs Holdfast on the machine.";
         return job.Backup.Calendars.FirstOrDefault(name => Calendars.Find(name) is null) is { } missing
             ? $"The fleet server does not have the calendar {missing}."

@@ -71,9 +71,16 @@ internal static class ResticOutput
     public static RunOutcome JudgeDump(RunOutcome outcome, long? minimum, long? previous)
     {
         if (DumpSize.FindShortfall(outcome.Bytes ?? 0, minimum) is { } shortfall)
-            return outcome with { State = FleetRunState.Incomplete, Reason = $"The dump {shortfall}. Check its command." };
+            return outcome with
+            {
+                State = FleetRunState.Incomplete,
+                Reason = $"The dump {shortfall}. Check its command.",
+            };
         return outcome.Bytes is { } bytes && DumpSize.FindShrinkage(bytes, previous) is { } shrinkage
-            ? outcome with { Reason = $"The backup completed, but the dump {shrinkage}. Check its content." }
+            ? outcome with
+            {
+                Reason = $"The backup completed, but the dump {shrinkage}. Check its content.",
+            }
             : outcome;
     }
 

@@ -110,7 +110,9 @@ internal sealed record ScheduledJob(
             ? BackupSettings.ParseTimeout(text)
             : null;
         var sqlServer = job.SqlServer is { } settings
-            ? SqlServerSource.Read(settings, job.Paths, job.AllowEmpty || job.Exclude.Count > 0, (key, problem) => throw FleetErrors.Invalid($"{key}: {problem}"))
+            ? SqlServerSource.Read(settings, job.Paths, job.AllowEmpty || job.Exclude.Count > 0, (key, problem) =>
+                throw FleetErrors.Invalid($"{key}: {problem}")
+            )
             : null;
         return new MessageWriter()
             .Add("kind", job.Kind)

@@ -42,7 +42,11 @@ public sealed class DatabaseContainer
     /// <summary>Runs one of its programs as the server's user, with none of this process's variables.</summary>
     /// <exception cref="IOException">The server has stopped.</exception>
     /// <exception cref="UnauthorizedAccessException">It cannot be entered safely.</exception>
-    public ProcessSpec SpecOf(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string?> variables)
+    public ProcessSpec SpecOf(
+        string program,
+        IEnumerable<string> arguments,
+        IReadOnlyDictionary<string, string?> variables
+    )
     {
         if (!Environment.IsPrivilegedProcess)
             throw new UnauthorizedAccessException("only root can enter a container");
@@ -86,11 +90,12 @@ public sealed class DatabaseContainer
     }
 
     private static long[] Numbers(string text) =>
-        Array.ConvertAll(
-            text.Split([' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries),
-            number => long.Parse(number, CultureInfo.InvariantCulture)
+        Array.ConvertAll(text.Split([' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries), number =>
+            long.Parse(number, CultureInfo.InvariantCulture)
         );
 
     private static string Resolve(string path) =>
-        Path.Exists(path) ? MountTable.RealPath(path) : Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
+        Path.Exists(path)
+            ? MountTable.RealPath(path)
+            : Path.Join(Resolve(Path.GetDirectoryName(path)!), Path.GetFileName(path));
 }

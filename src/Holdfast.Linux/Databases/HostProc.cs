@@ -11,7 +11,7 @@ public static class HostProc
 
     private static readonly Lazy<string> Found = new(Find);
 
-    /// <summary>Gets a path that child processes can also open. It is <see cref="Own"/> except in root's jobs.</summary>
+    /// <summary>Gets a path that children can also open. It is <see cref="Own"/> except in root's jobs.</summary>
     public static string Path => Found.Value;
 
     private static unsafe string Find()

@@ -39,8 +39,8 @@ internal static class FleetItemText
             .Add("paths", item.Paths)
             .Add("command", item.Command)
             .Add("file", item.File)
-.Add("min-size", item.MinSize)
-.Add(SqlServerSource.Key, item.SqlServer ?? ImmutableDictionary<string, string>.Empty)
+            .Add("min-size", item.MinSize)
+            .Add(SqlServerSource.Key, item.SqlServer ?? ImmutableDictionary<string, string>.Empty)
             .Add("whole-machine", item.WholeMachine == true ? "on" : null)
             .Add("image", item.Image)
             .Add("database", item.Database)
@@ -59,8 +59,8 @@ internal static class FleetItemText
             Paths = [.. fields.TakeList("paths").Select(path => path.Text)],
             Command = fields.TakeText("command"),
             File = fields.TakeText("file"),
-MinSize = fields.TakeText("min-size"),
-SqlServer = Policies.PolicyText.ReadSqlServer(fields, reading),
+            MinSize = fields.TakeText("min-size"),
+            SqlServer = Policies.PolicyText.ReadSqlServer(fields, reading),
             WholeMachine = fields.TakeBoolean("whole-machine", false),
             Image = fields.TakeText("image"),
             Database = fields.TakeText("database"),

@@ -45,7 +45,12 @@ internal sealed record DatabaseSite(FileOwner Owner)
         var switches = FileOwner.Self.User == 0 && Owner.User != 0;
         // Servers are not in every user's PATH.
         var path = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
-        Dictionary<string, string?> environment = new(Variables) { ["LC_ALL"] = "C", ["TZ"] = "UTC", ["PATH"] = path };
+        Dictionary<string, string?> environment = new(Variables)
+        {
+            ["LC_ALL"] = "C",
+            ["TZ"] = "UTC",
+            ["PATH"] = path,
+        };
         // setpriv starts even if the program is missing, and its exit code would pass for the program's.
         if (switches && !Exists(program, path))
             throw DatabaseProgram.Missing(program, new Win32Exception(Errno.NoSuchFile));
@@ -78,10 +83,19 @@ internal sealed record DatabaseSite(FileOwner Owner)
         }
     }
 
-    private HoldfastException OutsideVolumes(string path) => ContainerError($"'{path}' is not in a volume, or a symlink leads out of it", "Keep the server's files in volumes, without absolute symlinks.");
+    private HoldfastException OutsideVolumes(string path) =>
+        ContainerError(
+            $"'{path}' is not in a volume, or a symlink leads out of it",
+            "Keep the server's files in volumes, without absolute symlinks."
+        );
 
     private HoldfastException ContainerError(string cause, string hint) =>
-        new(ErrorKind.Conflict, "database.container-unusable", $"The database in container {Container?.Name} cannot be backed up: {cause}.", hint);
+        new(
+            ErrorKind.Conflict,
+            "database.container-unusable",
+            $"The database in container {Container?.Name} cannot be backed up: {cause}.",
+            hint
+        );
 
     private static bool Exists(string program, string path) =>
         program.Contains('/')

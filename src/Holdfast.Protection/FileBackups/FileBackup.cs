@@ -172,7 +172,12 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         return [.. missing, .. absent, .. found.Where(finding => !machine.Explains(finding))];
     }
 
-    private async Task<List<SourceFinding>> AuditStreamAsync(FileBackupRequest request, string path, long bytes, CancellationToken token)
+    private async Task<List<SourceFinding>> AuditStreamAsync(
+        FileBackupRequest request,
+        string path,
+        long bytes,
+        CancellationToken token
+    )
     {
         if (DumpSize.FindShortfall(bytes, request.MinimumStreamBytes) is { } shortfall)
             return [new(path, shortfall, IsMissed: true) { Advice = "Check the dump, or lower --min-size" }];
@@ -181,7 +186,9 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         var last = (await SnapshotFiles.ListAsync(vault, (_, _) => { }, token))
             .Where(one => one.Hostname == request.Host && one.Paths.Contains(path) && !one.Facts.IsIncomplete)
             .MaxBy(one => one.Time);
-        return DumpSize.FindShrinkage(bytes, last?.Facts.UsedBytes) is { } shrinkage ? [new(path, shrinkage, IsMissed: false)] : [];
+        return DumpSize.FindShrinkage(bytes, last?.Facts.UsedBytes) is { } shrinkage
+            ? [new(path, shrinkage, IsMissed: false)]
+            : [];
     }
 
     private DateTimeOffset Now(FileBackupRequest request) =>

@@ -85,12 +85,21 @@ public sealed partial class SqlServerStaging(
         var input = Path.GetTempFileName();
         try
         {
-            await File.WriteAllLinesAsync(input, ["DECLARE @files nvarchar(max) = N'", .. verified, "';", .. script], token);
+            await File.WriteAllLinesAsync(
+                input,
+                ["DECLARE @files nvarchar(max) = N'", .. verified, "';", .. script],
+                token
+            );
             string[] command = ["sqlcmd", "-b", "-x", "-C", "-w", "4000", "-d", "master", "-S", instance, "-i", input];
             var spec = new ProcessSpec("/usr/bin/env", command) { Environment = environment };
             var (exit, output, error) = await ProcessRunner.RunAsync(spec, new(), token);
-            var lines = $"{output}\n{error}".Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            var messages = lines.Where(line => !Keys.Any(key => line.StartsWith(key, StringComparison.Ordinal))).ToList();
+            var lines = $"{output}\n{error}".Split(
+                '\n',
+                StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
+            );
+            var messages = lines
+                .Where(line => !Keys.Any(key => line.StartsWith(key, StringComparison.Ordinal)))
+                .ToList();
             messages.ForEach(log);
             return exit == 0 && lines.Contains("staged yes")
                 ? lines
@@ -126,7 +135,11 @@ public sealed partial class SqlServerStaging(
     }
 
     private string[] ListFiles() =>
-        [.. from file in new DirectoryInfo(directory).GetFiles() where BackupName().IsMatch(file.Name) select file.Name];
+        [
+            .. from file in new DirectoryInfo(directory).GetFiles()
+            where BackupName().IsMatch(file.Name)
+            select file.Name,
+        ];
 
     private static IEnumerable<string> Values(string[] lines, string key) =>
         lines.Where(line => line.StartsWith(key, StringComparison.Ordinal)).Select(line => line[key.Length..]);

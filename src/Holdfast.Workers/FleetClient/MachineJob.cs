@@ -108,7 +108,11 @@ internal sealed class MachineJob(
             await (
                 job["kind"] switch
                 {
-                    "files" or "machine" or "command" or SqlServerSource.FleetKind => BackUpFilesAsync(vault, hooks, token),
+                    "files" or "machine" or "command" or SqlServerSource.FleetKind => BackUpFilesAsync(
+                        vault,
+                        hooks,
+                        token
+                    ),
                     "image" => BackUpImageAsync(vault, hooks, token),
                     "database" => BackUpDatabaseAsync(vault, hooks, token),
                     "restore" => RestoreAsync(opened, token),
@@ -172,7 +176,14 @@ internal sealed class MachineJob(
             Hooks = hooks,
             SqlServer = job["sql"] is null
                 ? null
-                : new(Required("tag"), Required("path"), Required("instance"), job["login-file"], [.. job.All("sql")], Report.Log),
+                : new(
+                    Required("tag"),
+                    Required("path"),
+                    Required("instance"),
+                    job["login-file"],
+                    [.. job.All("sql")],
+                    Report.Log
+                ),
         };
         if (job["kind"] == "machine")
         {

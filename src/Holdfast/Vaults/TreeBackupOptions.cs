@@ -67,7 +67,8 @@ internal sealed class TreeBackupOptions
         foreach (var option in _lists.All) command.Add(option);
         foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, .. _format.All, _backingFiles, _volume, _freeze, _standardInput,
             _fromCommand, _standardInputName, _minSize,
-            _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
+            _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime,
+            _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
 
     /// <summary>Whether a volume is to be backed up, and not files.</summary>
@@ -82,8 +83,8 @@ internal sealed class TreeBackupOptions
     {
         if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
         foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _standardInput,
-            _fromCommand, _standardInputName, _minSize,
-            _allowEmpty, _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
+            _fromCommand, _standardInputName, _minSize, _allowEmpty,
+            _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
         {
             if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
         }

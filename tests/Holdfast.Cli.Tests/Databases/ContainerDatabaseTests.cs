@@ -1,3 +1,5 @@
+using Holdfast.Cli.Tests.Files;
+
 namespace Holdfast.Cli.Tests.Databases;
 
 [Tier(Tier.Integration), Area(Area.Backup), Slow]

@@ -2,7 +2,7 @@ using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Cli.Tests.Fleet;
 
-/// <summary>Needs root, sqlcmd, a local server that shares /tmp, and a sysadmin in SQLCMDUSER and SQLCMDPASSWORD.</summary>
+/// <summary>Needs root, sqlcmd, a server that shares /tmp, and a sysadmin in SQLCMDUSER and SQLCMDPASSWORD.</summary>
 [Tier(Tier.Integration), Area(Area.Fleet), Slow]
 public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite>
 {
@@ -20,7 +20,9 @@ public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite
             Query($"CREATE TABLE {name}.dbo.t (n int)");
             await InsertAndBackUpAsync(takesFull: true);
             await InsertAndBackUpAsync(takesFull: false);
-            var time = Query("WAITFOR DELAY '00:00:02'; SELECT CONVERT(char(19), GETDATE(), 126); WAITFOR DELAY '00:00:02'");
+            var time = Query(
+                "WAITFOR DELAY '00:00:02'; SELECT CONVERT(char(19), GETDATE(), 126); WAITFOR DELAY '00:00:02'"
+            );
             var third = await InsertAndBackUpAsync(takesFull: false, differentialEvery: "1s");
             Assert.Single(Directory.GetFiles(machine.Data, "*.dif"));
             Query($"BACKUP LOG {name} TO DISK = '{machine.Temp["other.trn"]}'");
@@ -41,7 +43,12 @@ public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite
         {
             Query($"INSERT {name}.dbo.t VALUES (1)");
             var before = Directory.GetFiles(machine.Data, "*.bak");
-            Dictionary<string, string> settings = new() { ["database"] = name, ["instance"] = Instance, ["differential-every"] = differentialEvery };
+            Dictionary<string, string> settings = new()
+            {
+                ["database"] = name,
+                ["instance"] = Instance,
+                ["differential-every"] = differentialEvery,
+            };
             var job = machine.Job() with { Kind = SqlServerSource.FleetKind, SqlServer = settings };
             var snapshot = await machine.CompletedAsync(await machine.BackUpAsync(job));
             Assert.Equal(takesFull, !before.Contains(Assert.Single(Directory.GetFiles(machine.Data, "*.bak"))));
@@ -54,7 +61,10 @@ public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite
             var (data, script) = (machine.Data, Path.Join(machine.Data, "restore.sql"));
             Array.ForEach(Directory.GetFiles(data), File.Delete);
             (await machine.RunAsync("restore", $"{snapshot}:{data}", data)).Succeeded();
-            File.WriteAllText(script, File.ReadAllText(script).Replace("datetime = NULL", $"datetime = {stopAt}", StringComparison.Ordinal));
+            File.WriteAllText(
+                script,
+                File.ReadAllText(script).Replace("datetime = NULL", $"datetime = {stopAt}", StringComparison.Ordinal)
+            );
             Sqlcmd("-i", script);
             return Query($"SELECT COUNT(*) FROM {name}.dbo.t");
         }
@@ -71,6 +81,7 @@ public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite
 
     private sealed class SqlServerFactAttribute : FactAttribute
     {
-        public SqlServerFactAttribute() => Skip = Instance.Length == 0 ? "Needs a SQL Server in HOLDFAST_TEST_SQLSERVER." : null;
+        public SqlServerFactAttribute() =>
+            Skip = Instance.Length == 0 ? "Needs a SQL Server in HOLDFAST_TEST_SQLSERVER." : null;
     }
 }

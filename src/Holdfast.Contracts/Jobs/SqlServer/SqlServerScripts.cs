@@ -28,7 +28,8 @@ public static class SqlServerScripts
                 SELECT * FROM sys.database_recovery_status WHERE database_id = @id AND recovery_fork_guid = @fork)
                 THEN N'the database was restored or replaced'
             WHEN NOT EXISTS (
-                SELECT * FROM sys.master_files WHERE database_id = @id AND file_id = 1 AND differential_base_guid = @uuid)
+                SELECT * FROM sys.master_files
+                WHERE database_id = @id AND file_id = 1 AND differential_base_guid = @uuid)
                 THEN N'another full backup or a VSS snapshot changed the differential base'
             WHEN @logged = 1 AND NOT EXISTS (
                 SELECT * FROM sys.database_recovery_status AS r JOIN #sets AS s ON s.last_lsn = r.last_log_backup_lsn
@@ -49,7 +50,8 @@ public static class SqlServerScripts
         WHILE @type IS NOT NULL
         BEGIN
             SET @name = CONCAT(N'holdfast-', REPLACE(CONVERT(char(19), GETUTCDATE(), 126), ':', ''), N'Z-',
-                LEFT(CONVERT(char(36), NEWID()), 8), CASE @type WHEN 'D' THEN '.bak' WHEN 'I' THEN '.dif' ELSE '.trn' END);
+                LEFT(CONVERT(char(36), NEWID()), 8),
+                CASE @type WHEN 'D' THEN '.bak' WHEN 'I' THEN '.dif' ELSE '.trn' END);
             SET @path = @directory + @name;
             IF @type = 'D' BACKUP DATABASE @database TO DISK = @path WITH CHECKSUM, NAME = @name;
             IF @type = 'I' BACKUP DATABASE @database TO DISK = @path WITH DIFFERENTIAL, CHECKSUM, NAME = @name;
@@ -63,7 +65,8 @@ public static class SqlServerScripts
             SELECT backup_set_id, name, type, first_lsn, last_lsn, backup_finish_date,
                 backup_set_uuid, last_recovery_fork_guid, differential_base_guid
             FROM msdb.dbo.backupset WHERE database_name = @database AND name = @name
-                AND (type = 'D' OR (type = 'I' AND differential_base_guid = @uuid) OR (type = 'L' AND first_lsn <= @lsn));
+                AND (type = 'D' OR (type = 'I' AND differential_base_guid = @uuid)
+                    OR (type = 'L' AND first_lsn <= @lsn));
             IF @@ROWCOUNT <> 1 THROW 50000, 'The backup does not continue the chain. Run the job again.', 1;
             SELECT @full = MAX(id) FROM #sets WHERE type = 'D';
             SET @type = CASE WHEN @type <> 'L' AND @logged = 1 THEN 'L' END;
@@ -89,7 +92,8 @@ public static class SqlServerScripts
         DECLARE @at int = (SELECT MAX(id) FROM @sets WHERE type = 'D' AND finished <= @before);
         IF @at IS NULL THROW 50000, '@stopat is before the full backup. Restore an earlier snapshot.', 1;
         DECLARE @path nvarchar(260), @type char(1), @lsn numeric(25, 0), @sql nvarchar(max), @error int;
-        WHILE @at IS NOT NULL AND NOT EXISTS (SELECT * FROM sys.databases WHERE name = @database AND state_desc = 'ONLINE')
+        WHILE @at IS NOT NULL
+            AND NOT EXISTS (SELECT * FROM sys.databases WHERE name = @database AND state_desc = 'ONLINE')
         BEGIN
             SELECT @path = @directory + name, @type = type, @lsn = last_lsn FROM @sets WHERE id = @at;
             SET @sql = CASE

@@ -35,7 +35,10 @@ internal sealed class ConfigBackup(DatabaseSite site, IBlobSink sink, Node like,
     }
 
     private async Task<byte[]?> ReadAsync(string path, CancellationToken cancellationToken) =>
-        site.TryHostPath(path) is { } onHost && BytePaths.Resolve(onHost) is { } file && File.Exists(file) && DataLinks.MayFollow(file, site.Owner)
+        site.TryHostPath(path) is { } onHost
+        && BytePaths.Resolve(onHost) is { } file
+        && File.Exists(file)
+        && DataLinks.MayFollow(file, site.Owner)
             ? _entries[path] = await File.ReadAllBytesAsync(file, cancellationToken)
             : null;
 

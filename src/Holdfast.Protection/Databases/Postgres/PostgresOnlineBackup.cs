@@ -112,7 +112,8 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
     private List<BackupSource> Sources()
     {
         List<BackupSource> sources = [new("/data") { ReadFrom = _folder }];
-        foreach (var (id, location) in _server.Tablespaces) sources.Add(new($"/tablespace-{id}") { ReadFrom = _session.Site.HostPath(location) });
+        foreach (var (id, location) in _server.Tablespaces)
+            sources.Add(new($"/tablespace-{id}") { ReadFrom = _session.Site.HostPath(location) });
         if (_session.Site.Container is not null) return sources; // ConfigBackup translates its paths.
         // Distributions keep them elsewhere; recovery does not need them, but people do.
         sources.AddRange(from file in _server.ConfigFiles
@@ -143,7 +144,8 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         List<(string, Node)> additions =
         [
             ("data/global", control),
-            ("", await new ConfigBackup(_session.Site, vault, like, now).SaveAsync(_server.ConfigFiles, _warnings, cancellationToken)),
+            ("", await new ConfigBackup(_session.Site, vault, like, now)
+                .SaveAsync(_server.ConfigFiles, _warnings, cancellationToken)),
             ("data", await TreeEditor.FileAsync(vault, like, "backup_label", Encoding.UTF8.GetBytes(label), now, cancellationToken)),
             ("data", TreeEditor.Folder(like, "pg_wal", log, now)),
         ];

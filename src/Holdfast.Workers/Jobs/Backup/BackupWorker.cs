@@ -95,7 +95,14 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 },
                 Hooks = hooks,
                 SqlServer = job.SqlServer is { } sql
-                    ? new(assignment.Job, sql.Directory, sql.Instance, sql.LoginFile, SqlServerScripts.Backup(sql), talk.Log)
+                    ? new(
+                        assignment.Job,
+                        sql.Directory,
+                        sql.Instance,
+                        sql.LoginFile,
+                        SqlServerScripts.Backup(sql),
+                        talk.Log
+                    )
                     : null,
                 Participant = new ClusterBackupParticipant(job.Host, assignment, guests, talk),
             };
