@@ -19,6 +19,18 @@ public sealed class WaitTests
     }
 
     [Fact]
+    public async Task A_program_that_exits_while_it_settles_fails_the_wait()
+    {
+        var settling = Samples.Role(epoch: "1.4").Insert(1, "\"settling\":true,");
+        var failed = Samples.Role(epoch: "1.4", state: "failed", phase: "failed");
+        await using var agent = await AgentAsync("start", Samples.Role(state: "offline"), settling, failed);
+
+        var ran = await agent.RunAsync("role", "start", "web", "--wait");
+
+        Assert.Contains("[role.failed]", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_wait_that_takes_too_long_exits_with_7_and_says_where_the_role_stands()
     {
         await using var agent = await AgentAsync("move", Samples.Role(), Samples.Role(state: "stopping"));

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Deployment;
@@ -129,8 +130,16 @@ internal sealed class HostChecks(DeployCluster cluster, DeployRequest request, H
             ? (Ok, "Linux on x86-64.")
             : (Failed, $"The host runs {host["system"]}, but Holdfast needs Linux on x86-64.");
 
+    private HoldfastException? FindEtcdMismatch() =>
+        EtcdVersions.FindProblem(
+            Node,
+            EtcdVersions.Parse(host["etcd-version"]),
+            EtcdVersions.Parse(cluster.EtcdVersion)
+        );
+
     private (HostCheckResult, string) CheckPackages() =>
-        Packages.Count == 0 ? (Ok, $"All libraries and programs are installed{(IsVoter ? ", including etcd" : "")}.")
+        IsVoter && FindEtcdMismatch() is { } mismatch ? (Failed, $"{mismatch.Message} {mismatch.Hint}")
+        : Packages.Count == 0 ? (Ok, $"All libraries and programs are installed{(IsVoter ? ", including etcd" : "")}.")
         : host.Has("apt") ? (Warning, $"Missing, and will be installed: {List(Packages)}.")
         : (Failed, $"The host has no apt-get. Install the equivalents of these Debian packages: {List(Packages)}.");
 

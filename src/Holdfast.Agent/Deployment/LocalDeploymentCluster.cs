@@ -46,7 +46,8 @@ internal sealed class LocalDeploymentCluster(
                     view.Leases.TryGetValue(node.Name, out var lease) && lease.Value.State == LeaseState.Live,
                     members.Any(member => !member.IsLearner && IsOf(member, node))
                 )),
-            ]
+            ],
+            (await admission.EtcdVersionAsync(cancellationToken))?.ToString()
         );
     }
 

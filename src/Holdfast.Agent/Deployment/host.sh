@@ -60,6 +60,8 @@ step_probe() {
     cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { sub(".*:", "", $2); print $2 }'
   )
   [[ $(systemctl is-enabled etcd.service) != enabled ]] || echo etcd-service=yes
+  { etcd --version || LC_ALL=C apt-cache policy etcd-server || true; } |
+    sed -En 's/^(etcd Version| *Candidate): /etcd-version=/p'
   [[ ! -e $prefix/.allow-sleep ]] || echo sleeps=yes
   [[ ! -e $work ]] || echo unfinished=yes
   ! is_noexec "$work" || echo noexec=yes

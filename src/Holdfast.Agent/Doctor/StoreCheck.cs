@@ -1,3 +1,4 @@
+using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Planning;
@@ -19,7 +20,14 @@ internal sealed class StoreCheck : ICheck
         if (local.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The cluster store is a local file.")];
         List<Finding> findings = [];
         if (local.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The cluster store is unreachable: {trouble}", local.EtcdOptions is null ? "Check the database and the network connection to it." : "Bring a node or the witness back online: quorum needs a majority of voters."));
-        else if (local.Feed.Current is { } state) findings.Add(OfQuorum(context, StoreQuorum.Of(state.View)));
+        else if (local.Feed.Current is { } state)
+        {
+            using var survey = new VoterSurvey(local, context.Time);
+            var voters = await survey.AskAsync(cancellationToken);
+            findings.Add(OfQuorum(context, StoreQuorum.Of(state.View with { ObservedVoters = voters })));
+            findings.AddRange(VoterRules.Describe(voters).Select(what => context.Warning(Name, what, VoterRules.Hint)));
+        }
+
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
             findings.Add(context.Warning(Name, exposure, $"Add sslmode=verify-full to the URL in {context.StateDirectory}/trust/store.url and run 'systemctl restart holdfast', one node at a time. Then change the database password."));
         if (!local.Identity.Voter || local.EtcdOptions is not { } options) return findings;

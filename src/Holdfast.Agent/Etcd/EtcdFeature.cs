@@ -41,6 +41,7 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
             "etcd maintenance",
             new UpkeepKeeper(new EtcdUpkeep(_node.Local.EtcdOptions!), _node.Journal, _node.Time).RunAsync
         );
+        loops.Add("etcd stream check", new SilentStreamCloser(_node.Local, _node.Journal, _node.Time).RunAsync);
         loops.Add("store copy tracking", new MarkKeeper(_node.Local, Member, mark, _node.Time).RunAsync);
     }
 

@@ -22,6 +22,8 @@ internal sealed class LocalMember(
 
     public EtcdSupervisor? Supervisor => supervisor;
 
+    public VoterSurvey Voters { get; } = new(local, time);
+
     /// <summary>Gets the mark of this voter's copy of the store.</summary>
     public CopyMark? Mark => mark;
 
@@ -97,6 +99,7 @@ internal sealed class LocalMember(
     public void Dispose()
     {
         Turn.Dispose();
+        Voters.Dispose();
         _cluster?.Dispose();
     }
 

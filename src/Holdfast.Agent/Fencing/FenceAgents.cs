@@ -14,8 +14,14 @@ namespace Holdfast.Agent.Fencing;
 /// <param name="clusterKey">The key that passwords are sealed with.</param>
 internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Func<CancellationToken, Task<(byte[] Key, long Revision)>> clusterKey, TimeProvider time) : IPowerSwitches
 {
-    /// <summary>How long an agent may take for one action. Pacemaker gives them as long.</summary>
+    /// <summary>How long an agent may take to answer a question. Pacemaker gives them as long.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// How long it may take to switch: <c>fence_azure_arm</c> itself waits for 150 s. Together with the status before
+    /// and after, this must fit into <see cref="PowerFencing.LongestAttempt"/>.
+    /// </summary>
+    private static readonly TimeSpan SwitchLimit = PowerFencing.LongestAttempt - (2 * Limit);
 
     private const int LongestAnswer = 300;
 
@@ -43,9 +49,11 @@ internal sealed class FenceAgents(ClusterRegistry registry, ClusterFeed feed, Fu
     internal static async Task<FenceAnswer> RunAsync(PowerSwitch power, string action, string? password, TimeProvider time, CancellationToken cancellationToken)
     {
         if (CommandCheck.FindProgram(power.Agent) is not { } program) return new(null, $"{power.Agent} is not installed here (package fence-agents)");
-        return await Tool.RunAsync(program, [], Limit, time, cancellationToken, power.Request(action, password)) is { } answer
+        var limit = action is "off" or "on" ? SwitchLimit : Limit;
+        var request = power.Request(action, password);
+        return await Tool.RunAsync(program, [], limit, time, cancellationToken, request) is { } answer
             ? new(answer.ExitCode, Line(answer.Errors.Trim().Length > 0 ? answer.Errors : answer.Output, power, password))
-            : new(null, $"{power.Agent} did not respond within {Limit.TotalSeconds:0} s");
+            : new(null, $"{power.Agent} did not respond within {limit.TotalSeconds:0} s");
     }
 
     private async Task<string> PasswordAsync(NodeName node, CancellationToken cancellationToken)

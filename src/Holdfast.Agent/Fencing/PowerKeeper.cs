@@ -81,6 +81,9 @@ internal sealed class PowerKeeper(
 
         journal.Add("node.switched-off", $"Node {node} is fenced, as confirmed by its fence device. Its roles can fail over.", because: PowerFencing.Rule);
         if (before.IsDone) await SwitchOnAsync(node, cancellationToken);
+        else if (begun.PowerCut.Attempt > 1)
+            journal.Add("node.left-off", $"Node {node} may have been powered off by an earlier fencing attempt, "
+                + "and stays off. Power it on manually.");
     }
 
     /// <summary>Returns why it is not known that the machine is off, one sentence; null when it is.</summary>

@@ -45,6 +45,7 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
     {
         var node = new NodeName(request.Node);
         var keys = RequireKeys();
+        var etcdVersion = request.EtcdVersion is null ? null : await EtcdVersionAsync(cancellationToken);
         var (clusterKey, keyRevision) = await clusterKeys.CurrentAsync(cancellationToken);
         await local.Feed.RefreshAsync(cancellationToken); // Two nodes that join through different members must not get the same place.
         var view = operations.Situation().View;
@@ -74,6 +75,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             throw new HoldfastException(ErrorKind.Invalid, "join.request-invalid", $"Node {node} cannot be both a witness and a client.", "Join it with --witness or with --client.");
         var votes = !shared && !request.Client && (request.Witness || voters.Count < Voters);
         if (votes) EtcdPrerequisites.Require(node.Value, request.EtcdObstacle); // Before the token is used up.
+        var mismatch = EtcdVersions.FindProblem(node.Value, EtcdVersions.Parse(request.EtcdVersion), etcdVersion);
+        if (votes && mismatch is not null) throw mismatch;
         var record = new NodeRecord
         {
             Name = node, Kind = request.Witness ? NodeKind.Witness : request.Client ? NodeKind.Client : NodeKind.Member, Voter = votes, Address = request.Address, ApiPort = request.ApiPort,
@@ -94,6 +97,10 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             votes, initialCluster, [.. voters.Select(voter => voter.Address).Append(votes ? request.Address : null).OfType<string>()], revoked?.List, shared ? keys.LoadStoreAddress() : null,
             view.Settings.Generation);
     }
+
+    /// <summary>The version that etcd runs at; null without etcd, or when no member answers.</summary>
+    public async Task<Version?> EtcdVersionAsync(CancellationToken cancellationToken) =>
+        (await etcdMember.Voters.AskAsync(cancellationToken))?.OldestVersion;
 
     /// <summary>Replaces a node's member of etcd by one that knows nothing yet and learns before it votes.</summary>
     /// <exception cref="HoldfastException">Code <c>etcd.no-member</c>; or the store has no quorum without it.</exception>

@@ -38,7 +38,8 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
         try
         {
             var asked = new PeerJoinRequest(token.Id, token.Secret, node.Value, request.Address, NodeIdentity.DefaultApiPort, request.Witness, keys.Request(node), RecordFormat.Newest, request.Client,
-                await ClusterFounding.FindEtcdObstacleAsync(leash, request.Address, cancellationToken));
+                await ClusterFounding.FindEtcdObstacleAsync(leash, request.Address, cancellationToken),
+                request.Client ? null : await EtcdVersions.InstalledAsync(time, cancellationToken));
             var given = await AskAsync(http, token, asked, cancellationToken);
             await ClusterFounding.RemoveMemberAsync(options, leash); // Data of another cluster would be taken for this one's.
             keys.Install(given.AuthorityPem, given.CertificatePem, given.ClusterKey, given.RevocationPem);

@@ -13,7 +13,8 @@ namespace Holdfast.Agent.Peers;
 /// <param name="CertificateRequest">PKCS #10.</param>
 /// <param name="Format">The newest record format that the joining build reads.</param>
 /// <param name="EtcdObstacle">Why the machine could not be a voter. Only the cluster knows whether it would be one.</param>
-internal sealed record PeerJoinRequest(string TokenId, byte[] TokenSecret, string Node, string Address, int ApiPort, bool Witness, byte[] CertificateRequest, int Format = 1, bool Client = false, EtcdObstacle? EtcdObstacle = null);
+internal sealed record PeerJoinRequest(string TokenId, byte[] TokenSecret, string Node, string Address, int ApiPort, bool Witness, byte[] CertificateRequest, int Format = 1, bool Client = false, EtcdObstacle? EtcdObstacle = null,
+    string? EtcdVersion = null);
 
 /// <summary>What a node needs to be part of the cluster.</summary>
 /// <param name="Generation">The generation that admitted the node, so only a later one can have left it behind. 0 from an earlier release.</param>

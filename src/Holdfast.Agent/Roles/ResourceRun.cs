@@ -25,6 +25,8 @@ internal sealed class ResourceRun(ResourceSpec spec, IResource resource, Cancell
 
     public Task Watch { get; set; } = Task.CompletedTask;
 
+    public bool IsSettling { get; set; }
+
     public string LastProblem { get; set; } = "";
 
     public void Update(ResourceSpec changed, IResource with)

@@ -62,6 +62,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         watches.Add(WatchReadinessAsync(spec, round.Token));
         if (resource.CheckInterval is { } interval) watches.Add(CheckUntilFailedAsync(spec.Name, resource, interval, round.Token));
         if (spec.Idle is { } idle) watches.Add(AskWhetherIdleAsync(spec, idle, round.Token));
+        if (run.IsSettling) watches.Add(SettleAsync(run, round.Token));
         watches.Add(NeverAsync(round.Token));
         try
         {
@@ -79,6 +80,21 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             round.Cancel();
             foreach (Task watch in watches) await watch.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>Reports that the resource has stayed up. A failure is left to the other watches.</summary>
+    private async Task<string> SettleAsync(ResourceRun run, CancellationToken cancellationToken)
+    {
+        while (run.IsSettling)
+        {
+            await Task.Delay(Settling.Time, context.Time, cancellationToken);
+            var check = await LookAsync(run.Spec.Name,
+                async () => new(await run.Resource.CheckAsync(cancellationToken)));
+            run.IsSettling = check is not { Passed: true };
+        }
+
+        inputs.TryWrite(new RoleInput.Settled(run.Spec.Name));
+        return await NeverAsync(cancellationToken);
     }
 
     private async Task<string> NeverAsync(CancellationToken cancellationToken)

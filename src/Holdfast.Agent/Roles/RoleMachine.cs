@@ -28,7 +28,10 @@ internal abstract record RoleAction
 /// <summary>What happened.</summary>
 internal abstract record RoleInput
 {
-    internal sealed record CameOnline(ResourceName Resource) : RoleInput;
+    internal sealed record CameOnline(ResourceName Resource, bool IsSettling = false) : RoleInput;
+
+    /// <summary>It has kept running for <see cref="Settling.Time"/>.</summary>
+    internal sealed record Settled(ResourceName Resource) : RoleInput;
 
     /// <summary>Its start waits for something, which is not a failure.</summary>
     internal sealed record Waiting(ResourceName Resource, string Reason) : RoleInput;
@@ -102,6 +105,9 @@ internal sealed record ResourceCell(ResourceSpec Spec, OnlineState State, string
     /// <summary>Gets whether its readiness probes pass; it says something only while it is online.</summary>
     public bool IsReady { get; init; } = true;
 
+    /// <summary>Gets whether its start is still unconfirmed. No action depends on this.</summary>
+    public bool IsSettling { get; init; }
+
     /// <summary>Gets why it does not do its work; it says something only while it is online.</summary>
     public string? Impairment { get; init; }
 
@@ -116,7 +122,7 @@ internal sealed record ResourceCell(ResourceSpec Spec, OnlineState State, string
 /// </summary>
 internal sealed record RoleMachine
 {
-    private const string Well = "running, and its probes pass";
+    private const string Well = "running";
 
     /// <summary>Gets the declaration.</summary>
     public required RoleSpec Spec { get; init; }
@@ -166,7 +172,11 @@ internal sealed record RoleMachine
         var next = input switch
         {
             RoleInput.CameOnline came => Cells.TryGetValue(came.Resource, out var cell) && cell.State == OnlineState.Starting
-                ? With(came.Resource, cell with { State = OnlineState.Online, Reason = Well }) : this,
+                ? With(came.Resource,
+                    cell with { State = OnlineState.Online, Reason = Well, IsSettling = came.IsSettling })
+                : this,
+            RoleInput.Settled done => Cells.TryGetValue(done.Resource, out var cell)
+                ? With(done.Resource, cell with { IsSettling = false }) : this,
             RoleInput.Waiting waiting => Cells.TryGetValue(waiting.Resource, out var cell) && cell is { State: OnlineState.Starting, Cycle: false }
                 ? With(waiting.Resource, cell with { Reason = $"starting: {waiting.Reason}" }) : this,
             RoleInput.Idled idled => Cells.TryGetValue(idled.Resource, out var cell) ? With(idled.Resource, cell with { Idle = idled.Idle }) : this,
@@ -201,6 +211,8 @@ internal sealed record RoleMachine
         if (wanted.All(r => Cells[r.Name].State == OnlineState.Online))
         {
             if (wanted.Find(r => Cells[r.Name].Impairment is not null) is { } impaired) return (OnlineState.Online, $"{impaired.Name} is {Cells[impaired.Name].Impairment}");
+            if (wanted.Find(r => Cells[r.Name].IsSettling) is { } settling)
+                return (OnlineState.Online, $"{settling.Name} is {Settling.Reason}");
             var waiting = wanted.Where(r => !Cells[r.Name].IsReady).Select(r => r.Name.Value).ToList();
             return (OnlineState.Online, waiting.Count == 0 ? "every resource is online" : $"every resource is online, but not ready: {string.Join(", ", waiting)}");
         }

@@ -14,6 +14,7 @@ internal sealed class RoleReporter
     private readonly Arrival _arrival;
     private readonly ClockReading _started;
     private (OnlineState State, string Reason) _lastEvent = (OnlineState.Offline, "");
+    private bool _hasSettled;
 
     public RoleReporter(RoleRunContext context, Epoch epoch, Arrival arrival, RoleMachine machine)
     {
@@ -30,9 +31,15 @@ internal sealed class RoleReporter
         if (status == Status)
             return false;
 
+        // A role that is stopped or moved while it settles has not failed, so its start belongs in the history.
+        if (machine.Leaving && Settling.IsUnderWay(Status) && _lastEvent.State != OnlineState.Online)
+            AddEvent(Status);
+
+        var isSettled = status.State == OnlineState.Online && !Settling.IsUnderWay(status);
+        _hasSettled |= isSettled;
         var isNews = status.State switch
         {
-            OnlineState.Online => _lastEvent.State != OnlineState.Online,
+            OnlineState.Online => isSettled && _lastEvent.State != OnlineState.Online,
             OnlineState.Failed or OnlineState.Offline => _lastEvent != (status.State, status.Reason),
             _ => false,
         };
@@ -47,6 +54,7 @@ internal sealed class RoleReporter
         {
             { State: OnlineState.Online, Problem: { } problem } => new(name, OnlineState.Failed, problem),
             { State: OnlineState.Online, Impairment: { } impairment } => new(name, OnlineState.Online, impairment),
+            { State: OnlineState.Online, IsSettling: true } => new(name, OnlineState.Online, Settling.Reason),
             _ => new(name, cell.Abandoned ? OnlineState.Failed : cell.State, cell.Reason),
         };
 
@@ -80,6 +88,11 @@ internal sealed class RoleReporter
     private RoleStatus Describe(RoleMachine machine, bool isReserved, RoleStatus? previous)
     {
         var (state, reason) = machine.Summary();
+
+        // A start that did not last has not ended the outage, so its measurement is withdrawn.
+        if (!_hasSettled && state is OnlineState.Starting or OnlineState.Failed)
+            previous = null;
+
         var now = _context.Clock.Now;
         var took = previous?.LastStartTook ?? (state == OnlineState.Online ? now.ObservedSince(_started) : null);
         var resources = machine.Spec.Resources.Where(resource => machine.Cells.ContainsKey(resource.Name));

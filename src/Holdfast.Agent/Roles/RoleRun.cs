@@ -266,7 +266,8 @@ internal sealed class RoleRun
                 }
             }
 
-            _inputs.Writer.TryWrite(new RoleInput.CameOnline(name));
+            run.IsSettling = held is null && Settling.AppliesTo(run.Spec);
+            _inputs.Writer.TryWrite(new RoleInput.CameOnline(name, run.IsSettling));
             _ = _context.DataGuard?.WatchAsync(Spec.Name, run.Spec, (kind, text) => Tell(kind, name, text), stopped);
             while (!await _watch.WatchAsync(run, run.Changed, stopped))
             {

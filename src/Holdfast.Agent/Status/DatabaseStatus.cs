@@ -29,7 +29,7 @@ internal sealed class DatabaseStatus(
     public ReplicatedDatabase Describe()
     {
         List<DatabaseMember> members = [.. role.PossibleOwners.Select(Describe)];
-        var noFailover = WhyNoFailover(members);
+        var noFailover = WhyNoStandby(members) ?? WhyClusterPreventsFailover();
         var (health, problems) = Judge(members, noFailover);
         var addresses = AddressesOf(role).ToList();
         return new()
@@ -37,6 +37,7 @@ internal sealed class DatabaseStatus(
             Name = role.Name.Value,
             Health = health,
             Problems = problems,
+            MembersReady = Judge(members, WhyNoStandby(members)).Health == DatabaseHealth.Healthy,
             Warnings = isViewCurrent ? [.. DatabaseWarnings.Of(view, role, members)] : [],
             LostAtPromotion = [.. view.LossesOfPromotion(role.Name)],
             WritesStalled = _primary is { WritesStalled: true },
@@ -187,15 +188,20 @@ internal sealed class DatabaseStatus(
         && view.WhyUnfit(role.Name, node) is null
         && PromotionRules.FailoverKind(view, seen, role.Name, node) is not null;
 
-    private string? WhyNoFailover(List<DatabaseMember> members) =>
+    private string? WhyNoStandby(List<DatabaseMember> members) =>
         _primary is null ? null
         : PromotionRules.WhyStale(view, role.Name, _record!) is { } stale ? $"{role.Name} {stale}"
         : !members.Exists(member => member.CanTakeOver) ? "no standby can take over"
-        : MaintenanceMode.Of(view, role, seen.Wall) is not null ? "the role is in maintenance"
-        : !StoreQuorum.Of(view, _record!.Primary.Node).Holds ? "the cluster would lose quorum with the primary"
         : null;
 
-    private (DatabaseHealth, List<string>) Judge(List<DatabaseMember> members, string? noFailover)
+    private string? WhyClusterPreventsFailover() =>
+        _primary is null ? null
+        : MaintenanceMode.Of(view, role, seen.Wall) is not null ? "the role is in maintenance"
+        : !StoreQuorum.Of(view, _record!.Primary.Node).Holds
+            ? "the cluster would lose quorum with the primary; it needs another node or a witness"
+        : null;
+
+    private (DatabaseHealth Health, List<string> Problems) Judge(List<DatabaseMember> members, string? noFailover)
     {
         if (!isViewCurrent)
             return (DatabaseHealth.Unknown, ["The cluster store is unreachable, so the members' state is unknown."]);

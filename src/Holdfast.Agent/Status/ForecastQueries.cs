@@ -1,3 +1,4 @@
+using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Cluster.Planning;
@@ -7,18 +8,18 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Status;
 
 /// <summary>The planner's answers to what would happen.</summary>
-internal sealed class ForecastQueries(ClusterOperations operations, SingleFailures singleFailures)
+internal sealed class ForecastQueries(ClusterOperations operations, SingleFailures singleFailures, VoterSurvey voters)
 {
     public void Map(NodeRoutes routes)
     {
-        routes.Map(ClusterApi.WhatIf, WhatIf);
+        routes.Map(ClusterApi.WhatIf, WhatIfAsync);
         routes.Map(ClusterApi.ListFailures, FailuresAsync);
-        routes.Map(NodesApi.CanReboot, CanReboot);
+        routes.Map(NodesApi.CanReboot, CanRebootAsync);
     }
 
-    private WhatIfAnswer WhatIf(HttpContext http)
+    private async Task<WhatIfAnswer> WhatIfAsync(HttpContext http)
     {
-        var (view, seen) = operations.Situation();
+        var (view, seen) = Situation(await voters.AskAsync(http.RequestAborted));
         var down = (http.Query("down") ?? "").Split(
             ',',
             StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
@@ -28,15 +29,22 @@ internal sealed class ForecastQueries(ClusterOperations operations, SingleFailur
 
     private async Task<IReadOnlyList<FailureOutlook>> FailuresAsync(HttpContext http)
     {
+        var observed = await voters.RecentAsync(http.RequestAborted);
         if (Booleans.Parse(http.Query("pairs")) is false)
-            return await singleFailures.LookAsync(operations.Situation, http.RequestAborted);
-        var (view, seen) = operations.Situation();
+            return await singleFailures.LookAsync(() => Situation(observed), http.RequestAborted);
+        var (view, seen) = Situation(observed);
         return Outlooks.Failures(view, seen, pairs: true);
     }
 
-    private RebootAnswer CanReboot(HttpContext http)
+    private async Task<RebootAnswer> CanRebootAsync(HttpContext http)
+    {
+        var (view, seen) = Situation(await voters.AskAsync(http.RequestAborted));
+        return Outlooks.Reboot(view, seen, http.Node());
+    }
+
+    private (ClusterView View, Observations Seen) Situation(ObservedVoters? observed)
     {
         var (view, seen) = operations.Situation();
-        return Outlooks.Reboot(view, seen, http.Node());
+        return (view with { ObservedVoters = observed }, seen);
     }
 }

@@ -56,7 +56,7 @@ internal sealed class StatusFeature(
         routes.Map(NodesApi.List, async http => (await ClusterAsync(http.RequestAborted)).Nodes);
         routes.Map(AgentApi.ListSharedVolumes, _ => ListSharedVolumes());
         new RoleQueries(operations.Cluster, Report, logs.Failures).Map(routes);
-        new ForecastQueries(operations.Cluster, _singleFailures).Map(routes);
+        new ForecastQueries(operations.Cluster, _singleFailures, etcd.Member.Voters).Map(routes);
         var events = new EventQueries(node.Journal, peers.Client);
         events.MapEvents(routes);
         events.MapJournals(routes, node.Name, operations.Cluster);
@@ -77,7 +77,7 @@ internal sealed class StatusFeature(
             node.Feed.Trouble is { } trouble ? ("no-quorum", condition.MemberWaits ?? trouble)
             : leases.Keeper.Holds ? ("member", $"incarnation {standing.Incarnation}")
             : ("fenced", standing.Reason);
-        return Info(state, condition.AddressProblem?.Message ?? reason);
+        return Info(state, condition.AddressProblem?.Message ?? FindFullDisk() ?? reason);
 
         AgentInfo Info(string state, string reason) =>
             new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason)
@@ -88,6 +88,12 @@ internal sealed class StatusFeature(
                 HomeDirectory = Environment.IsPrivilegedProcess ? null : FindHomeDirectory(),
             };
     }
+
+    // Other nodes learn of low space through the store, which a node with a full disk may no longer reach.
+    private string? FindFullDisk() =>
+        FullDiskCheck.IsFull(node.Options.StateDirectory)
+            ? $"The disk of node {node.Name} is full. Free space on the file system of {node.Options.StateDirectory}."
+            : null;
 
     private string FindHomeDirectory() =>
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is { Length: > 1 } home
@@ -103,9 +109,10 @@ internal sealed class StatusFeature(
     private async Task<ClusterStatus> ClusterAsync(CancellationToken cancellationToken)
     {
         // A node that has never reached the store knows only why it cannot.
-        if (node.Feed.Current is null && node.Condition.MemberWaits is { } waits)
+        if (node.Feed.Current is null && (FindFullDisk() ?? node.Condition.MemberWaits) is { } waits)
             throw new HoldfastException(ErrorKind.Unavailable, "store.unavailable", waits);
-        return Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken));
+        var voters = etcd.Member.Voters.RecentAsync(cancellationToken);
+        return Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken), await voters, FindFullDisk());
     }
 
     private async IAsyncEnumerable<ClusterStatus> WatchAsync(

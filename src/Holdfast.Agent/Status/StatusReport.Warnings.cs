@@ -1,3 +1,4 @@
+using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster;
@@ -28,6 +29,7 @@ internal sealed partial class StatusReport
         ClusterView view,
         Observations seen,
         List<NodeStatus> voters,
+        ObservedVoters? observed,
         IEnumerable<ReplicatedDatabase> databases,
         IEnumerable<ClusterVolume> volumes
     )
@@ -60,6 +62,8 @@ internal sealed partial class StatusReport
                 $"Node {local.Name} holds no lease: {keeper.Standing.Reason}. It runs no roles.",
                 SuggestedAction.Show($"node:{local.Name}")
             );
+        foreach (var problem in VoterRules.Describe(observed))
+            yield return new($"{problem} {VoterRules.Hint}");
         var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();
         if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1)
             yield return new(

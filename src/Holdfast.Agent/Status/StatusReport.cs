@@ -47,15 +47,17 @@ internal sealed partial class StatusReport(
     ];
 
     /// <summary>The whole cluster.</summary>
-    public ClusterStatus Cluster(string? storeLeader)
+    public ClusterStatus Cluster(string? storeLeader, ObservedVoters? observed, string? diskProblem)
     {
         var (view, seen) = operations.Situation();
-        var nodes = Nodes(view, seen, storeLeader);
+        var nodes = Nodes(view with { ObservedVoters = observed }, seen, storeLeader);
         var voters = nodes.Where(node => node.Voter).ToList();
         var quorate = local.Feed.Trouble is null && !leaseMode.IsFailsafe;
         var databases = Databases(view, seen);
         var volumes = view.Volumes().Select(role => Volume(view, seen, role)).ToList();
-        var warnings = Warnings(view, seen, voters, databases.Values, volumes).ToList();
+        var warnings = Warnings(view, seen, voters, observed, databases.Values, volumes).ToList();
+        if (diskProblem is not null)
+            warnings.Insert(0, new(diskProblem));
         return new ClusterStatus
         {
             Name = view.Settings?.Name ?? local.Identity.ClusterName,
@@ -65,7 +67,7 @@ internal sealed partial class StatusReport(
             AnsweredBy = local.Name.Value,
             Store =
                 !quorate ? "no-quorum"
-                : voters.All(node => node.State == "up") ? "ok"
+                : voters.All(node => node.State == "up") && observed is not { Problems.IsEmpty: false } ? "ok"
                 : "degraded",
             Lease = leaseMode.Mode,
             Nodes = nodes,
@@ -98,10 +100,11 @@ internal sealed partial class StatusReport(
                 ? seen.Now.ObservedSince(sighting.FirstSeen)
                 : (TimeSpan?)null
             let state = StateOf(lease, age, answers: leaseMode.IsFailsafe && node.Kind != NodeKind.Client)
+            let vote = view.ObservedVoters?.Problems.GetValueOrDefault(node.Name)
             select new NodeStatus(
                 node.Name.Value,
                 node.Kind,
-                node.Voter,
+                vote?.IsVoter ?? node.Voter,
                 node.Name.Value == storeLeader,
                 node.Address,
                 node.Kind == NodeKind.Client && state == "down" ? "away" : state,
@@ -113,7 +116,10 @@ internal sealed partial class StatusReport(
                 [.. ProblemsOf(view, node.Name)],
                 node.Settings?.Description,
                 node.PowerTrouble
-            ),
+            )
+            {
+                VoterProblem = vote?.Cause,
+            },
         ];
     }
 
@@ -209,7 +215,10 @@ internal sealed partial class StatusReport(
                     part.Summary.Resources
                 )),
             ]
-        );
+        )
+        {
+            Settling = state == "online" && counted.Exists(part => part.Summary.Settling),
+        };
 
         bool IsUp(NodeName node) =>
             StateOf(
@@ -338,6 +347,7 @@ internal sealed partial class StatusReport(
         )
         {
             WriteBack = spec.WriteBack,
+            Settling = state == "online" && Settling.IsUnderWay(status),
         };
     }
 

@@ -18,10 +18,17 @@ public readonly record struct NodeName : IComparable<NodeName>
     /// <summary>Gets the text of the name.</summary>
     public string Value { get; }
 
-    /// <summary>Node names ignore case, as host names do. A text that is no node name is returned as it is.</summary>
+    /// <summary>
+    /// Reduces a host name to a node name, as a join does: the first label, in lower case. Any other text, such as an
+    /// IP address, is returned as it is.
+    /// </summary>
     [return: NotNullIfNotNull(nameof(text))]
-    public static string? Normalize(string? text) =>
-        text.AsSpan().ContainsAnyInRange('A', 'Z') && text!.ToLowerInvariant() is var lower && EntityName.IsValid(lower) ? lower : text;
+    public static string? Normalize(string? text)
+    {
+        if (text is null || (!text.Contains('.') && !text.AsSpan().ContainsAnyInRange('A', 'Z'))) return text;
+        var labels = text.ToLowerInvariant().Split('.');
+        return labels.All(EntityName.IsValid) && !labels[^1].All(char.IsAsciiDigit) ? labels[0] : text;
+    }
 
     /// <inheritdoc/>
     public int CompareTo(NodeName other) => string.CompareOrdinal(Value, other.Value);

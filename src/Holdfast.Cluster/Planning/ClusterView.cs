@@ -22,6 +22,9 @@ public readonly record struct Versioned<T>(T Value, long Revision);
 /// <summary>One cut through the store: every record as of one revision (leases rule 8).</summary>
 public sealed record ClusterView
 {
+    /// <summary>Gets what etcd reports. Only reports and forecasts set it, so no failover depends on it.</summary>
+    public ObservedVoters? ObservedVoters { get; init; }
+
     /// <summary>Gets the revision of the cut.</summary>
     public required long Revision { get; init; }
 

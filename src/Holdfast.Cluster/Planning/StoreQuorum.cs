@@ -25,7 +25,9 @@ public readonly record struct StoreQuorum(int Voters, int Left)
     public static StoreQuorum Of(ClusterView view, params IReadOnlyCollection<NodeName> lost)
     {
         var voters = view.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted }).ToList();
-        return new(voters.Count, voters.Count(node => !lost.Contains(node.Name) && view.Leases.TryGetValue(node.Name, out var lease) && lease.Value.State != LeaseState.Ended));
+        var working = voters.Where(node => view.ObservedVoters?.Problems.ContainsKey(node.Name) != true);
+        return new(view.ObservedVoters?.Count ?? voters.Count, working.Count(node => !lost.Contains(node.Name)
+            && view.Leases.TryGetValue(node.Name, out var lease) && lease.Value.State != LeaseState.Ended));
     }
 
     /// <summary>One sentence.</summary>

@@ -59,6 +59,9 @@ public sealed record ReplicatedDatabase
     /// <summary>Gets PostgreSQL's system identifier; null until the database has been created.</summary>
     public string? SystemId { get; init; }
 
+    /// <summary>Gets whether all members work. Quorum or maintenance may still prevent failover.</summary>
+    public bool MembersReady { get; init; }
+
     public required bool AcceptsWrites { get; init; }
 
     /// <summary>Gets whether commits wait for a standby that is not connected.</summary>

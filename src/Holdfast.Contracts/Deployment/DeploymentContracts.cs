@@ -68,7 +68,8 @@ public sealed record DeployCluster(
     int Port,
     bool UsesEtcd,
     bool NeedsVoter,
-    IReadOnlyList<DeployNode> Nodes
+    IReadOnlyList<DeployNode> Nodes,
+    string? EtcdVersion = null
 );
 
 /// <param name="Votes">Whether etcd counts its member, which it does not while the member catches up.</param>

@@ -41,7 +41,8 @@ public static class Phrases
     public static string OwnersOf(RoleSummary role) =>
         role.Instances is { } instances ? OrNothing(string.Join(", ", instances.Where(instance => instance.State == "online").Select(instance => instance.Node))) : OrNothing(role.Owner);
 
-    public static string VoteOf(NodeStatus node) => node.StoreLeader ? "leads" : node.Voter ? "votes" : Nothing;
+    public static string VoteOf(NodeStatus node) =>
+        node.VoterProblem is not null ? "not voting" : node.StoreLeader ? "leads" : node.Voter ? "votes" : Nothing;
 
     public static string Count(int number, string one, string many) => Plural.Of(number, one, many);
 

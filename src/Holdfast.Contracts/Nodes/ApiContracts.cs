@@ -118,7 +118,12 @@ public sealed record ClusterStatus
 /// <param name="Quarantine">The quarantine that it is in; null when in none.</param>
 /// <param name="Description">What people shall know of it; null when nobody said anything.</param>
 /// <param name="PowerTrouble">What is wrong with its power switch, as the end of a sentence; null when nothing is, or it has none.</param>
-public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool StoreLeader, string Address, string State, NodeIntent Intent, long Incarnation, double? LeaseAgeMs, IReadOnlyList<string> Roles, Quarantine? Quarantine = null, IReadOnlyList<string>? Problems = null, string? Description = null, string? PowerTrouble = null);
+public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool StoreLeader, string Address, string State, NodeIntent Intent, long Incarnation, double? LeaseAgeMs, IReadOnlyList<string> Roles, Quarantine? Quarantine = null, IReadOnlyList<string>? Problems = null, string? Description = null, string? PowerTrouble = null)
+{
+    /// <summary>Gets why its etcd member does not count towards quorum; null when no such problem is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? VoterProblem { get; init; }
+}
 
 /// <summary>One role in a list.</summary>
 /// <param name="Owner">The node that owns it; null when nobody does.</param>
@@ -131,6 +136,10 @@ public sealed record NodeStatus(string Name, NodeKind Kind, bool Voter, bool Sto
 /// <param name="Members">Of a replicated database: its members, with states such as primary and standby; null for other roles.</param>
 public sealed record RoleSummary(string Name, string? Owner, string Epoch, PlacementPhase Phase, string State, string Reason, DesiredState Desired, string Because, IReadOnlyList<ResourceSummary> Resources, bool Blocked = false, Maintenance? Maintenance = null, IReadOnlyList<InstanceSummary>? Instances = null, string? Health = null, IReadOnlyList<InstanceSummary>? Members = null, MigrationSummary? Migration = null)
 {
+    /// <summary>Gets whether a program without a probe has only just started, so that it may yet exit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Settling { get; init; }
+
     /// <summary>Gets the volume recovery that holds it; null when there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WriteBack? WriteBack { get; init; }

@@ -21,6 +21,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
+    private readonly RecoveringRoles _recovering = new();
     private long? _looked;
     private long? _evaluated;
 
@@ -70,7 +71,9 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         }
 
         var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
-        await TellAsync(ClusterSignals.Source, ClusterSignals.Of(cluster, failures, IsBound), cancellationToken);
+        var recovering = _recovering.Observe(cluster, alerts.State.Alerts.Values, time.GetElapsedTime(0));
+        var signals = ClusterSignals.Of(cluster, failures, IsBound).AddRange(recovering);
+        await TellAsync(ClusterSignals.Source, signals, cancellationToken);
         var guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: true);
         if (!guests.IsEmpty && !await format.IsReachedAsync(cancellationToken, VmSignals.SinceFormat)) guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: false);
         await TellAsync(VmSignals.Source, guests, cancellationToken);

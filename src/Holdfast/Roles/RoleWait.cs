@@ -41,7 +41,14 @@ internal static class RoleWait
                         var role = status.Roles.FirstOrDefault(r => r.Name == name);
                         var sentence = role is null ? $"role {name} does not exist" : StatusChanges.RoleSentence(role);
                         if (last[name] != sentence) say(last[name] = sentence);
-                        if (reached(role)) continue;
+                        if (reached(role))
+                        {
+                            if (role is not { Settling: true }) continue;
+                            seen.Add(name);
+                            left++;
+                            continue;
+                        }
+
                         if (role is null && seen.Contains(name)) throw Gone(name);
                         if (role is { Phase: PlacementPhase.Failed } && Epoch.Parse(role.Epoch) != before) throw Failed(failed = role);
                         if (role is not null && missed?.Invoke(role) is { } instead) throw instead;

@@ -27,7 +27,7 @@ internal static class VolumeWait
             {
                 var volume = await run.Agent.CallAsync(ClusterVolumeApi.Get.At(name), cancellationToken);
                 var states = volume.Mounts.Select(mount => $"{mount.Node}: {Phrases.Word(mount.State)}").ToList();
-                states.Where(shown.Add).ToList().ForEach(line => say(line));
+                states.Concat(volume.Problems).Where(shown.Add).ToList().ForEach(line => say(line));
                 if (isReached(volume))
                     return;
                 if (time.GetElapsedTime(begun) > limit)

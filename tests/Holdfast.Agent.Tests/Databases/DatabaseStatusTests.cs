@@ -1,7 +1,10 @@
+using System.Collections.Immutable;
 using Holdfast.Agent.Databases;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Status;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
@@ -30,6 +33,16 @@ public sealed class DatabaseStatusTests
             status.Members.Select(member => (member.State.ToWord(), member.CanTakeOver, member.LagBytes))
         );
         Assert.Equal(FindingLevel.Ok, DatabaseFinding.Of(new("a"), status)!.Level);
+    }
+
+    [Fact]
+    public void Its_members_are_ready_although_the_cluster_cannot_lose_a_voter()
+    {
+        var problems = ImmutableSortedDictionary<NodeName, VoterProblem>.Empty.Add(new("c"), new("is down", true));
+        var scene = Serving with { View = Serving.View with { ObservedVoters = new(3, problems, null) } };
+
+        Assert.Equal((DatabaseHealth.Degraded, true), (StatusOf(scene).Health, StatusOf(scene).MembersReady));
+        Assert.False(StatusOf(scene.Links(Link("b"))).MembersReady);
     }
 
     [Fact]

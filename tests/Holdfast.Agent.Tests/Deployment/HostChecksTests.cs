@@ -26,7 +26,8 @@ public sealed class HostChecksTests
         7443,
         UsesEtcd: true,
         NeedsVoter: true,
-        [new("a", "10.0.0.11", HasLease: true, Votes: true)]
+        [new("a", "10.0.0.11", HasLease: true, Votes: true)],
+        EtcdVersion: "3.5"
     );
 
     [Fact]
@@ -41,6 +42,7 @@ public sealed class HostChecksTests
     [Theory]
     [InlineData("architecture", "system=Linux aarch64")]
     [InlineData("packages", "missing=libssl.so.3")]
+    [InlineData("packages", "etcd-version=3.4.23-4+b4")]
     [InlineData("installation", "unfinished=yes")]
     [InlineData("installation", "noexec=yes")]
     [InlineData("installation", "installed=")]

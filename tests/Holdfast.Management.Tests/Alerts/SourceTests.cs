@@ -127,6 +127,29 @@ public sealed class SourceTests
         Assert.Equal(["*", "role:db", "node:b"], MaintenanceMutes.Of(cluster with { Maintenance = pause with { Until = Now.AddHours(2) } }, Now).Select(mute => mute.Subject));
     }
 
+    [Fact]
+    public void The_alert_of_a_failed_role_holds_until_the_role_has_stayed_online()
+    {
+        var (recovering, online) = (new RecoveringRoles(), Cluster().Roles[0]);
+        var failed = Cluster() with { Roles = [online with { State = "failed" }] };
+        var alert = new Alert
+        {
+            Id = "1", Rule = "role-failed", Severity = AlertSeverity.Critical, Status = AlertStatus.Open,
+            Signal = ClusterSignals.Of(failed, null, _ => false).Single(), Source = ClusterSignals.Source,
+            Opened = default, Last = default,
+        };
+
+        Assert.True(Holds(0, online));
+        Assert.True(Holds(40, online with { Settling = true }));
+        Assert.True(Holds(45, online));
+        Assert.True(Holds(80, online with { Epoch = "2" }));
+        Assert.False(Holds(110, online with { Epoch = "2" }));
+        Assert.False(Holds(115, online with { State = "offline", Desired = DesiredState.Offline }));
+
+        bool Holds(int second, RoleSummary role) =>
+            recovering.Observe(Cluster() with { Roles = [role] }, [alert], TimeSpan.FromSeconds(second)).Count > 0;
+    }
+
     private static ThingCompliance Thing(ComplianceState state) => new() { Name = "/srv", Kind = default, Policy = "gold", Key = "tree:/srv", State = state, RtoState = ComplianceState.Unknown, ProofState = ComplianceState.Unknown, Sentence = "Why." };
 
     private static NodeStatus Node(string name, string state) => new(name, NodeKind.Member, true, false, "", state, NodeIntent.Active, 1, 0, []);

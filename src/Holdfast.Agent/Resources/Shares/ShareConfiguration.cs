@@ -13,9 +13,11 @@ internal static class ShareConfiguration
     /// For NFS-Ganesha (ganesha-config(8)). Clients take up what they had open within the grace period, from the record in the state folder,
     /// which moves with the disk; and only from a server that calls itself the same, wherever it runs.
     /// It caches neither attributes nor directories: it would not see what Samba or a local program writes.
+    /// Version 6 exits without CAP_SYS_RESOURCE unless Allow_Set_Io_Flusher_Fail is set; version 4 warns of that key.
     /// </summary>
     public static string Ganesha(RoleSpec role, ResourceSpec resource) => string.Create(CultureInfo.InvariantCulture, $$"""
-        NFS_CORE_PARAM { Protocols = 4; NFS_Port = {{FileShareType.PortOf(resource)}}; Bind_addr = {{NetworkNameType.AddressesOf(role, resource)[0]}}; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
+        NFS_CORE_PARAM { Protocols = 4; NFS_Port = {{FileShareType.PortOf(resource)}}; Bind_addr = {{NetworkNameType.AddressesOf(role, resource)[0]}}; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false;
+            Allow_Set_Io_Flusher_Fail = true; }
         NFSv4 { Grace_Period = 15; Lease_Lifetime = 10; RecoveryBackend = fs; RecoveryRoot = "{{FileShareType.StateOf(role, resource)}}"; Minor_Versions = 0, 1, 2; Server_Scope = "{{role.Name}}-{{resource.Name}}"; Server_Owner = "{{role.Name}}-{{resource.Name}}"; Only_Numeric_Owners = true; }
         MDCACHE { Dir_Chunk = 0; }
         EXPORT_DEFAULTS { Access_Type = None; Attr_Expiration_Time = 0; }

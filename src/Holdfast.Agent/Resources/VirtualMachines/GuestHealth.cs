@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 
@@ -35,8 +36,9 @@ internal sealed class GuestHealth(ResourceContext context, GuestUnit unit)
         if (FailureOf(state) is { } failure)
             return failure;
 
+        // A slow freeze for a backup must not count as a hang, which would restart the guest.
         if (hasAgent && !await _agent.PingAsync(cancellationToken))
-            return JudgeSilentAgent();
+            return new GuestAgentClient(unit.Files, context.Time).IsFreezing ? null : JudgeSilentAgent();
 
         _agentSilentSince = null;
         Report(Impairments.Paused, diskError);

@@ -86,7 +86,10 @@ public static class ClusterSignals
             yield return new()
             {
                 Trigger = AlertTrigger.RedundancyLost, Subject = "cluster", Sentence = $"The loss of {Or(fatal)} would stop the cluster.", Because = cluster.Nodes.Where(node => node is { Voter: true, State: not "up" }).Select(node => node.Name).ToList() is { Count: > 0 } down
-                    ? $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down; one more voter failure would lose quorum." : "The remaining voters would not have quorum.",
+                    ? $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down; one more voter failure would lose quorum."
+                    : cluster.Nodes.FirstOrDefault(node => node.VoterProblem is not null) is { } failed
+                    ? $"The etcd member of node {failed.Name} {failed.VoterProblem}."
+                    : "The remaining voters would not have quorum.",
                 Hint = "Start the nodes that are down, or add a node or a witness ('holdfast node join --witness').",
             };
         }

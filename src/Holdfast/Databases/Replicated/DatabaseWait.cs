@@ -9,9 +9,10 @@ namespace Holdfast.Cli.Databases.Replicated;
 internal static class DatabaseWait
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ExplainInterval = TimeSpan.FromSeconds(10);
 
     /// <param name="done">What has happened to it, such as <c>created</c>.</param>
-    /// <exception cref="HoldfastException">Codes <c>wait.timed-out</c> and <c>database.member-failed</c>.</exception>
+    /// <exception cref="HoldfastException">It timed out, a member failed, or the database is stopped.</exception>
     public static async Task<ReplicatedDatabase> UntilHealthyAsync(
         Invocation run,
         string name,
@@ -23,6 +24,7 @@ internal static class DatabaseWait
         var time = run.Surroundings.Time;
         var hint = $"The members keep trying; see 'holdfast database status {name}'.";
         var (started, failures) = (time.GetTimestamp(), new MemberFailures());
+        var explained = started;
         HashSet<string> shown = [];
         ReplicatedDatabase? database = null;
         await ProgressView.RunAsync(run.Report, $"Waiting for the members of database {name}…", async say =>
@@ -47,8 +49,25 @@ internal static class DatabaseWait
                     }
                 }
 
-                if (database.Health == DatabaseHealth.Healthy)
+                if (database.Health == DatabaseHealth.Healthy || database.MembersReady)
                     return;
+                if (database.Health == DatabaseHealth.Stopped)
+                {
+                    throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "database.stopped",
+                        $"Database {name} was {done}, but it or the cluster is stopped.",
+                        $"Run 'holdfast role start {name}' or 'holdfast cluster start'."
+                    );
+                }
+
+                if (time.GetElapsedTime(explained) >= ExplainInterval && database.Problems is [var reason, ..])
+                {
+                    explained = time.GetTimestamp();
+                    if (shown.Add(reason))
+                        say($"still waiting: {reason}");
+                }
+
                 if (time.GetElapsedTime(started) > limit)
                 {
                     var problems = string.Join(' ', database.Problems);
@@ -58,6 +77,7 @@ internal static class DatabaseWait
                 await Task.Delay(PollInterval, time, cancellationToken);
             }
         });
-        return database!;
+        run.Report.WarnAll(database!.Problems);
+        return database;
     }
 }

@@ -65,7 +65,8 @@ function NodeCard({ node, roles: all }: { node: NodeStatus; roles: RoleSummary[]
   const jobs = all.length - roles.length;
   // What is not well is never among those that are left out.
   const shown = roles.length <= room + 1 ? roles : [...roles].sort((a, b) => Number(a.state === 'online') - Number(b.state === 'online')).slice(0, room);
-  const marks = [node.kind === 'member' ? null : node.kind, node.voter ? null : 'non-voter', node.storeLeader ? 'store leader' : null, node.intent === 'active' ? null : node.intent, node.quarantine ? 'quarantine' : null].filter(Boolean);
+  const marks = [node.kind === 'member' ? null : node.kind,
+    node.voterProblem ? 'not voting' : node.voter ? null : 'non-voter', node.storeLeader ? 'store leader' : null, node.intent === 'active' ? null : node.intent, node.quarantine ? 'quarantine' : null].filter(Boolean);
   return (
     <section className={`node tone-${node.state === 'up' && node.intent !== 'active' ? 'warn' : toneOf(node.state)}`} aria-label={`Node ${node.name}`}>
       <header>

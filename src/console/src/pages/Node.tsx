@@ -38,7 +38,7 @@ export function Node({ node: name }: { node: string }) {
             ['Description', node.description],
             ['Address', <span key="a" className="mono">{node.address}</span>],
             ['Kind', node.kind],
-            ['Voter', node.voter ? 'Yes' : 'No'],
+            ['Voter', node.voterProblem ? `No: its etcd member ${node.voterProblem}` : node.voter ? 'Yes' : 'No'],
             ['Store leader', node.storeLeader ? 'Yes' : 'No'],
             ['Desired state', node.intent],
             ['Incarnation', node.incarnation],

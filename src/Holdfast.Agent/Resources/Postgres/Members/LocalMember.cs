@@ -238,6 +238,8 @@ internal sealed class LocalMember(ResourceContext context, MemberServices servic
             Kept = [.. (Directory?.Kept ?? []).Where(copy => IsDiskSuspect || Path.Exists(copy.Path))],
             Problem =
                 IsDiskStalled ? $"Its disk completes no writes{(Disk.Error is { } error ? $" ({error})" : "")}."
+                : Sample is not null && Server.IsDiskFull
+                    ? $"Its disk is full, so writes fail. Extend the file system of {view.Settings.DataOn(view.Node)}."
                 : Sample is { IsReplayPaused: true } ? "WAL replay is paused. Run: SELECT pg_wal_replay_resume()"
                 : _rejected.Count > 0 ? string.Join(" ", _rejected)
                 : _spool?.Problem ?? services.HealthPortProblems.GetValueOrDefault(view.Role),

@@ -66,6 +66,9 @@ public interface IPostgresServer : IAsyncDisposable
     /// <summary>Gets whether <see cref="IsRunningAsync"/> last found killed processes that still wait for the disk.</summary>
     bool IsStuck { get; }
 
+    /// <summary>Gets whether the data directory had no space left at the last look.</summary>
+    bool IsDiskFull { get; }
+
     /// <summary>Whether the leash holds this member's postmaster, whichever agent started it.</summary>
     Task<bool> IsRunningAsync(CancellationToken cancellationToken);
 

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Helpers.Postgres;
 using Holdfast.Leash.Protocol;
@@ -16,8 +17,11 @@ public sealed partial class PostgresServer
     private static readonly TimeSpan ShutdownLinger = TimeSpan.FromSeconds(1);
 
     private Task _probe = Task.CompletedTask;
+    private FullDiskCheck? _space;
 
     public bool IsStuck { get; private set; }
+
+    public bool IsDiskFull => (_space ??= new(_options.DataDirectory)).Poll();
 
     public async Task StartAsync(ServerConfiguration configuration, CancellationToken cancellationToken)
     {

@@ -4,7 +4,15 @@ namespace Holdfast.Agent.Resources.VirtualMachines.Backups;
 internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan CommandLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ThawLimit = TimeSpan.FromSeconds(10);
+
+    // The Windows guest agent gives VSS 60 s, and freezes the guest even if nobody waits for that any more.
+    private static readonly TimeSpan FreezeLimit = TimeSpan.FromSeconds(70);
+
+    /// <summary>Gets whether a freeze may be occupying the guest agent, which then answers nothing else.</summary>
+    public bool IsFreezing =>
+        new FileInfo(files.FrozenMarker) is { Exists: true } marker
+        && (time.GetUtcNow() - marker.LastWriteTimeUtc).Duration() < FreezeLimit + ThawLimit;
 
     /// <summary>Runs an action while the guest is frozen, or else without a freeze.</summary>
     /// <returns>Why the guest was not frozen throughout; null if it was.</returns>
@@ -29,7 +37,7 @@ internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
     /// <summary>Returns how many file systems were thawed. The marker stays unless the guest agent answers.</summary>
     public async Task<long?> ThawAsync()
     {
-        using var limit = new CancellationTokenSource(CommandLimit, time);
+        using var limit = new CancellationTokenSource(ThawLimit, time);
         try
         {
             // The command is sent without waiting, so that an agent that is still freezing finds it next.
@@ -56,7 +64,7 @@ internal sealed class GuestAgentClient(GuestFiles files, TimeProvider time)
             // A freeze is sent only to an agent that answers. Otherwise it would run whenever that agent starts.
             using var channel = await ConnectAsync(limit.Token);
             await channel.SyncAsync(limit.Token);
-            timeout.CancelAfter(CommandLimit);
+            timeout.CancelAfter(FreezeLimit);
             await File.WriteAllBytesAsync(files.FrozenMarker, [], limit.Token);
             await channel.SendAsync("guest-fsfreeze-freeze", limit.Token);
             return await channel.ReadNumberAsync(limit.Token) > 0 ? null : "the guest agent froze no file system";

@@ -58,6 +58,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public bool IsReplayBlocked { get; set; }
 
+    public bool IsDiskFull => false;
+
     public bool IsStuck { get; set; }
 
     public void DeleteDirectory() => (directory, IsRunning) = (new() { State = DataDirectoryState.Empty }, false);
