@@ -3,17 +3,38 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Files;
 
-/// <summary>Detects other processes' record locks (fcntl(2)) without taking one.</summary>
+/// <summary>Detects other processes' record locks (fcntl(2)), and takes read locks beside them.</summary>
 public static class RecordLock
 {
     internal const short ReadLock = 0;
 
     private const int GetOpenFileLock = 36; // F_OFD_GETLK
+    private const int SetOpenFileLock = 37; // F_OFD_SETLK
     private const short WriteLock = 1;
     private const short Unlocked = 2;
 
     /// <summary>Whether any part of the file is locked, in any namespace or on any client of a network file system.</summary>
     public static bool IsHeld(int descriptor) => Find(descriptor, start: 0, length: 0) is not null;
+
+    public static bool IsHeld(int descriptor, long start, long length) => Find(descriptor, start, length) is not null;
+
+    /// <summary>Takes a read lock, unless a writer has the range. Closing another descriptor does not drop it.</summary>
+    /// <exception cref="IOException">The file cannot be locked at all.</exception>
+    public static unsafe bool TryShare(int descriptor, long start, long length)
+    {
+        var range = new LockRange(ReadLock, Whence: 0, start, length, Process: 0);
+        if (LibC.fcntl_lock(descriptor, SetOpenFileLock, &range) == 0)
+            return true;
+        return Marshal.GetLastPInvokeError() is Errno.WouldBlock or Errno.AccessDenied
+            ? false
+            : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
+    public static unsafe void Release(int descriptor, long start, long length)
+    {
+        var range = new LockRange(Unlocked, Whence: 0, start, length, Process: 0);
+        _ = LibC.fcntl_lock(descriptor, SetOpenFileLock, &range); // Closing the descriptor releases it too.
+    }
 
     /// <summary>Returns one lock that overlaps a range, or null. A length of 0 means up to the end of the file.</summary>
     internal static unsafe LockRange? Find(int descriptor, long start, long length)

@@ -20,6 +20,9 @@ public sealed record BackupResult(BlobId Tree, BackupCounts Counts, bool IsCompl
     /// <summary>Gets the databases that were found among the files.</summary>
     public IReadOnlyList<DatabaseOutcome> Databases { get; init; } = [];
 
+    /// <summary>Gets the files that kept changing while they were read, in order.</summary>
+    public IReadOnlyList<string> ChangedFiles { get; init; } = [];
+
     /// <summary>Gets what was saved and skipped of each source; null for a stream.</summary>
     internal CoverageRecorder? Coverage { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Scanning;
@@ -58,6 +59,9 @@ internal sealed class BackupRun
 
     public HardLinkContents HardLinks { get; } = new();
 
+    /// <summary>Gets the files whose copies may be inconsistent, by their own paths.</summary>
+    public ConcurrentQueue<string> ChangedFiles { get; } = [];
+
     public bool IsComplete => !_isIncomplete;
 
     /// <summary>Gets the root tree when it is saved; null when there is nothing in it.</summary>
@@ -70,6 +74,12 @@ internal sealed class BackupRun
         if (kind is FileIssueKind.ChangedWhileRead or FileIssueKind.Vanished) Databases?.NoteOtherChange();
         _meter.AddIssue();
         Request.OnIssue?.Invoke(issue);
+    }
+
+    public void ReportChanged(in FileJob file, string message)
+    {
+        ChangedFiles.Enqueue(file.OwnPath);
+        Report(file.Path.Text, FileIssueKind.ChangedWhileRead, message);
     }
 
     public void Report(string path, LinuxError error) => Report(path, error.IsVanished ? FileIssueKind.Vanished : FileIssueKind.Unreadable, error.Message);

@@ -13,4 +13,13 @@ internal readonly record struct FileJob(OpenDirectory Directory, int Slot, strin
 {
     /// <summary>Gets its path in the snapshot.</summary>
     public string SnapshotPath => SnapshotPaths.Join(Directory.Path, Name);
+
+    /// <summary>Gets its absolute path on this machine, even if it is read from a volume snapshot.</summary>
+    public string OwnPath { get; init; } = Path.Text;
+
+    /// <summary>Gets whether it is read as a SQLite database; null if the reader decides by its header.</summary>
+    public bool? IsSqlite { get; init; }
+
+    /// <summary>Gets the file if the walk has opened it as a part of an append-only set. The reader closes it.</summary>
+    public Descriptor? Opened { get; init; }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Linux.Native;
 using Holdfast.Linux.Qemu;
+using Holdfast.Protection.Databases.Files.Sqlite;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
@@ -50,7 +51,7 @@ internal sealed class FileReader(BackupRun run)
     private async ValueTask<Node?> ReadAsync(FileJob job, CancellationToken cancellationToken)
     {
         run.Meter.Begin(job.Path.Text);
-        using var file = Descriptor.OpenToRead(job.Path, directory: false);
+        using var file = job.Opened ?? Descriptor.OpenToRead(job.Path, directory: false);
         file.BeginWriteBack();
         var stat = FileStat.Of(file);
         if (stat.Type != NodeType.File)
@@ -70,20 +71,36 @@ internal sealed class FileReader(BackupRun run)
             run.Report(job.Path.Text, FileIssueKind.Metadata, error.Message);
         }
 
-        var (content, size) = run.HardLinks.Find(stat) is { } known ? (known, stat.Size) : await SaveAsync(job, file, stat, cancellationToken);
+        var isSqlite = job.IsSqlite ?? (SqliteFiles.IsWholePages(stat.Size) && SqliteFiles.IsDatabase(file));
+        var saved = isSqlite ? await new SqliteFileBackup(run.Databases!, job, file).RunAsync(cancellationToken)
+            : run.HardLinks.Find(stat) is { } known ? new SavedFile(stat, known, stat.Size)
+            : await SaveAsync(job, file, stat, cancellationToken);
+        if (saved is not var (version, content, size)) return null;
         run.Counts.AddFile(job.Before is null, job.Before is not { Content: { } before } || !before.SequenceEqual(content), (long)size);
         run.Meter.AddFile();
-        return run.Nodes.ReadFile(attributes, job.Name, stat, content, size);
+        return run.Nodes.ReadFile(attributes, job.Name, version, content, size);
     }
 
-    private async ValueTask<(IReadOnlyList<BlobId> Content, ulong Size)> SaveAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
+    private async ValueTask<SavedFile> SaveAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
     {
         var hadGuest = stat.Size > SmallBytes && QemuImageLock.IsHeld(file.Number); // It may stop before the read ends.
         var (content, size) = await TrySaveSmallAsync(file, stat, cancellationToken) is { } small ? small : await SaveLargeAsync(job, file, stat, cancellationToken);
         if (FileStat.Of(file).IsSameContent(stat)) run.HardLinks.Add(stat, content);
         else if (hadGuest || QemuImageLock.IsHeld(file.Number)) throw new LinuxError(Errno.Busy, "read", GuestWrote);
-        else if (job.Directory.Rules is null) run.Report(job.Path.Text, FileIssueKind.ChangedWhileRead, "It changed while it was read.");
-        return (content, size);
+        else if (job.Directory.Rules is null)
+            return await RereadAsync(job, file, new(stat, content, size), cancellationToken);
+        return new(stat, content, size);
+    }
+
+    // Without the guard, this is a dry run, a safety copy or a base backup, which expects its files to change.
+    private async Task<SavedFile> RereadAsync(FileJob job, Descriptor file, SavedFile saved, CancellationToken token)
+    {
+        run.Databases?.NoteOtherChange();
+        var isConsistent = job.Opened is not null;
+        if (!isConsistent && run.Databases is { } guard)
+            (saved, isConsistent) = await new ChangingFile(run, file, guard.Options.Time).RereadAsync(saved, token);
+        if (!isConsistent) run.ReportChanged(job, "It changed while it was read, so its copy may be inconsistent.");
+        return saved;
     }
 
     private async ValueTask<(IReadOnlyList<BlobId> Content, ulong Size)?> TrySaveSmallAsync(Descriptor file, FileStat stat, CancellationToken cancellationToken)

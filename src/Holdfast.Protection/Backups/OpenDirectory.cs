@@ -1,4 +1,6 @@
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Databases.Files;
+using Holdfast.Protection.Databases.Files.Sqlite;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
@@ -41,7 +43,13 @@ internal sealed class OpenDirectory(OpenDirectory? parent, int slot, string path
     /// <summary>Gets or sets the rules of the database that it belongs to; null for ordinary files.</summary>
     public DirectoryRules? Rules { get; set; } = parent?.Rules;
 
-    /// <summary>Adds an entry that the walk did not read. The walk must not have ended.</summary>
+    /// <summary>Gets or sets its SQLite databases, if any entry may have a WAL or a journal.</summary>
+    public SqliteDirectory? Sqlite { get; set; }
+
+    /// <summary>Gets or sets its append-only files of Redis or Valkey.</summary>
+    public RedisFileSet? Redis { get; set; }
+
+    /// <summary>Adds an entry that the walk did not read. The walk or another entry must still be pending.</summary>
     public void Add(Node entry)
     {
         lock (_lock)

@@ -53,7 +53,13 @@ public sealed class TreeBackup(IBlobSource source, IBlobSink sink, Chunker chunk
         var tree = run.RootTree ?? throw databases.Select(database => database.ToError()).FirstOrDefault(error => error is not null) ?? new HoldfastException(ErrorKind.Invalid, "backup.empty", "Every source was excluded or unreadable.", "Check the exclude options and the warnings above.");
         await sink.FlushAsync(cancellationToken);
         var consistency = FileConsistency.Of(request.IsOneInstant, databases, run.Databases?.OtherFiles ?? OtherFiles.InUse);
-        return new(tree, run.Counts, run.IsComplete) { Coverage = run.Coverage, Databases = databases, Consistency = consistency };
+        return new(tree, run.Counts, run.IsComplete)
+        {
+            Coverage = run.Coverage,
+            Databases = databases,
+            Consistency = consistency,
+            ChangedFiles = [.. run.ChangedFiles.Order(StringComparer.Ordinal)],
+        };
 
         // The first that fails ends the others, and its error is the one that counts.
         async Task Guard(Func<Task> part)

@@ -1,6 +1,7 @@
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Files;
+using Holdfast.Protection.Databases.Files.Sqlite;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
@@ -81,6 +82,8 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                 rules.Lose(directory, absent, "is not among the backup's paths");
         }
 
+        // A source that is a single file may have a WAL that is no source.
+        if (FindsDatabasesIn(directory)) directory.Sqlite = new();
         foreach (var (name, entry) in tree.Entries)
         {
             var slot = directory.AddSlot();
@@ -132,9 +135,11 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         try
         {
             if (seen is null && _filter.LeavesOut(recorded)) run.Coverage.Matched(directory, name);
-            else
+            else if (isHandedOver || directory.Sqlite?.Absorbs(path, name) != true)
             {
-                var stat = seen?.Stat ?? FileStat.Of(path);
+                var stat = !isHandedOver && directory.Redis?.Find(name) is { } part
+                    ? FileStat.Of(part)
+                    : seen?.Stat ?? FileStat.Of(path);
                 if (_filter.LeavesOut(stat, device, parentIsOnSource)) run.Coverage.Excluded(directory, name);
                 else
                 {
@@ -147,13 +152,21 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
 
                     if (stat.Type == NodeType.File)
                     {
+                        FileJob job = new(directory, slot, name, path, previous.FindInParent(name))
+                        {
+                            OwnPath = recorded,
+                            IsSqlite = FindsDatabasesIn(directory) ? directory.Sqlite?.TryAdd(path, name, stat) : false,
+                            Opened = directory.Redis?.Take(name),
+                        };
                         node = run.Request.Prepared?.GetValueOrDefault(recorded)?.ToNode(run, path, name, stat, previous)
-                            ?? (directory.Rules?.MustRead(stat) == true ? null : Unchanged(path, name, stat, seen?.Attributes, previous));
+                            ?? TryReuse(job, stat, seen?.Attributes, previous);
                         if (node is null)
                         {
-                            await jobs.AddAsync(new(directory, slot, name, path, previous.FindInParent(name)), cancellationToken);
+                            await jobs.AddAsync(job, cancellationToken);
                             return;
                         }
+
+                        job.Opened?.Dispose();
                     }
                     else if (stat.Type is not (NodeType.Socket or NodeType.Unknown)) // As restic: a socket lives as long as who listens on it.
                     {
@@ -171,6 +184,17 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         }
 
         await run.CompleteAsync(directory, slot, node, cancellationToken);
+    }
+
+    private bool FindsDatabasesIn(OpenDirectory directory) => run.Databases is not null && directory.Rules is null;
+
+    private Node? TryReuse(
+        in FileJob job, in FileStat stat, IReadOnlyList<ExtendedAttribute>? attributes, PreviousDirectory previous)
+    {
+        if (job.Directory.Rules?.MustRead(stat) == true || previous.Find(job.Name) is not { } before) return null;
+        if (job.Opened is { } opened) attributes = ExtendedAttributes.Of(opened);
+        var version = job.IsSqlite == true ? SqliteDirectory.VersionOf(job.Path, before.Size) : stat;
+        return version is null ? null : Unchanged(job.Path, job.Name, version.Value, attributes, previous);
     }
 
     private bool TryHandOver(
@@ -214,6 +238,11 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
     {
         var previous = directory.Previous;
         var isOrdinary = directory.Rules is null && run.Request.Prepared is null;
+        var findsDatabases = FindsDatabasesIn(directory) && tags.Count == 0;
+        using var redis = directory.Redis = findsDatabases ? RedisFileSet.Open(path, names) : null;
+        directory.Sqlite = findsDatabases ? SqliteDirectory.Of(names) : null;
+        if (redis is not null || directory.Sqlite is not null)
+            (names, seen, isOrdinary) = (redis?.Complete(names) ?? names, null, false);
         using var examiner = new EntryExaminer(path);
         for (var at = 0; at < names.Count; at++)
         {
@@ -233,6 +262,8 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
             examiner.Release();
             await VisitAsync(directory, place, entry, path.Child(entry), SnapshotPaths.Join(recorded, entry), device, stat.Device == device, previous, found, cancellationToken);
         }
+
+        if (redis?.OutcomeAt(recorded) is { } outcome) run.Databases!.Add(outcome);
     }
 
     private async ValueTask EndAsync(OpenDirectory directory, CancellationToken cancellationToken)

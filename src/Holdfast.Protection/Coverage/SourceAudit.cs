@@ -1,4 +1,5 @@
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
@@ -10,6 +11,8 @@ namespace Holdfast.Protection.Coverage;
 /// <summary>Decides whether a finished backup missed the data of a source (docs/design/files.md).</summary>
 public sealed class SourceAudit
 {
+    private const int MaxChangedFiles = 20;
+
     private readonly CoverageRecorder _coverage;
     private readonly SourceHistory _history;
     private readonly BackupResult _result;
@@ -64,11 +67,12 @@ public sealed class SourceAudit
                 DataDirectories =
                 [
                     .. from database in result.Databases
-                    where database.Problem is null
+                    where database is { Problem: null, Method: not (DatabaseMethod.CommittedState or DatabaseMethod.FileSet) }
                     select (ByteText.ToRecorded(database.Path), database.Consistency),
                 ],
                 IsIncomplete = !result.IsComplete || missed.Length > 0,
                 MissedSources = missed,
+                ChangedFiles = [.. result.ChangedFiles.Take(MaxChangedFiles).Select(ByteText.ToPrintable)],
                 Coverage = result.Coverage?.Describe(snapshot),
             },
         };

@@ -246,9 +246,18 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             if (file.IsStarted) return target.Open(file.Path, LibC.ReadWrite);
             if (file.Existed) file.Granted |= target.GrantOwner(file.Path, UnixFileMode.UserWrite);
             var open = target.Open(file.Path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
-            file.IsStarted = true;
-            if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;
-            using (open) throw LinuxError.Last("truncate");
+            try
+            {
+                file.BeforeWrite?.Invoke();
+                file.IsStarted = true;
+                if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;
+                throw LinuxError.Last("truncate");
+            }
+            catch
+            {
+                open.Dispose();
+                throw;
+            }
         }
     }
 

@@ -41,6 +41,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             return; // Nor is anything deleted there: nobody knows what should be there.
         }
 
+        frame.Sqlite = target is null ? null : new(target, frame.Path, tree, request, log);
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (var node in tree.Nodes)
         {
@@ -73,6 +74,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         }
 
         if (frame.Held is not null && (isWhole || frame.Parent is null)) Try(frame.SnapshotPath, () => Delete(frame, frame.Held, names));
+        frame.Sqlite = null; // The frame is kept to the end, and must not keep the tree.
     }
 
     private Frame Held(Frame frame)
@@ -87,10 +89,12 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         if (!Try(snapshotPath, () => Make(frame))) return;
         // Before hard links are recorded: another name must not become a link to a file that was not restored.
         if (IsProtected(frame, snapshotPath, node)) return;
+        var removeSidecars = frame.Sqlite?.TakeRemoval(node.Name);
         var name = new FirstName(frame.Path, node.Name);
         if (node.Links > 1 && !_hardLinks.TryAdd(IdentityOf(node), name))
         {
-            _laterLinks.Add((frame.Path, snapshotPath, node));
+            if (removeSidecars is null || Try(snapshotPath, removeSidecars))
+                _laterLinks.Add((frame.Path, snapshotPath, node));
             return;
         }
 
@@ -104,6 +108,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         if (node.Content is null || !Try(snapshotPath, () =>
         {
             if (!frame.IsNew) found = MakeRoomForFile(frame.Path, node);
+            // A database keeps its WAL until its own data arrives, because the vault may fail to deliver that.
+            if (found != FoundFile.Own || request.DryRun) removeSidecars?.Invoke();
             getsAccessList = found != FoundFile.Own && GivesAccessList(frame);
         }))
         {
@@ -111,19 +117,23 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         }
 
         _batch ??= new(vault, target!, request, log);
-        _batch.Add(name.File = new(frame.Path, frame.SnapshotPath, node, found, getsAccessList));
+        name.File = new(frame.Path, frame.SnapshotPath, node, found, getsAccessList) { BeforeWrite = removeSidecars };
+        _batch.Add(name.File);
         if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(isLast: false, cancellationToken);
     }
 
     /// <summary>Whether the overwrite mode forbids touching the entry, or it cannot be examined.</summary>
     private bool IsProtected(Frame frame, string snapshotPath, Node node)
     {
-        if (frame.IsNew || request.Overwrite is OverwriteMode.Always or OverwriteMode.IfChanged) return false;
-        FileStat? existing = null;
-        if (!Try(snapshotPath, () => existing = target?.TryStat(frame.Path.Child(node.Name)))) return true;
-        if (!request.Overwrite.Protects(node, existing)) return false;
-        log.AddSkipped(snapshotPath);
-        return true;
+        if (frame.IsNew) return false;
+        var isProtected = false;
+        if (!Try(snapshotPath, () => isProtected = frame.Sqlite?.Protects(node) ?? IsProtectedByMode())) return true;
+        if (isProtected) log.AddSkipped(snapshotPath);
+        return isProtected;
+
+        bool IsProtectedByMode() =>
+            request.Overwrite is not (OverwriteMode.Always or OverwriteMode.IfChanged)
+            && request.Overwrite.Protects(node, target?.TryStat(frame.Path.Child(node.Name)));
     }
 
     private async ValueTask EndBatchAsync(bool isLast, CancellationToken cancellationToken)
@@ -260,6 +270,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     {
         if (target is null || !frame.IsMade || frame.IsNew || target.TryStat(frame.Path.Text.Length == 0 ? LinuxPath.Of(".") : frame.Path) is null) return;
         var extra = target.List(frame.Path).Where(name => !names.Contains(name) && _remover!.MayRemove(frame.Path.Child(name))).ToList();
+        extra = extra.FindAll(name => !frame.Sqlite!.BelongsToRemainingFile(name, extra));
         if (extra.Count == 0) return;
         // A backup has an empty directory where it left out what was mounted, and where a disk was missing: that says nothing of what is there now.
         if (target.MountOf(frame.Path) != target.MountOf(held.Path))
@@ -311,6 +322,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         public bool IsMade { get; set; } = IsMade;
 
         public bool IsSelected { get; init; }
+
+        public SqliteSidecars? Sqlite { get; set; }
 
         /// <summary>Gets or sets whether what is made in it gets an access control list; null while nobody asked.</summary>
         public bool? GivesAccessList { get; set; }

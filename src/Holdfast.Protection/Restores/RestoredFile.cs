@@ -40,6 +40,9 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory
     /// <summary>Gets whether it gets an access control list from its directory when it is made.</summary>
     public bool GetsAccessList => getsAccessList;
 
+    /// <summary>Gets what must be done before the existing file is first changed.</summary>
+    public Action? BeforeWrite { get; init; }
+
     /// <summary>Gets whether a file is there.</summary>
     public bool Existed => Found is FoundFile.Own or FoundFile.Shared;
 

@@ -27,14 +27,14 @@ internal readonly unsafe struct FileStat
 
     public uint Mode { get; }
 
-    public ulong Size { get; }
+    public ulong Size { get; init; }
 
     /// <summary>Gets how many 512-byte blocks it takes.</summary>
     public ulong Blocks { get; }
 
-    public ulong Inode { get; }
+    public ulong Inode { get; private init; }
 
-    public uint Links { get; }
+    public uint Links { get; private init; }
 
     public uint Uid { get; }
 
@@ -44,9 +44,9 @@ internal readonly unsafe struct FileStat
 
     public ulong DeviceNumber { get; }
 
-    public (long Seconds, int Nanoseconds) Modified { get; }
+    public (long Seconds, int Nanoseconds) Modified { get; private init; }
 
-    public (long Seconds, int Nanoseconds) Changed { get; }
+    public (long Seconds, int Nanoseconds) Changed { get; private init; }
 
     public (long Seconds, int Nanoseconds) Accessed { get; }
 
@@ -92,6 +92,17 @@ internal readonly unsafe struct FileStat
     /// <summary>Whether nothing says that the content changed between the two.</summary>
     public bool IsSameContent(in FileStat other) =>
         Size == other.Size && Modified == other.Modified && Changed == other.Changed && Inode == other.Inode && Device == other.Device;
+
+    /// <summary>Describes this file with a log applied to it. Without an inode, it never passes for the file itself.</summary>
+    public FileStat MergedWith(in FileStat log, ulong size) =>
+        this with
+        {
+            Size = size,
+            Inode = 0,
+            Links = 1,
+            Modified = log.Modified.CompareTo(Modified) > 0 ? log.Modified : Modified,
+            Changed = log.Changed.CompareTo(Changed) > 0 ? log.Changed : Changed,
+        };
 
     // As glibc's makedev has it, which is what st_dev shows.
     public static ulong Number(uint major, uint minor) =>

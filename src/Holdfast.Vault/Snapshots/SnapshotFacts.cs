@@ -64,6 +64,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the sources whose data the backup missed altogether. Such a snapshot is also incomplete.</summary>
     public IReadOnlyList<string> MissedSources { get; init; } = [];
 
+    /// <summary>Gets the first few files that kept changing while they were read, as printable paths.</summary>
+    public IReadOnlyList<string> ChangedFiles { get; init; } = [];
+
     /// <summary>Gets what the backup skipped, as recorded. Read it with <see cref="SnapshotCoverage.Of"/>.</summary>
     public SnapshotCoverage? Coverage { get; init; }
 
@@ -119,7 +122,7 @@ public sealed record SnapshotFacts
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
-        List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], unknown = [];
+        List<string> volumes = [], shared = [], missed = [], live = [], vmDisks = [], changed = [], unknown = [];
         List<(string, SnapshotConsistency)> directories = [];
         List<(string, string)> devices = [], fileSystems = [];
         Dictionary<string, List<string>> coverage = [];
@@ -145,6 +148,7 @@ public sealed record SnapshotFacts
                 case "file-system" when value.Split('=', 2) is [var id, var uuid]: fileSystems.Add((id, uuid)); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
+                case "changed" when value.Length > 0: changed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
                 case "live" when value.Length > 0: live.Add(value); break;
                 case "data-directory" when value.Split(':', 2) is [var name, var path] && ConsistencyNames.Parse(name) is { } own: directories.Add((path, own)); break;
@@ -162,7 +166,7 @@ public sealed record SnapshotFacts
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
-            FileSystems = fileSystems,
+            FileSystems = fileSystems, ChangedFiles = changed,
         };
     }
 
@@ -184,6 +188,7 @@ public sealed record SnapshotFacts
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);
+        foreach (var file in ChangedFiles) yield return Fact("changed", file);
         if (IsMachine) yield return Fact("machine", "yes");
         foreach (var volume in LiveVolumes) yield return Fact("live", volume);
         foreach (var (path, level) in DataDirectories) yield return Fact("data-directory", $"{level.ToName()}:{path}");

@@ -9,4 +9,6 @@ internal enum DatabaseDirectoryKind
     PostgresPart,
 
     MariaDbData,
+
+    MySqlData,
 }

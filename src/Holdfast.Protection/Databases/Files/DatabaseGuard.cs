@@ -1,3 +1,4 @@
+using Holdfast.Linux.Databases;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
@@ -39,10 +40,16 @@ internal sealed class DatabaseGuard(BackupRun run, DatabaseGuardOptions options,
     /// <param name="names">Its entries, in order.</param>
     public static DatabaseDirectoryKind? KindOf(string path, string readFrom, List<string> names)
     {
-        if ((Has("global") || Has("base")) && IsFile("PG_VERSION") && IsFile("global/pg_control"))
-            return DatabaseDirectoryKind.PostgresData;
-        if (Has("mysql") && MariaDbFileBackup.LockedFiles.Any(Has))
-            return DatabaseDirectoryKind.MariaDbData;
+        switch (DataDirectories.EngineOf(Has, IsFile))
+        {
+            case DataDirectories.Postgres:
+                return DatabaseDirectoryKind.PostgresData;
+            case DataDirectories.MariaDb:
+                return DatabaseDirectoryKind.MariaDbData;
+            case DataDirectories.MySql:
+                return DatabaseDirectoryKind.MySqlData;
+        }
+
         var name = Path.GetFileName(path.AsSpan());
         return
             name is "pg_wal"
@@ -71,6 +78,12 @@ internal sealed class DatabaseGuard(BackupRun run, DatabaseGuardOptions options,
         }
     }
 
+    public void Add(DatabaseOutcome outcome)
+    {
+        lock (_lock)
+            Outcomes.Add(outcome);
+    }
+
     /// <summary>Notes a file or directory outside the databases.</summary>
     public void NoteOther(Node node)
     {
@@ -91,9 +104,9 @@ internal sealed class DatabaseGuard(BackupRun run, DatabaseGuardOptions options,
             if (kind == DatabaseDirectoryKind.PostgresPart || IsExcluded(kind, directory) || IsCovered(directory))
                 await directory.WalkAsync(null, cancellationToken);
             else if (kind == DatabaseDirectoryKind.PostgresData)
-                Outcomes.Add(await new PostgresFileBackup(this, files, directory).RunAsync(cancellationToken));
+                Add(await new PostgresFileBackup(this, files, directory).RunAsync(cancellationToken));
             else
-                Outcomes.Add(await new MariaDbFileBackup(this, files, directory).RunAsync(cancellationToken));
+                Add(await new MariaDbFileBackup(this, files, directory, kind).RunAsync(cancellationToken));
             await directory.EndAsync(cancellationToken);
         }
     }
@@ -158,10 +171,12 @@ internal sealed class DatabaseGuard(BackupRun run, DatabaseGuardOptions options,
     // Patterns that match all of a database are meant to exclude it.
     private bool IsExcluded(DatabaseDirectoryKind kind, PostponedDirectory directory)
     {
-        string[] core =
-            kind == DatabaseDirectoryKind.PostgresData
-                ? ["base/1/PG_VERSION", "global/pg_control"]
-                : [.. MariaDbFileBackup.LockedFiles, "mysql/db.frm"];
+        string[] core = kind switch
+        {
+            DatabaseDirectoryKind.PostgresData => ["base/1/PG_VERSION", "global/pg_control"],
+            DatabaseDirectoryKind.MariaDbData => ["aria_log_control", "ibdata1", "mysql/db.frm"],
+            _ => ["ibdata1", "mysql.ibd"],
+        };
         return core.All(entry => run.Request.Filter.LeavesOut(SnapshotPaths.Join(directory.Path, entry)));
     }
 

@@ -9,4 +9,11 @@ public sealed record DatabaseGuardOptions(TimeProvider Time)
 
     /// <summary>Gets whether a running PostgreSQL is read through its backup API even if a volume snapshot holds it.</summary>
     public bool PrefersBackupApi { get; init; }
+
+    /// <summary>Gets where a SQLite database is copied, so that its lock is not held during the upload.</summary>
+    public string ScratchDirectory { get; init; } =
+        Environment.GetEnvironmentVariable("TMPDIR") is { Length: > 0 } directory ? directory : "/var/tmp";
+
+    /// <summary>Gets how long each attempt waits for a SQLite database's read lock.</summary>
+    public TimeSpan LockTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }

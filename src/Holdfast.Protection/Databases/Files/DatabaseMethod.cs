@@ -12,6 +12,12 @@ public enum DatabaseMethod
     /// <summary>No server ran on it, and no file changed.</summary>
     Stopped,
 
+    /// <summary>It was saved as one file that holds the state after a commit.</summary>
+    CommittedState,
+
+    /// <summary>It was saved as a set of files that belong together, as a crash would leave them.</summary>
+    FileSet,
+
     /// <summary>It is a member of a replicated role and was left out. The backup succeeds.</summary>
     Omitted,
 

@@ -6,7 +6,7 @@ namespace Holdfast.Protection.Databases.Files;
 
 /// <summary>A database that a file backup found, and what became of it.</summary>
 /// <param name="Engine">Such as <c>PostgreSQL</c>.</param>
-/// <param name="Path">Its data directory.</param>
+/// <param name="Path">Its data directory, or its file.</param>
 public sealed record DatabaseOutcome(string Engine, string Path, DatabaseMethod Method)
 {
     /// <summary>Gets why it failed or was omitted, or else what to warn about, as a clause.</summary>
@@ -21,9 +21,9 @@ public sealed record DatabaseOutcome(string Engine, string Path, DatabaseMethod 
     public SnapshotConsistency Consistency =>
         Method switch
         {
-            DatabaseMethod.BackupApi => SnapshotConsistency.Application,
+            DatabaseMethod.BackupApi or DatabaseMethod.CommittedState => SnapshotConsistency.Application,
             DatabaseMethod.Stopped when IsShutDown => SnapshotConsistency.Application,
-            DatabaseMethod.Stopped or DatabaseMethod.VolumeSnapshot => SnapshotConsistency.Crash,
+            DatabaseMethod.Stopped or DatabaseMethod.VolumeSnapshot or DatabaseMethod.FileSet => SnapshotConsistency.Crash,
             _ => SnapshotConsistency.Live,
         };
 
@@ -35,6 +35,8 @@ public sealed record DatabaseOutcome(string Engine, string Path, DatabaseMethod 
             DatabaseMethod.BackupApi => "backed up through its backup API, with its WAL",
             DatabaseMethod.VolumeSnapshot => "read from a volume snapshot",
             DatabaseMethod.Stopped => "not running; copied as files",
+            DatabaseMethod.CommittedState => "saved as one file with all committed transactions",
+            DatabaseMethod.FileSet => "saved as a set of files that belong together",
             _ => "not backed up",
         };
 

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Databases;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
@@ -5,19 +6,19 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Files;
 
-/// <summary>Saves a MariaDB data directory within a file backup, if it is in a volume snapshot or no server uses it.</summary>
-internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, PostponedDirectory data)
+/// <summary>Saves a MariaDB or MySQL data directory, if it is in a volume snapshot or no server uses it.</summary>
+internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, PostponedDirectory data, DatabaseDirectoryKind kind)
 {
-    private const string Engine = "MariaDB";
-    private const string RedoLog = "ib_logfile0";
+    // MySQL has used the directory since 8.0.30.
+    private const string RedoFile = "ib_logfile0";
+    private const string RedoDirectory = "#innodb_redo";
 
-    /// <summary>Gets the files on which a running server holds a lock.</summary>
-    public static string[] LockedFiles { get; } = ["aria_log_control", "ibdata1"];
+    private string Engine => kind == DatabaseDirectoryKind.MySqlData ? "MySQL" : "MariaDB";
 
     public async Task<DatabaseOutcome> RunAsync(CancellationToken cancellationToken)
     {
         // A redo log elsewhere may be of another instant.
-        if (guard.IsOneInstant([data]) && BytePaths.TypeOf($"{data.ReadFrom}/{RedoLog}") == NodeType.File)
+        if (guard.IsOneInstant([data]) && HasRedoLog())
             return await ReadAsync(DatabaseMethod.VolumeSnapshot, cancellationToken);
 
         var before = FileFingerprint.Of([data.ResolvedPath]);
@@ -29,6 +30,14 @@ internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, Po
             ? outcome
             : Refuse("its files changed while they were read, so a server is using them");
     }
+
+    // A disk that is mounted on the directory leaves it empty in the snapshot.
+    private bool HasRedoLog() =>
+        BytePaths.TypeOf($"{data.ReadFrom}/{RedoFile}") == NodeType.File
+        || (
+            BytePaths.TypeOf($"{data.ReadFrom}/{RedoDirectory}") == NodeType.Directory
+            && PostgresPart.Entries($"{data.ReadFrom}/{RedoDirectory}").Count > 0
+        );
 
     private async Task<DatabaseOutcome> ReadAsync(DatabaseMethod method, CancellationToken cancellationToken)
     {
@@ -51,16 +60,18 @@ internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, Po
     private DatabaseOutcome Refuse(string problem)
     {
         data.Discard();
+        var engine = kind == DatabaseDirectoryKind.MySqlData ? DataDirectories.MySql : DataDirectories.MariaDb;
         return new(Engine, data.Path, DatabaseMethod.Failed)
         {
             Problem = problem,
             Hint =
-                "Exclude the data directory, and protect the server with a policy's database item or with 'holdfast database backup --engine mariadb'.",
+                "Exclude the data directory, and protect the server with a policy's database item or with "
+                + $"'holdfast database backup {engine} --engine {engine} --data {ShellCommand.Quote(data.Path)}'.",
         };
     }
 
     private bool IsRunning() =>
-        LockedFiles.Any(name =>
+        DataDirectories.LockedFiles.Any(name =>
         {
             try
             {
@@ -76,9 +87,9 @@ internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, Po
     private sealed class Rules : DirectoryRules
     {
         protected override bool IsNeeded(OpenDirectory directory, string name) =>
-            name is "." or "mysql"
-            || Path.GetExtension(name) is ".ibd" or ".frm" or ".MAD" or ".MAI" or ".MYD" or ".MYI"
-            || ((string[])["ibdata", "ib_logfile", "undo0", "aria_log"]).Any(start =>
+            name is "." or "mysql" or RedoDirectory
+            || Path.GetExtension(name) is ".ibd" or ".ibu" or ".frm" or ".MAD" or ".MAI" or ".MYD" or ".MYI"
+            || ((string[])["ibdata", "ib_logfile", "#ib_redo", "undo0", "undo_", "aria_log"]).Any(start =>
                 name.StartsWith(start, StringComparison.Ordinal)
             );
     }
