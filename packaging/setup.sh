@@ -19,7 +19,7 @@ declare -A package_of=(
   [/usr/lib/ocf/resource.d/heartbeat/IPaddr2]=resource-agents [nginx]=nginx [/lib/systemd/systemd]=systemd
   [/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1]=faketime [named]=bind9 [dnsmasq]=dnsmasq-base [nsupdate]=bind9-dnsutils [modprobe]=kmod [curl]=curl [fence_dummy]=fence-agents
   [mariadbd]=mariadb-server-core [mariadb-install-db]=mariadb-server-core [mariadb-backup]=mariadb-backup [mbstream]=mariadb-backup
-  [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
+  [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core [redis-cli]=redis-tools
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
   [restic]=restic [rclone]=rclone [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
   [apprise]=apprise [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell

@@ -24,7 +24,7 @@ needs_of() {
       jobs) needs+=("${clock_needs[@]}" "${disk_needs[@]}" rclone) ;;
       backup)
         needs+=("${volume_needs[@]}" "${s3_needs[@]}" "${database_needs[@]}" "${disk_needs[@]}" "${machine_needs[@]}")
-        needs+=(ssh sshd)
+        needs+=(sqlite3 redis-cli ssh sshd)
         needs+=(podman runc)
         ;;
       postgres | postgres-operations) needs+=("${console_needs[@]}") ;;
@@ -38,7 +38,7 @@ needs_of() {
         needs+=("${shared_volume_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" "${type_needs[@]}")
         needs+=("${console_needs[@]}")
         ;;
-      disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" cpio) ;;
+      disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" cpio sqlite3) ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)
         needs+=("${management_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" "${database_needs[@]}")

@@ -126,7 +126,8 @@ public sealed record FleetRun(
     DateTimeOffset? Ended = null,
     string? Snapshot = null,
     long? BytesDone = null,
-    long? BytesTotal = null
+    long? BytesTotal = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? ChangedFiles = null
 );
 
 /// <param name="Notes">What its jobs exclude by default, and whether they read files without VSS.</param>

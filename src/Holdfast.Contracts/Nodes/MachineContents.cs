@@ -13,8 +13,9 @@ public sealed record DirectoryListing(
     public const int Limit = 1000;
 }
 
-/// <summary>A database server that runs on a machine, outside any role.</summary>
+/// <summary>A database server that runs on a machine.</summary>
 /// <param name="Engine">postgresql, mariadb or mysql.</param>
 /// <param name="Data">Its data directory, as the machine sees it.</param>
 /// <param name="Container">The name of its container, if it runs in one.</param>
-public sealed record RunningDatabase(string Engine, string Data, string? Container = null);
+/// <param name="InRole">True for a MySQL that a role runs. Other servers of roles are not listed.</param>
+public sealed record RunningDatabase(string Engine, string Data, string? Container = null, bool? InRole = null);

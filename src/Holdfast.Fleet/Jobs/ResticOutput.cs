@@ -1,18 +1,27 @@
 using System.Text.Json;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Jobs;
 
-internal sealed record RunOutcome(FleetRunState State, string Reason, string? Snapshot = null, long? Bytes = null);
+internal sealed record RunOutcome(
+    FleetRunState State,
+    string Reason,
+    string? Snapshot = null,
+    long? Bytes = null,
+    IReadOnlyList<string>? ChangedFiles = null
+);
 
 /// <summary>Interprets restic's exit codes and <c>--json</c> output, which are untrusted.</summary>
 internal static class ResticOutput
 {
     private const int ShortIdLength = 8;
+    private const int MaxChangedFiles = 4;
+    private const int MaxPathLength = 200;
     private const string NoData =
         "No data was backed up. Check the source and its mount, or set allow-empty in the policy's item.";
 
@@ -62,6 +71,14 @@ internal static class ResticOutput
         };
         if (exitCode == 0 && amount == 0 && !run.AllowEmpty)
             return new(FleetRunState.Incomplete, NoData, snapshot, bytes);
+        if (exitCode == 0 && ChangedFiles(summary.Value) is [_, ..] changed)
+            return new(
+                FleetRunState.Completed,
+                $"The backup completed, but {ChangedFilesText.Of(changed)}.",
+                snapshot,
+                bytes,
+                changed
+            );
         return exitCode == 0
             ? new(FleetRunState.Completed, "The backup completed.", snapshot, bytes)
             : new(FleetRunState.Incomplete, Explain("The backup is incomplete.", output), snapshot, bytes);
@@ -144,6 +161,22 @@ internal static class ResticOutput
         {
             return null; // Another type, or invalid UTF-16.
         }
+    }
+
+    private static List<string> ChangedFiles(JsonElement summary)
+    {
+        try
+        {
+            return summary.TryGetProperty("changed_files", out var files)
+                ? [.. files.EnumerateArray().Take(MaxChangedFiles).Select(Shorten)]
+                : [];
+        }
+        catch (InvalidOperationException)
+        {
+            return []; // Another type, or invalid UTF-16.
+        }
+
+        static string Shorten(JsonElement path) => UntrustedText.Line(path.GetString() ?? "", MaxPathLength);
     }
 
     private static long? Number(JsonElement json, string name) =>

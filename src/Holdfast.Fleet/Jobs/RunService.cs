@@ -264,7 +264,8 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
             time.GetUtcNow(),
             outcome.Snapshot,
             outcome.Bytes ?? machine.Progress.Done,
-            outcome.Bytes ?? machine.Progress.Total
+            outcome.Bytes ?? machine.Progress.Total,
+            outcome.ChangedFiles
         );
         machine.AddRun(run, machine.Record.RunNote is { } note ? $"{note}\n{output}" : output);
         machine.Update(record =>

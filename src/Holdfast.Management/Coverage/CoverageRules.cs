@@ -78,8 +78,9 @@ internal sealed class CoverageRules
     {
         input = input with { Vaults = [.. input.Vaults.Select(vault => vault.At(input.Now))] };
         var rules = new CoverageRules(input);
+        var items = new ItemInventory(input.Topology, input.Jobs).List().Select(rules.Evaluate).ToList();
         return new(
-            [.. new ItemInventory(input.Topology, input.Jobs).List().Select(rules.Evaluate)],
+            items,
             [
                 .. from vault in input.Vaults
                 where vault.Problem is not null
@@ -99,7 +100,7 @@ internal sealed class CoverageRules
                 from damage in rules.DamageOf(vault).Take(1)
                 select (vault.Name, damage.Finding)
             ).ToDictionary(),
-            Notices = [.. SealingNotices.Of(input)],
+            Notices = [.. SealingNotices.Of(input), .. ChangedFileNotices.Of(items, input.Series)],
         };
     }
 

@@ -26,23 +26,29 @@ internal static class DatabaseServers
             {
                 Socket = found.Engine == MariaDb ? SocketOf(resource) : null,
             };
-        var running = topology.DatabaseServers.Select(seen => new Server(
-            seen.Server.Engine,
-            seen.Server.Data,
-            seen.Node,
-            null,
-            []
-        ));
+        var observed = topology.DatabaseServers.ToLookup(
+            seen => seen.Server.InRole == true,
+            seen => new Server(seen.Server.Engine, seen.Server.Data, seen.Node, null, [])
+            {
+                Container = seen.Server.Container,
+            }
+        );
+        var engines = observed
+            .SelectMany(same => same)
+            .Select(server => Normalize(server, topology))
+            .ToLookup(PlaceOf, server => server.Engine);
 
-        var all = ofJobs.Concat(ofRoles).Concat(running).Select(server => Normalize(server, topology)).ToList();
+        var all = ofJobs.Concat(ofRoles).Concat(observed[false]).Select(server => Normalize(server, topology)).ToList();
         return
         [
             .. from server in all
             where server.Data is not null || IsOnlyTraceOfItsRole(server)
-            group server by (server.Data, server.Role ?? server.Node) into same
+            group server by PlaceOf(server) into same
             let first = same.First()
             select first with
             {
+                Engine = engines[same.Key].FirstOrDefault(first.Engine),
+                Container = same.Select(server => server.Container).FirstOrDefault(name => name is not null),
                 Socket = same.Select(server => server.Socket).FirstOrDefault(socket => socket is not null),
                 BackupNames = [.. same.SelectMany(server => server.BackupNames).Append(DefaultName(first)).Distinct()],
             },
@@ -52,6 +58,8 @@ internal static class DatabaseServers
             topology.Disks.Any(disk => disk.Role == server.Role)
             && !all.Any(other => other.Role == server.Role && other.Data is not null);
     }
+
+    private static (string? Data, string? Owner) PlaceOf(Server server) => (server.Data, server.Role ?? server.Node);
 
     private static string DefaultName(Server server) =>
         ProtectionPolicy.ShortName(
@@ -144,5 +152,8 @@ internal static class DatabaseServers
     {
         /// <summary>Gets MariaDB's socket, if its role names one.</summary>
         public string? Socket { get; init; }
+
+        /// <summary>Gets the name of the container in which it was seen running.</summary>
+        public string? Container { get; init; }
     }
 }

@@ -99,7 +99,9 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
         {
             var disks = topology.Disks.Where(disk => disk.Role == server.Role).ToList();
             var isOnlyOne = server.Role is not null && servers.Count(other => other.Role == server.Role) == 1;
-            var name = isOnlyOne || server.Data is null ? server.Role! : NameOf(server.Data, server.Node, server.Role);
+            var neighbors = servers.Count(other => (other.Container, other.Node) == (server.Container, server.Node));
+            var label = neighbors == 1 ? server.Container ?? server.Data : server.Data;
+            var name = isOnlyOne || label is null ? server.Role! : NameOf(label, server.Node, server.Role);
             var selection = server.Data is null
                 ? DisksOf(server.Role!)
                 : Select(ThingKind.Database, server.BackupNames[0], server.Node, server.Role) with

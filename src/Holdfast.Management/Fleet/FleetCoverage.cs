@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Coverage;
 
@@ -26,6 +27,15 @@ internal static class FleetCoverage
         return report with
         {
             Items = [.. report.Items, .. items.Select(WithAcceptance)],
+            Notices =
+            [
+                .. report.Notices,
+                .. from machine in known.Expected
+                from job in machine.Jobs
+                let changed = job.LastRun?.ChangedFiles
+                where changed is not null
+                select ChangedFilesText.Notice($"{Kind}:{machine.Name}", changed),
+            ],
             Warnings = slow is null
                 ? report.Warnings
                 : [.. report.Warnings, CopyRules.SlowWarning("The fleet server", slow.At)],

@@ -40,7 +40,7 @@ internal sealed class ChangingFile(BackupRun run, Descriptor file, TimeProvider 
 
     private Task<SavedFile> ReadAsync(FileStat stat, CancellationToken token)
     {
-        run.Meter.AddToTotal((long)stat.Size);
+        run.Meter.AddBytes(-(long)stat.Size); // The progress counts each file once.
         return SavedFile.SaveAsync(run, new FileContent(file, stat), stat, token);
     }
 }

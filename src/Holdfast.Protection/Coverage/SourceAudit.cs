@@ -67,7 +67,9 @@ public sealed class SourceAudit
                 DataDirectories =
                 [
                     .. from database in result.Databases
-                    where database is { Problem: null, Method: not (DatabaseMethod.CommittedState or DatabaseMethod.FileSet) }
+                    where
+                        database
+                            is { Problem: null, Method: not (DatabaseMethod.CommittedState or DatabaseMethod.FileSet) }
                     select (ByteText.ToRecorded(database.Path), database.Consistency),
                 ],
                 IsIncomplete = !result.IsComplete || missed.Length > 0,

@@ -29,7 +29,9 @@ internal sealed class SqliteSidecars(
         if (node.Type != NodeType.File)
             return null;
         if (SqliteFiles.DatabaseOf(node.Name) is { } database && _isKept.TryGetValue(database, out var isKept))
-            return isKept ? true : IsActive(node.Name) ? false : null;
+            return isKept ? true
+                : IsActive(node.Name) ? false
+                : null;
         if (node.Size > 0 && !SqliteFiles.IsWholePages(node.Size))
             return null;
 

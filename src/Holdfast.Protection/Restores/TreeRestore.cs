@@ -63,7 +63,8 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
 
         void Note(RestoreAction action)
         {
-            if (action.Kind != RestoreActionKind.Update) return;
+            // Without DeleteIn, only a SQLite database's WAL and journal are deleted. They hold its newest data.
+            if (action.Kind is not (RestoreActionKind.Update or RestoreActionKind.Delete)) return;
             conflict ??= action.Path;
             search.Cancel();
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Snapshots;
@@ -40,6 +41,8 @@ internal static class RunSnapshots
         return written.Facts.MissedSources is [var missed, ..]
             ? new(Completed: false, $"{reason} and has no data from {missed}; the job's log has the cause [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
             : written.Facts.IsIncomplete ? new(Completed: true, $"{reason} and lacks files that could not be read", Snapshot: claimed, Figures: ImmutableSortedDictionary<string, long>.Empty.Add(RunFigures.Incomplete, 1))
+            : written.Facts.ChangedFiles is [_, ..] changed
+                ? new(Completed: true, $"{reason}; {ChangedFilesText.Of(changed)}", Snapshot: claimed)
             : new(Completed: true, reason, Snapshot: claimed);
     }
 }

@@ -46,7 +46,8 @@ internal static class BackupLines
             snapshot.Parent?.ToString(),
             DryRun: false,
             [.. snapshot.Facts.MissedSources.Select(ByteText.ToPrintable)],
-            LiveVolumes: snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null
+            LiveVolumes: snapshot.Facts.IsMachine ? snapshot.Facts.LiveVolumes : null,
+            ChangedFiles: snapshot.Facts.ChangedFiles is [_, ..] changed ? changed : null
         );
 
     public static ImageBackupSummaryLine ToLine(this VolumeBackupResult result, Snapshot snapshot, TimeSpan elapsed) =>

@@ -53,6 +53,7 @@ internal static class VaultLines
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,
             DatabaseBackup = DatabaseFacts.Of(snapshot) is { } database ? DatabaseFacts.TypeText(database.Type) : null,
             DatabaseId = DatabaseFacts.Of(snapshot)?.Id,
+            ChangedFiles = snapshot.Facts.ChangedFiles is [_, ..] changed ? changed : null,
             PathConsistency = PathConsistencies.Of(snapshot),
             Devices = snapshot.Facts.Devices is [_, ..] devices
                 ? devices.DistinctBy(one => one.Volume).ToDictionary()

@@ -52,28 +52,71 @@ public sealed class MachineContentsTests : IDisposable
     }
 
     [Fact]
-    public void Each_database_server_outside_roles_and_containers_is_found_once()
+    public void Each_database_server_outside_roles_is_found_once_and_named_by_its_files()
     {
-        AddProcess("self", "holdfast", "/", "pid:[1]");
-        AddProcess("10", "postgres", "/var/lib/postgresql/15/main", "pid:[1]");
-        AddProcess("11", "postgres", "/var/lib/postgresql/15/main", "pid:[1]");
-        AddProcess("12", "postgres", "/srv/role", "pid:[2]");
-        AddProcess("13", "mariadbd", "/var/lib/mysql", "pid:[1]");
-        AddProcess("14", "psql", "/root", "pid:[1]");
-        _root.CreateSubdirectory("15");
+        var postgres = AddData("c", "PG_VERSION", "global/pg_control");
+        AddProcess("self", "holdfast", "/");
+        AddProcess("10", "postgres", postgres);
+        AddProcess("11", "postgres", postgres, parent: "10");
+        AddProcess("12", "postgres", AddData("role", "PG_VERSION", "global/pg_control"), namespaces: 2);
+        AddProcess("13", "mysqld", AddData("a", "mysql/db.frm", "aria_log_control", "auto.cnf"));
+        AddProcess("14", "mysqld", AddData("b", "mysql/slow_log.CSV", "mysql.ibd"));
+        AddProcess("15", "psql", postgres);
+        _root.CreateSubdirectory("16");
 
         Assert.Equal(
-            [new RunningDatabase("mariadb", "/var/lib/mysql"), new("postgresql", "/var/lib/postgresql/15/main")],
+            [new RunningDatabase("mariadb", _root["a"]), new("mysql", _root["b"]), new("postgresql", postgres)],
             RunningDatabases.Find(_root.Path)
         );
     }
 
-    private void AddProcess(string id, string name, string directory, string pidNamespace)
+    [Theory]
+    [InlineData("conmon", "-c 1f -n shop")]
+    [InlineData("systemd-nspawn", "--boot --machine=shop")]
+    [InlineData("containerd-shim", "-id 1f")]
+    public void A_server_in_a_container_has_its_name_and_the_path_on_the_host(string monitor, string arguments)
+    {
+        AddProcess("self", "holdfast", "/");
+        AddProcess("10", monitor, "/");
+        AddProcess("11", "postgres", AddData("inside/pg", "PG_VERSION", "global/pg_control"), "10", namespaces: 2);
+        var docker = _root.CreateSubdirectory("containers/1f").FullName;
+        if (monitor == "containerd-shim")
+            File.WriteAllText($"{docker}/config.v2.json", """{"Name": "/shop"}""");
+        File.WriteAllText(_root["10/cmdline"], arguments.Replace(' ', '\0'));
+        File.AppendAllText(_root["self/mountinfo"], "2 1 8:2 / /srv rw - xfs /dev/sda2 rw");
+        File.WriteAllText(
+            _root["11/mountinfo"],
+            $"""
+            5 4 0:50 / / rw - overlay overlay rw
+            6 5 8:2 /volumes/shop {_root["inside"]} rw - xfs /dev/sda2 rw
+            7 5 8:1 {docker}/hostname /etc/hostname rw - ext4 /dev/sda1 rw
+            """
+        );
+
+        Assert.Equal([new("postgresql", "/srv/volumes/shop/pg", "shop")], RunningDatabases.Find(_root.Path));
+    }
+
+    private string AddData(string name, params string[] files)
+    {
+        foreach (var file in files.Select(file => _root[$"{name}/{file}"]))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllText(file, "");
+        }
+
+        return _root[name];
+    }
+
+    private void AddProcess(string id, string name, string directory, string parent = "0", int namespaces = 1)
     {
         var process = _root.CreateSubdirectory($"{id}/ns").Parent!.FullName;
         File.WriteAllText(Path.Join(process, "comm"), name + "\n");
+        File.WriteAllText(Path.Join(process, "stat"), $"{id} ({name}) S {parent} 0");
+        File.WriteAllText(Path.Join(process, "mountinfo"), "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n");
         File.CreateSymbolicLink(Path.Join(process, "cwd"), directory);
-        File.CreateSymbolicLink(Path.Join(process, "ns/pid"), pidNamespace);
+        File.CreateSymbolicLink(Path.Join(process, "root"), "/");
+        File.CreateSymbolicLink(Path.Join(process, "ns/pid"), $"pid:[{namespaces}]");
+        File.CreateSymbolicLink(Path.Join(process, "ns/mnt"), $"mnt:[{namespaces}]");
     }
 
     private static Task<DirectoryListing> ListAsync(string path, string? user = null) =>

@@ -7,11 +7,16 @@ internal interface IRecordWriter
 {
     string Role { get; }
 
-    /// <summary>Gets the name that <c>holdfast recover volume</c> takes for its storage.</summary>
+    /// <summary>Gets the name that <see cref="RecoveryCommand"/> takes for its storage.</summary>
     string Storage { get; }
 
     /// <summary>Gets a directory that its backup job names.</summary>
     string Directory { get; }
+
+    string JobKind => "backup";
+
+    string RecoveryCommand(string snapshot) =>
+        $"holdfast recover volume {Storage} --snapshot {snapshot} --vault {PolicyBackups.Vault} --no-safety-copy --yes";
 
     /// <summary>The number of the last record that was acknowledged.</summary>
     Task<long> ReadAcknowledgedAsync(LabHost host);

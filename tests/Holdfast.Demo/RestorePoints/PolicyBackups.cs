@@ -12,14 +12,17 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
 {
     public const string Vault = "office";
 
+    private const string AllRoles = """
+        items:
+          - shared-volume: "*"
+          - database: "*"
+        """;
+
     // The policy of docs/guides/backup-policies.md, which would wait a minute before a retry.
     private const string Policy = $$"""
         kind: Policy
         name: roles
         user: root
-        items:
-          - shared-volume: "*"
-          - database: "*"
         vaults: [{{Vault}}]
         schedule: { when: every 1h, retries: { back-off: 2s } }
         retention: { keep: { within: 30d } }
@@ -33,7 +36,12 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
 
     public IRecordWriter Writer => writer;
 
-    public static async Task ApplyPolicyAsync(LabCluster cluster, LabHost host, string every = "1h")
+    public static async Task ApplyPolicyAsync(
+        LabCluster cluster,
+        LabHost host,
+        string every = "1h",
+        string items = AllRoles
+    )
     {
         await Waiting.UntilAsync(
             async () => (await cluster.TryCommandAsync(host, "policy", "list")).ExitCode == 0,
@@ -49,7 +57,8 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
             holdfast vault set {Vault} location={SharedDirectory}/vault passwordFile={SharedDirectory}/password
             """
         );
-        await cluster.ApplyAsync(host, Policy.Replace("every 1h", $"every {every}", StringComparison.Ordinal));
+        var policy = Policy.Replace("every 1h", $"every {every}", StringComparison.Ordinal);
+        await cluster.ApplyAsync(host, $"{policy}\n{items}");
     }
 
     public static async Task<PolicyBackups> FindAsync(LabCluster cluster, LabHost host, IRecordWriter writer)
@@ -66,7 +75,9 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
         async Task<string?> FindJobAsync()
         {
             var jobs = (await cluster.SeeAsync(host, "jobs")).EnumerateArray();
-            foreach (var name in jobs.Where(job => Text(job, "kind") == "backup").Select(job => Text(job, "name")))
+            foreach (
+                var name in jobs.Where(job => Text(job, "kind") == writer.JobKind).Select(job => Text(job, "name"))
+            )
             {
                 var declaration = Text(await cluster.SeeAsync(host, $"jobs/{name}"), "declaration");
                 if (declaration.Contains(writer.Directory, StringComparison.Ordinal))
@@ -92,7 +103,7 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
         var run = await AwaitRunAsync("ended");
         return (
             Succeeded(run),
-            $"{writer.Role}: {Text(run, "status")} on {Text(run, "node")} in attempt {run.GetProperty("attempts")}: "
+            $"{writer.Directory}: {Text(run, "status")} on {Text(run, "node")} in attempt {run.GetProperty("attempts")}: "
                 + Text(run, "reason")
         );
     }

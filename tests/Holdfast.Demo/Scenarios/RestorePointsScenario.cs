@@ -11,8 +11,8 @@ using static Holdfast.Demo.Scenarios.ScenarioSite;
 namespace Holdfast.Demo.Scenarios;
 
 /// <summary>
-/// A policy backs up a database and a VM while they write, move and lose power. Every snapshot whose job succeeded is
-/// then recovered and checked.
+/// A policy backs up PostgreSQL, MariaDB, SQLite and a VM while they write, move and lose power. Every snapshot whose
+/// job succeeded is then recovered and checked.
 /// </summary>
 internal sealed class RestorePointsScenario : IScenario
 {
@@ -23,8 +23,9 @@ internal sealed class RestorePointsScenario : IScenario
         var data = await site.Lab.AddSharedDiskAsync(DatabaseWriter.DataDisk, 128 << 20);
         var wal = await site.Lab.AddSharedDiskAsync(DatabaseWriter.WalDisk, 64 << 20);
         await site.Lab.AddSharedDiskAsync(GuestWriter.Volume, 192 << 20);
+        await site.Lab.AddSharedDiskAsync(ShopRole.Name, 192 << 20);
 
-        // An emulated guest and two backups can keep a small machine too busy for short leases.
+        // An emulated guest and four backups can keep a small machine too busy for short leases.
         var cluster = await site.CreateClusterAsync(profile: "standard", management: "10.77.0.200/24");
         var (a, b, c) = (cluster.Hosts[0], cluster.Hosts[1], cluster.Hosts[2]);
         using var observer = new Observer(site.Lab);
@@ -32,9 +33,10 @@ internal sealed class RestorePointsScenario : IScenario
         observer.Assign(DatabaseWriter.Name, data);
         observer.Assign(DatabaseWriter.Name, wal);
 
-        site.Say("Starting a VM with two disks, and a database with its data and WAL on two disks…");
+        site.Say("Starting a VM with two disks, PostgreSQL with its data and WAL on two disks, MariaDB and SQLite…");
         await GuestWriter.CreateAsync(site, cluster, a);
         await DatabaseWriter.CreateAsync(cluster, a);
+        await ShopRole.CreateAsync(cluster, a);
         var client = new OrdersClient(site.Lab.Client.Network, DatabaseWriter.Server);
         var guest = new GuestWriter();
         PolicyBackups[] backups;
@@ -42,24 +44,26 @@ internal sealed class RestorePointsScenario : IScenario
         using (client)
         {
             await AwaitRecordsAsync();
-            site.Say("Both write numbered records. Applying the policy…");
-            await PolicyBackups.ApplyPolicyAsync(cluster, a);
+            site.Say("All write numbered records. Applying the policy…");
+            await PolicyBackups.ApplyPolicyAsync(cluster, a, items: ShopRole.PolicyItems);
             backups =
             [
                 await PolicyBackups.FindAsync(cluster, a, new DatabaseWriter(cluster, client)),
                 await PolicyBackups.FindAsync(cluster, a, guest),
+                await PolicyBackups.FindAsync(cluster, a, new MariaDbWriter()),
+                await PolicyBackups.FindAsync(cluster, a, new SqliteWriter()),
             ];
-            await MoveAsync(cluster, a, b, DatabaseWriter.Name, GuestWriter.Name);
+            await MoveAsync(cluster, a, b, DatabaseWriter.Name, GuestWriter.Name, ShopRole.Name);
             await CheckCoverageAsync(a, consistency: null);
-            await BackUpAsync("Backing up both…");
+            await BackUpAsync("Backing up all four…");
             await CheckCoverageAsync(a, consistency: "application");
-            await BackUpAsync("Backing up both, while they and the VM's volume move to c…", () =>
-                MoveAsync(cluster, a, c, DatabaseWriter.Name, GuestWriter.Name, GuestWriter.Volume)
+            await BackUpAsync("Backing up all four, while they and the VM's volume move to c…", () =>
+                MoveAsync(cluster, a, c, DatabaseWriter.Name, GuestWriter.Name, GuestWriter.Volume, ShopRole.Name)
             );
-            await BackUpAsync("Backing up both…");
+            await BackUpAsync("Backing up all four…");
             var cut = BootClock.Now;
-            await BackUpAsync("Backing up both, while c loses power…", c.PowerOffAsync);
-            await BackUpAsync("Backing up both…");
+            await BackUpAsync("Backing up all four, while c loses power…", c.PowerOffAsync);
+            await BackUpAsync("Backing up all four…");
             outage = Outage.Longest(client.Commits, cut, BootClock.Now)!.Value.Duration;
         }
 
@@ -86,6 +90,7 @@ internal sealed class RestorePointsScenario : IScenario
         async Task AwaitRecordsAsync()
         {
             await AnsweredAsync(() => client.Commits);
+            await ShopRole.AwaitRecordsAsync(a);
             await guest.AwaitRecordsAsync(a);
         }
 
@@ -133,9 +138,7 @@ internal sealed class RestorePointsScenario : IScenario
         var snapshots = await backups.ListSucceededAsync();
         foreach (var (snapshot, acknowledged) in snapshots)
         {
-            var recover =
-                $"holdfast recover volume {backups.Writer.Storage} --snapshot {snapshot[..8]} "
-                + $"--vault {PolicyBackups.Vault} --no-safety-copy --yes";
+            var recover = backups.Writer.RecoveryCommand(snapshot[..8]);
             site.Say(recover);
             await ShellAsync(host, recover);
             var last = await backups.Writer.CheckRecoveredAsync(host);

@@ -34,6 +34,32 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void A_file_that_kept_changing_is_named_until_a_backup_has_read_it_consistently()
+    {
+        _world.Snapshot(new() { Machine = true, ChangedFiles = ["/var/queue.dat"] }, ["/"], hoursAgo: 4);
+        Assert.Contains(_world.Evaluate().Notices, notice => notice.Contains("/var/queue.dat kept changing"));
+
+        _world.Snapshot(new() { Machine = true }, ["/"]);
+        Assert.DoesNotContain(_world.Evaluate().Notices, notice => notice.Contains("kept changing"));
+    }
+
+    [Fact]
+    public void A_server_is_listed_with_its_observed_engine_and_under_its_containers_name()
+    {
+        _world.Resource("shop", "server", "process", "command=mysqld --datadir=/srv/shop/db");
+        _world.Servers.Add(("a", new("mysql", "/srv/shop/db", InRole: true)));
+        _world.Servers.Add(("a", new("mysql", "/var/tmp/verification", InRole: true)));
+        _world.Servers.Add(("b", new("postgresql", "/volumes/1f", "wiki")));
+
+        var items = new ItemInventory(_world.Topology, _world.Jobs).List().Where(item => item.Kind == "database");
+
+        Assert.Equal(
+            ["shop mysql", "wiki@b postgresql"],
+            items.Select(item => $"{item.Name} {item.Selection[0].Server?.Engine}")
+        );
+    }
+
+    [Fact]
     public void A_volume_that_a_machine_backup_missed_is_a_gap_until_a_backup_is_complete()
     {
         _world.Snapshot(new() { Machine = true }, ["/", "/data"], hoursAgo: 4);

@@ -20,6 +20,9 @@ internal sealed class FileBackupLab(VaultRepository vault) : IBlobSink, IAsyncDi
 
     public VaultRepository Vault => vault;
 
+    /// <summary>Gets or sets what happens whenever a backup has read a chunk of a file.</summary>
+    public Action? OnData { get; set; }
+
     public static async Task<FileBackupLab> CreateAsync()
     {
         using var password = new VaultPassword("secret");
@@ -59,8 +62,8 @@ internal sealed class FileBackupLab(VaultRepository vault) : IBlobSink, IAsyncDi
     public Task<Node?> FindAsync(BlobId tree, string path) =>
         new StoredFiles(vault).FindAsync(tree, path.TrimStart('/'), default);
 
-    /// <summary>Restores everything below a new directory, and returns the copy of a data directory.</summary>
-    public async Task<string> RestoreAsync(BlobId tree, string data)
+    /// <summary>Restores everything below a new directory, and returns the copy of a directory.</summary>
+    public async Task<string> RestoreDirectoryAsync(BlobId tree, string directory)
     {
         var target = PathOf(Guid.NewGuid().ToString("n"));
         await new TreeRestore(vault, TimeProvider.System).RunAsync(
@@ -72,6 +75,13 @@ internal sealed class FileBackupLab(VaultRepository vault) : IBlobSink, IAsyncDi
             },
             default
         );
+        return target + directory;
+    }
+
+    /// <summary>The same for a PostgreSQL data directory, whose symlinks then lead into the copy.</summary>
+    public async Task<string> RestoreAsync(BlobId tree, string data)
+    {
+        var target = await RestoreDirectoryAsync(tree, "");
         PostgresServer.Run("chmod", "755", target);
         foreach (
             var link in Directory.GetFileSystemEntries($"{target}{data}/pg_tblspc").Append($"{target}{data}/pg_wal")
@@ -92,6 +102,8 @@ internal sealed class FileBackupLab(VaultRepository vault) : IBlobSink, IAsyncDi
         CancellationToken cancellationToken
     )
     {
+        if (kind == BlobKind.Data)
+            OnData?.Invoke();
         if (content.Span.SequenceEqual(Trigger))
             Interlocked.Exchange(ref _onTrigger, null)?.Invoke();
         return vault.SaveAsync(kind, content, cancellationToken);

@@ -6,6 +6,28 @@ namespace Holdfast.Protection.Tests.Databases;
 [Tier(Tier.Integration), Area(Area.Backup)]
 public sealed class MariaDbFileBackupTests
 {
+    [Fact]
+    public async Task MySql_is_read_from_a_volume_snapshot_only_with_its_redo_log()
+    {
+        await using var lab = await CreateAsync();
+        var data = lab.PathOf("data");
+        Directory.CreateDirectory($"{data}/mysql");
+        Directory.CreateDirectory($"{data}/#innodb_redo");
+        await File.WriteAllTextAsync($"{data}/mysql.ibd", "dictionary");
+        await using var server = new FileStream($"{data}/ibdata1", FileMode.Create);
+        server.Lock(0, 1);
+        var request = Request() with { Sources = [new(data) { Instant = "1" }] };
+
+        var refused = Assert.Single((await lab.BackUpAsync(request)).Databases);
+        await File.WriteAllTextAsync($"{data}/#innodb_redo/#ib_redo9", "redo");
+        var held = await lab.BackUpAsync(request);
+        var partial = await lab.BackUpAsync(request with { Filter = new() { Excludes = new(["*redo9"]) } });
+
+        Assert.Contains($"--engine mysql --data {data}", refused.Hint, StringComparison.Ordinal);
+        Assert.Equal(new("MySQL", data, DatabaseMethod.VolumeSnapshot), Assert.Single(held.Databases));
+        Assert.Equal(DatabaseMethod.Failed, Assert.Single(partial.Databases).Method);
+    }
+
     [RootFact, Slow]
     public async Task A_data_directory_is_copied_only_from_a_volume_snapshot_or_while_no_server_uses_it()
     {

@@ -40,6 +40,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the file system UUID of each role's disk that it has data from; null for none.</summary>
     public IReadOnlyDictionary<string, string>? FileSystems { get; init; }
 
+    /// <summary>Gets the first few files that kept changing while they were read; null for none.</summary>
+    public IReadOnlyList<string>? ChangedFiles { get; init; }
+
     /// <summary>Gets its exclude patterns; null if it has none.</summary>
     public IReadOnlyList<string>? Excludes { get; init; }
 }

@@ -12,7 +12,8 @@ public sealed record RunIssueLine(string MessageType, string Path, string Kind, 
 public sealed record BackupSummaryLine(
     string MessageType, long FilesNew, long FilesChanged, long FilesUnmodified, long DirsNew, long DirsChanged, long DirsUnmodified, long DataBlobs, long TreeBlobs,
     long DataAdded, long DataAddedPacked, long BytesRead, long TotalFilesProcessed, long TotalBytesProcessed, double TotalDuration, string? SnapshotId, string? Parent, bool DryRun,
-    IReadOnlyList<string> MissedSources, bool? Skipped = null, IReadOnlyList<string>? LiveVolumes = null);
+    IReadOnlyList<string> MissedSources, bool? Skipped = null, IReadOnlyList<string>? LiveVolumes = null,
+    IReadOnlyList<string>? ChangedFiles = null);
 
 /// <summary>What is done with one thing, as a line of JSON.</summary>
 public sealed record RestoreActionLine(string MessageType, string Action, string Path, long Bytes);

@@ -54,6 +54,9 @@ public sealed record CatalogFacts
     /// <inheritdoc cref="SnapshotLine.FileSystems"/>
     public IReadOnlyDictionary<string, string>? FileSystems { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.ChangedFiles"/>
+    public IReadOnlyList<string>? ChangedFiles { get; init; }
+
     /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
     public static CatalogFacts? Of(SnapshotLine line) =>
         line.Consistency is null
@@ -74,6 +77,7 @@ public sealed record CatalogFacts
                 PathConsistency = line.PathConsistency,
                 Devices = line.Devices,
                 FileSystems = line.FileSystems,
+                ChangedFiles = line.ChangedFiles,
             };
 
     /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>

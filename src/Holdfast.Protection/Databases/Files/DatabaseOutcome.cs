@@ -23,7 +23,8 @@ public sealed record DatabaseOutcome(string Engine, string Path, DatabaseMethod 
         {
             DatabaseMethod.BackupApi or DatabaseMethod.CommittedState => SnapshotConsistency.Application,
             DatabaseMethod.Stopped when IsShutDown => SnapshotConsistency.Application,
-            DatabaseMethod.Stopped or DatabaseMethod.VolumeSnapshot or DatabaseMethod.FileSet => SnapshotConsistency.Crash,
+            DatabaseMethod.Stopped or DatabaseMethod.VolumeSnapshot or DatabaseMethod.FileSet =>
+                SnapshotConsistency.Crash,
             _ => SnapshotConsistency.Live,
         };
 

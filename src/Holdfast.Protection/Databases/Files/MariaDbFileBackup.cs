@@ -7,7 +7,12 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Files;
 
 /// <summary>Saves a MariaDB or MySQL data directory, if it is in a volume snapshot or no server uses it.</summary>
-internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, PostponedDirectory data, DatabaseDirectoryKind kind)
+internal sealed class MariaDbFileBackup(
+    DatabaseGuard guard,
+    FileQueue files,
+    PostponedDirectory data,
+    DatabaseDirectoryKind kind
+)
 {
     // MySQL has used the directory since 8.0.30.
     private const string RedoFile = "ib_logfile0";
@@ -66,7 +71,7 @@ internal sealed class MariaDbFileBackup(DatabaseGuard guard, FileQueue files, Po
             Problem = problem,
             Hint =
                 "Exclude the data directory, and protect the server with a policy's database item or with "
-                + $"'holdfast database backup {engine} --engine {engine} --data {ShellCommand.Quote(data.Path)}'.",
+                + $"'holdfast database backup {engine} --engine {engine} --data {ShellCommand.Format(data.Path)}'.",
         };
     }
 

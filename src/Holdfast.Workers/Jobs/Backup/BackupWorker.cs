@@ -140,7 +140,8 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
     }
 
     private static string NotesOn(MachineDescription? machine, Snapshot snapshot) =>
-        (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
+        (snapshot.Facts.ChangedFiles is [_, ..] changed ? $"; {ChangedFilesText.Of(changed)}" : "")
+        + (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
         + (machine?.RecoveryKey is { } key ? $"; node keys sealed to recovery key {key}" : "")
         + (machine?.LayoutProblem is { } problem ? $"; no bare-metal recovery: {problem}" : "");
 
