@@ -3,7 +3,7 @@ using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Linux.Databases;
 
-/// <summary>A process's directory in procfs (proc(5)). Each member reads it, and throws if the process is gone.</summary>
+/// <summary>A process's directory in procfs (proc(5)). Each member reads it, and throws if it is gone.</summary>
 internal sealed record ProcessEntry(string Proc, string Id)
 {
     public int Pid => int.Parse(Id, CultureInfo.InvariantCulture);

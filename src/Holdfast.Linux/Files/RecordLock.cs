@@ -18,7 +18,7 @@ public static class RecordLock
 
     public static bool IsHeld(int descriptor, long start, long length) => Find(descriptor, start, length) is not null;
 
-    /// <summary>Takes a read lock, unless a writer has the range. Closing another descriptor does not drop it.</summary>
+    /// <summary>Takes a read lock, unless a writer has the range. Closing another descriptor keeps it.</summary>
     /// <exception cref="IOException">The file cannot be locked at all.</exception>
     public static unsafe bool TryShare(int descriptor, long start, long length)
     {

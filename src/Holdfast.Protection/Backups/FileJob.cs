@@ -20,6 +20,6 @@ internal readonly record struct FileJob(OpenDirectory Directory, int Slot, strin
     /// <summary>Gets whether it is read as a SQLite database; null if the reader decides by its header.</summary>
     public bool? IsSqlite { get; init; }
 
-    /// <summary>Gets the file if the walk has opened it as a part of an append-only set. The reader closes it.</summary>
+    /// <summary>Gets the file if the walk has opened it in an append-only set. The reader closes it.</summary>
     public Descriptor? Opened { get; init; }
 }

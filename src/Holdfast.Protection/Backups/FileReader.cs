@@ -81,7 +81,8 @@ internal sealed class FileReader(BackupRun run)
         return run.Nodes.ReadFile(attributes, job.Name, version, content, size);
     }
 
-    private async ValueTask<SavedFile> SaveAsync(FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
+    private async ValueTask<SavedFile> SaveAsync(
+        FileJob job, Descriptor file, FileStat stat, CancellationToken cancellationToken)
     {
         var hadGuest = stat.Size > SmallBytes && QemuImageLock.IsHeld(file.Number); // It may stop before the read ends.
         var (content, size) = await TrySaveSmallAsync(file, stat, cancellationToken) is { } small ? small : await SaveLargeAsync(job, file, stat, cancellationToken);

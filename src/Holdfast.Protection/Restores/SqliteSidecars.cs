@@ -21,7 +21,7 @@ internal sealed class SqliteSidecars(
     private readonly Dictionary<string, bool> _isKept = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _stale = new(StringComparer.Ordinal);
 
-    /// <summary>Whether an entry of the target stays as it is. A sidecar follows its database, which comes first.</summary>
+    /// <summary>Whether an existing entry is kept. A sidecar follows its database, which comes first.</summary>
     /// <returns>Null if it is neither a database nor a sidecar.</returns>
     /// <exception cref="LinuxError">A program is using the database.</exception>
     public bool? Protects(Node node)

@@ -93,7 +93,7 @@ internal readonly unsafe struct FileStat
     public bool IsSameContent(in FileStat other) =>
         Size == other.Size && Modified == other.Modified && Changed == other.Changed && Inode == other.Inode && Device == other.Device;
 
-    /// <summary>Describes this file with a log applied to it. Without an inode, it never passes for the file itself.</summary>
+    /// <summary>Describes this file with a log applied. Without an inode, it never passes for the file itself.</summary>
     public FileStat MergedWith(in FileStat log, ulong size) =>
         this with
         {

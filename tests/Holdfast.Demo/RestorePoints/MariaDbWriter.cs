@@ -17,7 +17,7 @@ internal sealed class MariaDbWriter : IRecordWriter
     public string JobKind => "database";
 
     public string RecoveryCommand(string snapshot) =>
-        $"holdfast database restore {Storage} --snapshot {snapshot} --vault {PolicyBackups.Vault} --target {Target}";
+        $"holdfast database restore {Storage} --base {snapshot} --vault {PolicyBackups.Vault} --target {Target}";
 
     public Task<long> ReadAcknowledgedAsync(LabHost host) => ShopRole.ReadAcknowledgedAsync(host, "mariadb");
 

@@ -103,8 +103,8 @@ internal sealed class PolicyBackups(LabCluster cluster, LabHost host, IRecordWri
         var run = await AwaitRunAsync("ended");
         return (
             Succeeded(run),
-            $"{writer.Directory}: {Text(run, "status")} on {Text(run, "node")} in attempt {run.GetProperty("attempts")}: "
-                + Text(run, "reason")
+            $"{writer.Directory}: {Text(run, "status")} on {Text(run, "node")} "
+                + $"in attempt {run.GetProperty("attempts")}: {Text(run, "reason")}"
         );
     }
 

@@ -39,7 +39,7 @@ public sealed class SqliteRestoreTests
         await lab.RunAsync(AddRows);
         await lab.Program.KillAsync();
 
-        await lab.RestoreAsync(request with { Overwrite = mode, DeleteIn = DeleteScope.Everywhere });
+        await lab.RestoreAsync(request with { Overwrite = mode, DeleteIn = new(["/"]) });
 
         Assert.Equal("ok 200", Check(lab.Folder));
     }

@@ -13,7 +13,7 @@ internal sealed class SqliteDirectory
         names.Exists(static name => SqliteFiles.DatabaseOf(name) is not null) ? new() : null;
 
     /// <summary>What to compare with the parent snapshot. A commit in WAL mode does not touch the main file.</summary>
-    /// <param name="savedSize">The size in the parent snapshot. The size with a WAL is only known after reading.</param>
+    /// <param name="savedSize">The size in the parent snapshot. The size with a WAL takes a read to know.</param>
     /// <returns>Null if the database must be read in any case.</returns>
     public static FileStat? VersionOf(LinuxPath path, ulong savedSize)
     {

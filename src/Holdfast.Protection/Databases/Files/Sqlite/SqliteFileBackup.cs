@@ -60,6 +60,8 @@ internal sealed class SqliteFileBackup(DatabaseGuard guard, FileJob job, Descrip
         await readLock.TryTakeAsync(isIdle ? TimeSpan.Zero : Options.LockTimeout, Options.Time, token);
         var stat = FileStat.Of(file);
         var isWalMode = SqliteFiles.IsInWalMode(file);
+        if (isIdle && readLock.IsRefused && !isWalMode)
+            return null; // The next attempt waits for the lock.
         var hasWaitingWriter = readLock.HasWaitingWriter;
 
         // A writer must never wait for the vault. In WAL mode, only checkpoints would.

@@ -43,7 +43,7 @@ internal static class SqliteFiles
                 or [0xD9, 0xD5, 0x05, 0xF9, 0x20, 0xA1, 0x63, 0xD7];
     }
 
-    /// <summary>Whether a file beside a database is SQLite's, or is gone. Another file may just have such a name.</summary>
+    /// <summary>Whether a file beside a database is SQLite's, or is gone. Its name does not prove that.</summary>
     public static bool IsSidecar(LinuxPath path)
     {
         using var file = TryOpen(path.Text);

@@ -24,7 +24,7 @@ internal sealed class SqliteWalContent : IContent
     private SqliteWalContent(Descriptor database, Descriptor wal) =>
         (_database, _wal, _header) = (database, wal, HeaderOf(wal));
 
-    /// <summary>Gets whether frames may have been overwritten. A writer replaces the header before it does so.</summary>
+    /// <summary>Gets whether frames may have been overwritten. A writer replaces the header first.</summary>
     public bool WasRestarted => !HeaderOf(_wal).AsSpan().SequenceEqual(_header);
 
     private int PageBytes => (int)Field(_header, 8);
