@@ -229,6 +229,21 @@ public sealed class RunTests : FleetServerTest
     }
 
     [Theory]
+    [InlineData("""["/srv/queue"]""", "The backup completed, but /srv/queue kept changing and may be inconsistent.")]
+    [InlineData("[1]", "The backup completed.")]
+    public async Task A_run_names_the_files_that_kept_changing(string files, string reason)
+    {
+        await PutJobsAsync(With("command-timeout", "2m"));
+        var machine = await EnrollAsync();
+        var job = await machine.PollAsync();
+        var summary = TestMachine.Summary(await machine.UploadSnapshotAsync("data"));
+
+        await machine.ReportAsync(job["run"].Single(), 0, summary.Insert(1, $"\"changed_files\":{files},"));
+
+        Assert.Equal(reason, (await StatusAsync()).Jobs[0].LastRun?.Reason);
+    }
+
+    [Theory]
     [InlineData("files", "total_files_processed", false)]
     [InlineData("command", "total_bytes_processed", false)]
     [InlineData("files", "total_files_processed", true)]
