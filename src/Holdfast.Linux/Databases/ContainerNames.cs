@@ -8,8 +8,7 @@ internal static class ContainerNames
     /// <param name="hostPathOf">Translates a path of the container.</param>
     public static string Of(ProcessEntry process, Func<string, string?> hostPathOf)
     {
-        var name =
-            OfMonitor(process)
+        var name = OfMonitor(process)
             ?? OfDocker(hostPathOf("/etc/hostname"))
             ?? After("lxc.payload.", process.Read("cgroup").Split('/', '\n'))
             ?? After("HOSTNAME=", process.Read("environ").Split('\0'))

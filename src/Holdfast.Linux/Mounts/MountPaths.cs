@@ -25,7 +25,10 @@ public static class MountPaths
     }
 
     private static MountedFileSystem? Holder(string path, IReadOnlyList<MountedFileSystem> mounts) =>
-        mounts.Reverse().Where(mount => Rebase(path, mount.Target, "/") is not null).MaxBy(mount => mount.Target.Length);
+        mounts
+            .Reverse()
+            .Where(mount => Rebase(path, mount.Target, "/") is not null)
+            .MaxBy(mount => mount.Target.Length);
 
     private static string? Rebase(string path, string oldBase, string newBase)
     {
