@@ -17,5 +17,5 @@ public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts C
     public string? Gap { get; init; }
 
     /// <summary>Gets the gaps in this database's WAL that a later base backup has closed.</summary>
-    public IReadOnlyList<Postgres.ClosedWalGap> ClosedGaps { get; init; } = [];
+    public IReadOnlyList<ClosedLogGap> ClosedGaps { get; init; } = [];
 }

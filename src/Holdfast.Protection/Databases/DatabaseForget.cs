@@ -24,9 +24,14 @@ public static class DatabaseForget
         plan = AlsoKeep(plan, [.. window], $"needed to recover to any time within {rules.Within}");
         plan = Postgres.Replicated.MemberRetention.KeepBases(plan, databases);
         var gone = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet(StringComparer.Ordinal);
-        var needed = databases.Where(entry => entry.IsBase && !gone.Contains(entry.Snapshot.Id)).GroupBy(ChainOf).ToDictionary(chain => chain.Key, OldestStart);
+        var chains = databases.Where(entry => !gone.Contains(entry.Snapshot.Id)).GroupBy(ChainOf).ToList();
+        var needed = chains.Where(chain => chain.Any(entry => entry.IsBase)).Select(chain => chain.Key);
+        var whyNeeded = chains.ToDictionary(
+            chain => chain.Key,
+            chain => DatabaseEngines.LogRulesOf(chain.Key.Engine)?.PlanRetention([.. chain])
+                ?? (_ => "log of an unknown engine"));
         var replaced = databases.Where(entry => entry.IsBase).GroupBy(entry => entry.Facts.Name).Select(bases => bases.MaxBy(entry => entry.Snapshot.Time)!.Facts)
-            .SelectMany(newest => newest.AllDetails(DatabaseCatalog.ReplacesFact).Select(id => (newest.Engine, id, newest.Name))).Except(needed.Keys).ToHashSet();
+            .SelectMany(newest => newest.AllDetails(DatabaseCatalog.ReplacesFact).Select(id => (newest.Engine, id, newest.Name))).Except(needed).ToHashSet();
         List<ForgetGroup> groups = [.. grouping.Group(logs.Values.Select(entry => entry.Snapshot).Where(filter.Matches)).Select(group => new ForgetGroup(group.Key, [.. group.Snapshots.Select(Decide)]))];
         return plan with
         {
@@ -41,7 +46,8 @@ public static class DatabaseForget
             if (snapshot.IsHeld()) reasons.Add("legal hold");
             if (snapshot.Pin is { } pin) reasons.Add($"in use by {pin.Holder}");
             reasons.AddRange(rules.Tags.Where(tags => SnapshotFilter.HasAll(snapshot, tags)).Select(tags => $"has tags [{string.Join(", ", tags)}]"));
-            if (!replaced.Contains(ChainOf(logs[snapshot.Id])) && WhyNeeded(logs[snapshot.Id], needed) is { } why) reasons.Add(why);
+            var log = logs[snapshot.Id];
+            if (!replaced.Contains(ChainOf(log)) && whyNeeded[ChainOf(log)](log) is { } why) reasons.Add(why);
             return new(snapshot, reasons);
         }
     }
@@ -60,30 +66,4 @@ public static class DatabaseForget
     }
 
     private static (string Engine, string Id, string Name) ChainOf(DatabaseSnapshot entry) => (entry.Facts.Engine, entry.Facts.Id, entry.Facts.Name);
-
-    /// <summary>The place in the log from which on some base needs it; null when one of them does not say.</summary>
-    private static Lsn? OldestStart(IEnumerable<DatabaseSnapshot> bases)
-    {
-        Lsn? oldest = null;
-        foreach (var entry in bases)
-        {
-            if (Lsn.TryParse(entry.Facts.Detail("start")) is not { } start) return null;
-            if (oldest is null || start < oldest) oldest = start;
-        }
-
-        return oldest;
-    }
-
-    /// <summary>
-    /// Why a log snapshot stays; null when it need not. By places in the log, never by time: clocks of two owners may differ. A timeline that branched off goes on from a place that the
-    /// one before it had too, so the oldest start counts for all of them.
-    /// </summary>
-    private static string? WhyNeeded(DatabaseSnapshot log, Dictionary<(string, string, string), Lsn?> needed)
-    {
-        if (!needed.TryGetValue(ChainOf(log), out var start)) return "WAL of a database without a base backup";
-        if (start is not { } from || !PostgresLog.TrySegmentBytes(log.Facts, out var length)) return "timeline record or WAL at an unknown position";
-        var ends = log.Facts.AllDetails("wal").Select(range => WalSegment.TryParse(range[(range.IndexOf('-', StringComparison.Ordinal) + 1)..], length)).ToList();
-        if (ends.Count == 0 || ends.Contains(null) || log.Facts.AllDetails("file").Any(file => file.EndsWith(".history", StringComparison.Ordinal))) return "timeline record or WAL at an unknown position";
-        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from) ? "WAL needed by a retained base backup" : null;
-    }
 }

@@ -50,6 +50,31 @@ internal static class DatabaseProgram
         }
     }
 
+    /// <summary>Runs a program on the input that a function writes. Its output is discarded.</summary>
+    /// <exception cref="HoldfastException"><c>tool.missing</c></exception>
+    public static async Task<(int ExitCode, string Error)> FeedAsync(
+        DatabaseSite site, string program, IEnumerable<string> arguments, Func<Stream, Task> write,
+        CancellationToken cancellationToken)
+    {
+        using var process = Start(site, program, arguments);
+        var error = process.StandardError.ReadToEndAsync(cancellationToken);
+        var output = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, cancellationToken);
+        try
+        {
+            await using var input = process.StandardInput.BaseStream;
+            await write(input);
+        }
+        catch (IOException)
+        {
+            // A program that has failed explains the broken pipe. One that has not must not pass for complete.
+            await process.WaitForExitAsync(cancellationToken);
+            if (process.ExitCode == 0) throw;
+        }
+
+        await Task.WhenAll(process.WaitForExitAsync(cancellationToken), output);
+        return (process.ExitCode, LastLines(await error));
+    }
+
     /// <summary>Starts a program whose pipes the caller drives.</summary>
     /// <exception cref="HoldfastException"><c>tool.missing</c></exception>
     public static ChildProcess Start(DatabaseSite site, string program, IEnumerable<string> arguments)

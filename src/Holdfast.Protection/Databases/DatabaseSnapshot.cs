@@ -9,6 +9,16 @@ public sealed record DatabaseSnapshot(Snapshot Snapshot, DatabaseFacts Facts)
     /// <summary>Gets whether a database can be restored from it; else it is a piece of log.</summary>
     public bool IsBase => Facts.Type != DatabaseBackupType.Log;
 
+    /// <summary>Gets the time up to which it holds commits; null if its facts do not say.</summary>
+    public DateTimeOffset? DataTime =>
+        PostgresBase.TryTime(Facts.Detail(TimeFact(IsBase)), out var time) ? time : null;
+
     /// <summary>Gets the last part of a merged snapshot that a restore may use; null for all of it.</summary>
     public MergedPart? EndsWith { get; init; }
+
+    /// <summary>The fact that <see cref="DataTime"/> reads.</summary>
+    internal static KeyValuePair<string, string> FormatDataTime(bool isBase, DateTimeOffset time) =>
+        new(TimeFact(isBase), PostgresBase.TimeText(time));
+
+    private static string TimeFact(bool isBase) => isBase ? "stop-time" : "until";
 }

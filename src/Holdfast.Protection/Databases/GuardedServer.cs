@@ -45,6 +45,14 @@ internal sealed class GuardedServer : IAsyncDisposable
         lock (_said) return _said.ToString().Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
+    /// <summary>Stops it without a time limit, and returns its exit code.</summary>
+    public async Task<int> StopAsync(CancellationToken cancellationToken)
+    {
+        _process.Terminate();
+        await _process.WaitForExitAsync(cancellationToken);
+        return _process.ExitCode;
+    }
+
     public async ValueTask DisposeAsync()
     {
         // Also when it has ended: the guard waits for it.

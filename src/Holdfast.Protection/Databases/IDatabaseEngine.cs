@@ -1,4 +1,7 @@
+using Holdfast.Protection.Backups;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Protection.Databases;
 
@@ -14,6 +17,11 @@ public interface IDatabaseEngine
 
     /// <summary>Begins an online backup. Disposing it before it is saved ends it, and so does the death of this process: the server goes on as if nothing had been.</summary>
     Task<IOnlineBackup> BeginAsync(CancellationToken cancellationToken);
+
+    /// <summary>Appends the log that the vault lacks. <see cref="ILogRules"/> interprets what was stored.</summary>
+    /// <param name="held">A shared lock on the vault.</param>
+    Task<LogBackupResult> SaveLogAsync(
+        VaultRepository vault, VaultLock held, SnapshotRecorder? recorder, CancellationToken cancellationToken);
 
     /// <summary>Lays down files from which a server starts and comes to the target by itself.</summary>
     /// <returns>What was laid down.</returns>

@@ -12,12 +12,10 @@ namespace Holdfast.Protection.Databases;
 /// The snapshots of one database name, as a log backup of any engine needs them: from the last run's summary while the
 /// vault confirms it, and otherwise from a listing (ADR 138). The caller holds a lock.
 /// </summary>
-/// <param name="summarize">Combines the records of log snapshots, so that the summary stays small.</param>
 internal sealed class LogChain(
     VaultRepository vault,
     string engine,
     string name,
-    Func<IReadOnlyList<DatabaseSnapshot>, IEnumerable<DatabaseSnapshot>> summarize,
     TimeProvider time
 )
 {
@@ -130,7 +128,11 @@ internal sealed class LogChain(
     }
 
     private void SaveSummary() =>
-        _cache.Write(new(_writer, _listedAt, [.. summarize(Entries).Select(entry => entry.Snapshot)]));
+        _cache.Write(new(_writer, _listedAt, [.. Summarize(DatabaseEngines.LogRulesOf(engine)!).Select(entry => entry.Snapshot)]));
+
+    // Keeps the first snapshot of each run and combines the others, so that the summary stays small.
+    private IEnumerable<DatabaseSnapshot> Summarize(ILogRules rules) =>
+        rules.Split(Entries, _ => "").SelectMany(run => run.Count <= 2 ? run : [run[0], rules.Combine(run[1..])]);
 
     // Retention that knows nothing of chains, such as restic's, removes the oldest log first.
     private async Task<bool> IsCurrentAsync(CancellationToken cancellationToken)

@@ -19,9 +19,13 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
 
     /// <summary>Saves the files' content, without a flush and without a tree.</summary>
     /// <exception cref="HoldfastException"><c>database.incomplete</c></exception>
-    public async Task<Tree> SaveContentAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
+    public Task<Tree> SaveContentAsync(IEnumerable<string> paths, CancellationToken cancellationToken) =>
+        SaveSlicesAsync(paths.Distinct().Select(LogSlice.Whole), cancellationToken);
+
+    /// <inheritdoc cref="SaveContentAsync"/>
+    public async Task<Tree> SaveSlicesAsync(IEnumerable<LogSlice> slices, CancellationToken cancellationToken)
     {
-        var sorted = paths.Distinct().OrderBy(Path.GetFileName, StringComparer.Ordinal).ToList();
+        var sorted = slices.OrderBy(slice => slice.Name, StringComparer.Ordinal).ToList();
         var files = new Node[sorted.Count];
         await Parallel.ForAsync(
             0,
@@ -33,7 +37,7 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
     }
 
     /// <summary>Saves the trees, without a flush.</summary>
-    /// <param name="beside">Other entries of the root, whose names sort before the directory's.</param>
+    /// <param name="beside">Other entries of the root.</param>
     /// <returns>The snapshot's root.</returns>
     public async Task<BlobId> SaveTreesAsync(
         string directory,
@@ -43,25 +47,30 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
     )
     {
         var saved = await files.SaveAsync(vault, cancellationToken);
-        var root = new Tree([.. beside, TreeEditor.Folder(files.Nodes[0], directory, saved.Id, time.GetUtcNow())]);
+        var folder = TreeEditor.Folder(files.Nodes[0], directory, saved.Id, time.GetUtcNow());
+        var root = new Tree([.. beside.Append(folder).OrderBy(node => node.Name, StringComparer.Ordinal)]);
         return (await root.SaveAsync(vault, cancellationToken)).Id;
     }
 
     /// <summary>Reads everything back, because the server will not provide these files again.</summary>
     /// <exception cref="HoldfastException"><c>database.log-unverified</c></exception>
-    public async Task VerifyAsync(Tree stored, IEnumerable<string> paths, CancellationToken cancellationToken)
+    public Task VerifyAsync(Tree stored, IEnumerable<string> paths, CancellationToken cancellationToken) =>
+        VerifySlicesAsync(stored, paths.Select(LogSlice.Whole), cancellationToken);
+
+    /// <inheritdoc cref="VerifyAsync"/>
+    public async Task VerifySlicesAsync(Tree stored, IEnumerable<LogSlice> slices, CancellationToken cancellationToken)
     {
-        List<(BlobId Id, string Path, long Offset)> pieces = [];
-        foreach (var path in paths)
+        List<(BlobId Id, LogSlice Slice, long Offset)> pieces = [];
+        foreach (var slice in slices)
         {
-            var offset = 0L;
-            foreach (var id in stored.Find(Path.GetFileName(path))?.Content ?? throw Unverified(path))
+            var (path, offset) = (slice.Path, 0L);
+            foreach (var id in stored.Find(slice.Name)?.Content ?? throw Unverified(path))
             {
-                pieces.Add((id, path, offset));
+                pieces.Add((id, slice, offset));
                 offset += vault.TryGetLength(BlobKind.Data, id, out var length) ? length : throw Unverified(path);
             }
 
-            if (offset != new FileInfo(path).Length)
+            if (offset != (slice.Length ?? new FileInfo(path).Length))
                 throw Unverified(path);
         }
 
@@ -70,19 +79,20 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
 
         ValueTask Compare(PackedBlob blob, ReadOnlyMemory<byte> content)
         {
-            foreach (var (_, path, offset) in places[blob.Id])
+            foreach (var (_, slice, offset) in places[blob.Id])
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (!HasAt(path, offset, content.Span))
-                    throw Unverified(path);
+                if (!HasAt(slice, offset, content.Span))
+                    throw Unverified(slice.Path);
             }
 
             return ValueTask.CompletedTask;
         }
     }
 
-    private async Task<Node> SaveFileAsync(string path, CancellationToken token)
+    private async Task<Node> SaveFileAsync(LogSlice slice, CancellationToken token)
     {
+        var path = slice.Path;
         var buffer = BlobMemory.Rent(FixedBlocks.BatchBytes);
         List<BlobId> content = [];
         try
@@ -92,7 +102,7 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
             if (stat.Type != NodeType.File)
                 throw Unreadable(path, "it is not a regular file");
             var size = 0L;
-            while (Fill(file, buffer.AsSpan(0, FixedBlocks.BatchBytes), size) is > 0 and var length)
+            while (Fill(file, slice, buffer.AsSpan(0, FixedBlocks.BatchBytes), size) is > 0 and var length)
             {
                 await vault.SaveBlocksAsync(buffer.AsMemory(0, length), Add, token);
                 size += length;
@@ -100,7 +110,7 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
 
             Counts.AddRead(size);
             Counts.AddFile(isNew: true, isChanged: true, size);
-            return _nodes.ReadFile([], Path.GetFileName(path), stat, content, (ulong)size);
+            return _nodes.ReadFile([], slice.Name, stat, content, (ulong)size);
         }
         catch (LinuxError error)
         {
@@ -118,21 +128,27 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
         }
     }
 
-    private static int Fill(Descriptor file, Span<byte> buffer, long offset)
+    private static int Fill(Descriptor file, LogSlice slice, Span<byte> buffer, long offset)
     {
+        if (slice.Length is { } length)
+            buffer = buffer[..(int)Math.Min(buffer.Length, length - offset)];
         var filled = 0;
-        while (filled < buffer.Length && file.Read(buffer[filled..], offset + filled) is > 0 and var read)
+        while (filled < buffer.Length && file.Read(buffer[filled..], slice.Offset + offset + filled) is > 0 and var read)
             filled += read;
+        if (offset == 0)
+            slice.Head.Span.CopyTo(buffer);
         return filled;
     }
 
-    private static bool HasAt(string path, long offset, ReadOnlySpan<byte> content)
+    private static bool HasAt(LogSlice slice, long offset, ReadOnlySpan<byte> content)
     {
         Span<byte> buffer = stackalloc byte[64 << 10];
-        using var file = File.OpenHandle(path);
+        using var file = File.OpenHandle(slice.Path);
         for (var done = 0; done < content.Length; )
         {
-            var read = RandomAccess.Read(file, buffer[..Math.Min(buffer.Length, content.Length - done)], offset + done);
+            var read = RandomAccess.Read(file, buffer[..Math.Min(buffer.Length, content.Length - done)], slice.Offset + offset + done);
+            if (offset + done == 0)
+                slice.Head.Span.CopyTo(buffer);
             if (read == 0 || !content[done..].StartsWith(buffer[..read]))
                 return false;
             done += read;

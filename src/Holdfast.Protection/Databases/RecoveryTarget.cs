@@ -33,4 +33,7 @@ public abstract record RecoveryTarget
 
     /// <summary>Up to the end of a transaction.</summary>
     public sealed record Transaction(ulong Id) : RecoveryTarget;
+
+    /// <summary>Up to and including the MariaDB or MySQL transaction with this global transaction ID.</summary>
+    public sealed record GlobalTransaction(string Gtid) : RecoveryTarget;
 }

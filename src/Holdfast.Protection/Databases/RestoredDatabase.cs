@@ -29,6 +29,9 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     /// <summary>Gets how a role runs the server; null unless PostgreSQL's programs and its account are on this machine.</summary>
     public Postgres.PostgresLaunch? Launch { get; init; }
 
+    /// <summary>Gets where the replay ended, if the restore itself has replayed the log.</summary>
+    public string? ReachedPoint { get; init; }
+
     /// <summary>Gets the values that recovery needs for <see cref="Postgres.RecoveryLimits.All"/>.</summary>
     internal IReadOnlyList<int> Limits { get; init; } = [];
 

@@ -57,6 +57,9 @@ internal sealed class TemporaryServer : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="GuardedServer.StopAsync"/>
+    public Task<int> StopAsync(CancellationToken cancellationToken) => _server.StopAsync(cancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();

@@ -49,7 +49,7 @@ public sealed class DatabaseLab : IAsyncLifetime
         return (await StoreWalAsync(name, server ?? Server)).Stored;
     }
 
-    internal async Task<WalBackupResult> StoreWalAsync(string name, PostgresServer server, string? superuser = null)
+    internal async Task<LogBackupResult> StoreWalAsync(string name, PostgresServer server, string? superuser = null)
     {
         await using var held = await VaultLock.ShareAsync(Vault, TimeProvider.System, default);
         var backup = new PostgresLogBackup(Vault, held, TimeProvider.System) { Superuser = superuser };

@@ -97,7 +97,7 @@ internal sealed class WalLab : IAsyncDisposable
         return await VaultRepository.OpenAsync(Vault.Backend, password, options, default);
     }
 
-    public async Task<WalBackupResult> RunAsync(string node = "a")
+    public async Task<LogBackupResult> RunAsync(string node = "a")
     {
         Calls.Clear();
         Clock.Now += TimeSpan.FromSeconds(20);

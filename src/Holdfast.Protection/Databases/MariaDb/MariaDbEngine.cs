@@ -1,79 +1,98 @@
+using Holdfast.Protection.Backups;
+using Holdfast.Protection.Databases.Binlogs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.MariaDb;
 
-/// <summary>MariaDB by its own tool: what <c>mariadb-backup</c> streams is one file of the vault; a restore unpacks and prepares it.</summary>
-/// <remarks>Its binary log is not archived yet, so the end of a backup is the only point there is.</remarks>
-/// <param name="options">Which server.</param>
-public sealed class MariaDbEngine(MariaDbOptions options) : IDatabaseEngine
+/// <summary>MariaDB. A base backup is the stream of <c>mariadb-backup</c>, stored as one file.</summary>
+public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(options)
 {
     /// <summary>The engine's name in snapshots.</summary>
     public const string EngineName = "mariadb";
 
-    internal const string StreamName = "backup.mbstream";
+    private const string BackupProgram = "mariadb-backup";
 
-    /// <inheritdoc/>
-    public string Name => EngineName;
+    private static readonly string[] SourcePaths = ["datadir", "innodb_undo_directory", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_buffer_pool_filename"];
 
-    /// <inheritdoc/>
-    public async Task<DatabaseIdentity> IdentifyAsync(CancellationToken cancellationToken)
+    // MariaDB 11.1 renamed the file.
+    private static readonly string[] PositionFiles = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
+
+    public override string Name => EngineName;
+
+    internal override EnginePrograms Programs { get; } = new("mariadbd", "mariadb", "mariadb-binlog", "mariadb-dump", "mariadb-check");
+
+    internal override string BaseEntry => "backup.mbstream";
+
+    internal override string[] RecordedSettings => ["lower_case_table_names", "aria_block_size"];
+
+    internal override string[] Isolation => ["--skip-networking", "--skip-slave-start", "--event-scheduler=OFF"];
+
+    // Without symbolic links, a replayed DATA DIRECTORY clause cannot write into the source's directory.
+    internal override string[] TemporaryOptions => ["--skip-symbolic-links", "--innodb-strict-mode=0"];
+
+    // Only a role's administrator can replay a GRANT of that role, and that is usually root.
+    internal override string TemporaryUser => "root";
+
+    internal override string[] BinlogOptions => ["--loose-skip-gtid-strict-mode", "--skip-annotate-row-events"];
+
+    internal override string[] DumpOptions => [];
+
+    internal override string ReplicaQuery => "show global status where variable_name = 'Slaves_running' and value > 0";
+
+    internal override string PositionQuery(string version) => "show master status";
+
+    // The original row is put back, so the password and the privileges exist only in the server's memory.
+    internal override string CreateAccount(string password) =>
+        $"""
+        set @original = (select priv from mysql.global_priv where user = 'root' and host = 'localhost');
+        create user if not exists root@localhost identified by '{password}-';
+        alter user root@localhost identified by '{password}' require none account unlock;
+        grant all on *.* to root@localhost with grant option;
+        delete from mysql.global_priv where user = 'root' and host = 'localhost' and @original is null;
+        update mysql.global_priv set priv = @original where user = 'root' and host = 'localhost';
+        """;
+
+    internal override string? FinalStatements(bool isCopy) => null;
+
+    internal override async Task<BackupResult> CopyAsync(LiveServer server, TreeBackup backup, List<string> warnings, Func<Task> onCopied, CancellationToken cancellationToken)
     {
-        var (exit, output, error) = await DatabaseProgram.TryAsync(FileOwner.Self, "mariadb",
-            ["--no-defaults", "--socket", options.Socket, "--user", options.User, "--batch", "--skip-column-names", "--execute", "select version()"], cancellationToken);
-        return exit == 0 ? new(EngineName, options.Name, options.Name, output.Trim().Split('-')[0]) : throw DatabaseErrors.Unreachable(options.Name, DatabaseProgram.LastLines(error));
-    }
-
-    /// <inheritdoc/>
-    public Task<IOnlineBackup> BeginAsync(CancellationToken cancellationToken) => Task.FromResult<IOnlineBackup>(new MariaDbOnlineBackup(options));
-
-    /// <inheritdoc/>
-    /// <exception cref="HoldfastException"><c>database.target-unsupported</c>, <c>database.folder-not-empty</c>, <c>database.prepare-failed</c>.</exception>
-    public Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken) =>
-        RestoreFiles.WithWriteErrorsAsync(request.Folder, WriteAsync(request, cancellationToken));
-
-    private static async Task<RestoredDatabase> WriteAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken)
-    {
-        if (request.Target is not (RecoveryTarget.End or RecoveryTarget.Consistent)) throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported", "MariaDB can be restored only to the end of a backup.", "Choose the backup with --base.");
-        var folder = Path.GetFullPath(request.Folder);
-        RestoreFiles.RequireEmpty(folder);
-        var chosen = request.Chain.LastOrDefault(entry => entry.IsBase && (request.Base is null || entry.Snapshot.Id.StartsWith(request.Base, StringComparison.Ordinal)))
-            ?? throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "List the backups: holdfast database list");
-        var stream = await new StoredFiles(request.Vault).FindAsync(chosen.Snapshot.Tree, StreamName, cancellationToken) ?? throw DatabaseErrors.Damaged(chosen, "the mariadb-backup stream is missing");
-
-        var owner = FileOwner.OfRestored(chosen.Facts.Detail("owner") ?? "mysql", FileOwner.Self);
-        var restored = MariaDbConfiguration.WithInstructions(
-            new(folder, chosen, request.Target, [], new Dictionary<string, string>(), (long)stream.Size), owner, request.ReplaceSource);
-        if (request.DryRun) return restored;
-
-        StoredFiles.MakeFolder(RealPath.Of(folder), owner);
-        request.Meter?.SetTotal(restored.Bytes);
-        await UnpackAsync(request, stream, folder, owner, cancellationToken);
-        var warnings = MariaDbConfiguration.Isolate(folder, chosen.Facts, owner);
-        await DatabaseProgram.RunAsync(owner, "mariadb-backup", ["--prepare", "--target-dir=" + folder], "database.prepare-failed", cancellationToken);
-        return restored with { Warnings = warnings };
-    }
-
-    /// <inheritdoc/>
-    public async Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken) => await MariaDbTemporary.StartAsync(options, restored, cancellationToken);
-
-    private static async Task UnpackAsync(
-        DatabaseRestoreRequest request, Node stream, string folder, FileOwner owner,
-        CancellationToken cancellationToken)
-    {
-        using var process = DatabaseProgram.Start(owner, "mbstream", ["--extract", "--directory=" + folder]);
-        var said = process.StandardError.ReadToEndAsync(cancellationToken);
-        try
-        {
-            var files = new StoredFiles(request.Source, request.Meter);
-            await files.CopyAsync(stream, process.StandardInput.BaseStream, cancellationToken);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // It has ended; why, it says itself.
-        }
-
+        using var process = DatabaseProgram.Start(server.Client.Site, PathOf(BackupProgram), [.. server.Client.Login, "--backup", "--stream=mbstream", "--datadir=" + server["datadir"]]);
+        process.StandardInput.Close();
+        var error = process.StandardError.ReadToEndAsync(cancellationToken);
+        var request = new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc };
+        var result = await backup.RunAsync(process.StandardOutput.BaseStream, BaseEntry, request, cancellationToken);
         await process.WaitForExitAsync(cancellationToken);
-        if (process.ExitCode != 0) throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await said)}");
+        // A stream that was cut off looks like one that has ended.
+        if (process.ExitCode != 0)
+            throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await error)}", "No snapshot was saved. Fix the cause and retry.");
+        await onCopied();
+        return result;
     }
+
+    internal override async Task<List<string>> UnpackAsync(StoredFiles files, Node entry, string data, List<string> warnings, CancellationToken cancellationToken)
+    {
+        var owner = FileOwner.Of(data);
+        var (exit, error) = await DatabaseProgram.FeedAsync(owner, PathOf("mbstream"), ["--extract", "--directory=" + data], input => files.CopyAsync(entry, input, cancellationToken), cancellationToken);
+        if (exit != 0)
+            throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {exit}: {error}");
+
+        // Preparing the backup must not touch the source's files.
+        var optionFile = Path.Combine(data, "backup-my.cnf");
+        var lines = File.ReadLines(optionFile).Where(line => !SourcePaths.Contains(line.Split('=')[0].Trim().Replace('-', '_'))).ToList();
+        RestoreFiles.Write(optionFile, string.Join('\n', lines) + "\n", owner);
+        // A table with DATA DIRECTORY is backed up into its database directory, beside a link to the live file.
+        foreach (var link in Directory.GetFiles(data, "*.isl", SearchOption.AllDirectories))
+        {
+            File.Delete(link);
+            var table = Path.ChangeExtension(Path.GetRelativePath(data, link), null);
+            warnings.Add($"Table {table} had its own DATA DIRECTORY. It was restored into the data directory instead.");
+        }
+
+        await DatabaseProgram.RunAsync(owner, PathOf(BackupProgram), ["--prepare", "--target-dir=" + data], "database.prepare-failed", cancellationToken);
+        return lines;
+    }
+
+    internal override async Task<string[]?> ReadBasePositionAsync(string data, SqlClient client, CancellationToken cancellationToken) =>
+        PositionFiles.Select(name => Path.Combine(data, name)).FirstOrDefault(File.Exists) is { } file
+            ? (await File.ReadAllTextAsync(file, cancellationToken)).Trim().Split('\t') : null;
 }

@@ -1,14 +1,10 @@
 namespace Holdfast.Protection.Databases.Postgres;
 
-/// <summary>
-/// WAL that the vault lacks between two base backups. The later base protects new commits, but the times in between
-/// cannot be restored for as long as the earlier one is retained.
-/// </summary>
-/// <param name="NextBase">The base backup that follows the gap.</param>
-public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
+/// <summary>Finds WAL that the vault lacks between two base backups.</summary>
+public static class ClosedWalGap
 {
     /// <summary>Finds the gaps of every PostgreSQL database among the snapshots, which must be oldest first.</summary>
-    public static IReadOnlyList<ClosedWalGap> FindAll(IEnumerable<DatabaseSnapshot> snapshots) =>
+    public static IReadOnlyList<ClosedLogGap> FindAll(IEnumerable<DatabaseSnapshot> snapshots) =>
         [
             .. snapshots
                 .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
@@ -20,7 +16,7 @@ public sealed record ClosedWalGap(DatabaseSnapshot NextBase, string Message)
     // A damaged record cannot be restored, so it counts as missing. It must not fail a listing or a new backup.
     private static bool HasPosition(DatabaseSnapshot entry) => WalRange.TryIn(entry) is not null;
 
-    private static IEnumerable<ClosedWalGap> FindInChain(List<DatabaseSnapshot> chain)
+    private static IEnumerable<ClosedLogGap> FindInChain(List<DatabaseSnapshot> chain)
     {
         var archived = WalRange.Join(WalRange.ArchivedIn(chain));
         if (archived.Count == 0)

@@ -1,4 +1,7 @@
+using Holdfast.Protection.Backups;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
 
 namespace Holdfast.Protection.Databases.Postgres;
 
@@ -38,6 +41,24 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
             await session.DisposeAsync();
             throw;
         }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Without a spool, the data directory must be that of a replicated role's member.</remarks>
+    public Task<LogBackupResult> SaveLogAsync(
+        VaultRepository vault, VaultLock held, SnapshotRecorder? recorder, CancellationToken cancellationToken)
+    {
+        var backup = new PostgresLogBackup(vault, held, Options.Time, recorder)
+        {
+            Superuser = Options.ChosenRole,
+            Programs = Options.Programs,
+        };
+        if (Options.Spool is null)
+            return backup.RunAsync(Options.Name, new Replicated.MemberDirectory(DataFolder), cancellationToken);
+
+        var spool = new WalSpool(Options.Spool);
+        spool.RequireExists();
+        return backup.RunAsync(Options.Name, spool, cancellationToken);
     }
 
     /// <inheritdoc/>

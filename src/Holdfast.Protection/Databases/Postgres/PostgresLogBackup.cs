@@ -26,13 +26,13 @@ public sealed class PostgresLogBackup(
     /// <c>database.log-*</c>, <c>lock.*</c> or an error of the vault; the spool then keeps everything. If nothing is
     /// new, also <c>database.archive-failing</c> and <c>database.wal-missing</c>.
     /// </exception>
-    public Task<WalBackupResult> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken) =>
+    public Task<LogBackupResult> RunAsync(string name, WalSpool spool, CancellationToken cancellationToken) =>
         MemberDirectory.OfSpool(spool) is { } member
             ? RunAsync(name, member, cancellationToken)
             : held.WhileHeldAsync(token => SaveAsync(name, spool, token), cancellationToken);
 
     /// <inheritdoc cref="MemberWalBackup.RunAsync"/>
-    public Task<WalBackupResult> RunAsync(string name, MemberDirectory member, CancellationToken cancellationToken) =>
+    public Task<LogBackupResult> RunAsync(string name, MemberDirectory member, CancellationToken cancellationToken) =>
         held.WhileHeldAsync(
             token => new MemberWalBackup(vault, this, time).RunAsync(name, member, token),
             cancellationToken
@@ -40,7 +40,7 @@ public sealed class PostgresLogBackup(
 
     internal async Task<LogChain> OpenChainAsync(string name, string writer, CancellationToken cancellationToken)
     {
-        var chain = new LogChain(vault, PostgresEngine.EngineName, name, WalRuns.Summarize, time);
+        var chain = new LogChain(vault, PostgresEngine.EngineName, name, time);
         await chain.OpenAsync(writer, cancellationToken);
         return chain;
     }
@@ -106,7 +106,7 @@ public sealed class PostgresLogBackup(
         List<DatabaseSnapshot> Own() => chain.Entries.FindAll(entry => entry.Facts.Id == contents.SystemId);
     }
 
-    private async Task<WalBackupResult> SaveAsync(string name, WalSpool spool, CancellationToken token)
+    private async Task<LogBackupResult> SaveAsync(string name, WalSpool spool, CancellationToken token)
     {
         var chain = await OpenChainAsync(name, spool.Folder, token);
         var warning = await SwitchAsync(chain, ArchiveHealth.DataFolderOf(chain.Entries), token);
@@ -115,20 +115,20 @@ public sealed class PostgresLogBackup(
         {
             var gaps = await chain.CheckAsync(CheckIdle, token);
             await chain.EndIdleAsync(token);
-            return new WalBackupResult(null, gaps, warning).With(chain);
+            return new LogBackupResult(null, gaps, warning).With(chain);
         }
 
         var stored = await StoreAsync(chain, new(spool, [.. names.Select(spool.PathOf)]), token);
         spool.Remove(names);
         if (FindGap() is not null)
             await chain.ListAsync(token);
-        return new WalBackupResult(stored with { Gap = FindGap() }, stored.ClosedGaps, warning).With(chain);
+        return new LogBackupResult(stored with { Gap = FindGap() }, stored.ClosedGaps, warning).With(chain);
 
         string? FindGap() =>
             WalGaps.FindInVault(chain.Entries.FindAll(entry => entry.Facts.Id == stored.Saved.Facts.Id));
 
         // A completed run counts towards the RPO, so an empty spool must really mean that nothing is due.
-        IReadOnlyList<ClosedWalGap> CheckIdle()
+        IReadOnlyList<ClosedLogGap> CheckIdle()
         {
             ArchiveHealth.RequireWorking(name, spool, chain.Entries, time.GetUtcNow());
             return ClosedWalGap.FindAll(chain.Entries.Where(entry => entry.Facts.Id == chain.Entries[^1].Facts.Id));

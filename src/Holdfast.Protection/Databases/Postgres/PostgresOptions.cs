@@ -11,7 +11,10 @@ public sealed record PostgresOptions
 
     /// <summary>Gets the role to connect as; it must be a superuser.</summary>
     /// <value>The default is <c>postgres</c>.</value>
-    public string Role { get; init; } = "postgres";
+    public string Role { get => ChosenRole ?? "postgres"; init => ChosenRole = value; }
+
+    /// <inheritdoc cref="DatabaseOptions.Spool"/>
+    public string? Spool { get; init; }
 
     /// <summary>Gets the folder of the server's programs.</summary>
     /// <value>The default is null: looked for where distributions put the version.</value>
@@ -23,4 +26,17 @@ public sealed record PostgresOptions
 
     /// <summary>Gets the clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Gets the role if one was set. A WAL backup otherwise uses that of the last base backup.</summary>
+    internal string? ChosenRole { get; private init; }
+
+    internal static PostgresOptions From(DatabaseOptions options) => new()
+    {
+        Name = options.Name,
+        DataFolder = options.DataFolder,
+        Spool = options.Spool,
+        ChosenRole = options.User,
+        Programs = options.Programs,
+        Time = options.Time,
+    };
 }

@@ -37,10 +37,6 @@ internal static class WalRuns
         return runs;
     }
 
-    /// <summary>Keeps the first snapshot of each run, and combines the others.</summary>
-    public static IEnumerable<DatabaseSnapshot> Summarize(IReadOnlyList<DatabaseSnapshot> entries) =>
-        Split(entries, _ => "").SelectMany(run => run.Count <= 2 ? run : [run[0], Combine(run[1..])]);
-
     /// <summary>The last snapshot of a run, with facts for all of it. Its ID and tree are unchanged.</summary>
     public static DatabaseSnapshot Combine(List<DatabaseSnapshot> run)
     {

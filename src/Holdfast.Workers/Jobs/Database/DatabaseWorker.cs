@@ -41,7 +41,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
             );
         }
 
-        WalBackupResult? wal = null;
+        LogBackupResult? wal = null;
         var result = await RunAttemptAsync(job.Vault, job.Settings, assignment, talk, SaveAsync, stop);
         if (job.Settings.Type != "log" || !result.Completed)
             return result;
@@ -67,7 +67,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     /// <param name="wal">Null if an earlier attempt wrote the snapshot. Its segment switch may have failed.</param>
-    private static WorkerMessage.Result WithSecuredTime(WorkerMessage.Result ended, WalBackupResult? wal)
+    private static WorkerMessage.Result WithSecuredTime(WorkerMessage.Result ended, LogBackupResult? wal)
     {
         if (wal is { Warning: null })
             return ended;
@@ -76,7 +76,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         return ended with { Figures = figures.Add(DatabaseJob.SecuredUntilFigure, until) };
     }
 
-    private WorkerMessage.Result WalResultOf(DatabaseJob job, WalBackupResult saved, long begun, WorkerTalk talk)
+    private WorkerMessage.Result WalResultOf(DatabaseJob job, LogBackupResult saved, long begun, WorkerTalk talk)
     {
         var ended = ResultOf(job.Name, saved.Stored, begun, talk);
         if (saved.Warning is { } warning)
@@ -90,7 +90,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     /// <summary>Every WAL run reports them, also one that stored nothing, so that their alert stays open.</summary>
-    private static WorkerMessage.Result WithClosedGaps(WorkerMessage.Result ended, IReadOnlyList<ClosedWalGap> gaps)
+    private static WorkerMessage.Result WithClosedGaps(WorkerMessage.Result ended, IReadOnlyList<ClosedLogGap> gaps)
     {
         if (gaps.Count == 0 || !ended.Completed)
             return ended;
@@ -106,7 +106,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     /// <summary>The figures tell every member which part of its spool this vault no longer needs.</summary>
     private static WorkerMessage.Result WithWalFigures(
         WorkerMessage.Result ended,
-        WalBackupResult saved,
+        LogBackupResult saved,
         WorkerTalk talk
     )
     {
@@ -176,7 +176,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         );
     }
 
-    private Task<WalBackupResult> SaveLogAsync(
+    private Task<LogBackupResult> SaveLogAsync(
         DatabaseJob job,
         WorkerAssignment assignment,
         WorkerVault opened,

@@ -13,7 +13,7 @@ internal sealed class MemberWalBackup(VaultRepository vault, PostgresLogBackup l
     /// As <see cref="PostgresLogBackup"/>, <c>database.is-copy</c> and <c>database.timeline-superseded</c>. If nothing
     /// is new, also <c>database.archive-failing</c> and <c>database.wal-missing</c>.
     /// </exception>
-    public async Task<WalBackupResult> RunAsync(
+    public async Task<LogBackupResult> RunAsync(
         string name,
         MemberDirectory member,
         CancellationToken cancellationToken
@@ -59,7 +59,7 @@ internal sealed class MemberWalBackup(VaultRepository vault, PostgresLogBackup l
         }
 
         var bytes = wal.SegmentBytes;
-        return new WalBackupResult(stored, ClosedWalGap.FindAll(Own()), warning).With(chain) with
+        return new LogBackupResult(stored, ClosedWalGap.FindAll(Own()), warning).With(chain) with
         {
             Reached = plan is { Gap: null, Last: { } last } ? (control.SystemId, last.Name(bytes)) : null,
             EarlierGap = plan.EarlierGap is var (from, to) ? (from.Name(bytes), to.Name(bytes)) : null,

@@ -1,12 +1,12 @@
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
-/// <summary>The result of a WAL backup.</summary>
+/// <summary>The result of a log backup.</summary>
 /// <param name="Stored">What was stored; null if nothing was new.</param>
 /// <param name="ClosedGaps">The gaps between base backups.</param>
 /// <param name="Warning">Why the latest commits may be missing, or null.</param>
-public sealed record WalBackupResult(
+public sealed record LogBackupResult(
     DatabaseBackupResult? Stored,
-    IReadOnlyList<ClosedWalGap> ClosedGaps,
+    IReadOnlyList<ClosedLogGap> ClosedGaps,
     string? Warning
 )
 {
@@ -23,14 +23,11 @@ public sealed record WalBackupResult(
     public (string First, string Last)? EarlierGap { get; init; }
 
     /// <summary>Adds what the chain shows after the run.</summary>
-    internal WalBackupResult With(LogChain chain) =>
+    internal LogBackupResult With(LogChain chain) =>
         this with
         {
             HasListed = chain.IsListed,
             Warning = chain.DamageWarning is { } damage ? $"{Warning} {damage}".TrimStart() : Warning,
-            SecuredUntil = (Warning ?? chain.DamageWarning) is null ? null : chain.Entries.Max(DataTimeOf),
+            SecuredUntil = (Warning ?? chain.DamageWarning) is null ? null : chain.Entries.Max(entry => entry.DataTime),
         };
-
-    private static DateTimeOffset? DataTimeOf(DatabaseSnapshot entry) =>
-        PostgresBase.TryTime(entry.Facts.Detail(entry.IsBase ? "stop-time" : "until"), out var time) ? time : null;
 }

@@ -1,0 +1,77 @@
+using Holdfast.Protection.Backups;
+using Holdfast.Vault.Locks;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases.Binlogs;
+
+/// <summary>What MariaDB and MySQL share. A subclass supplies the base backup and the server's dialect.</summary>
+public abstract class BinlogEngine : IDatabaseEngine
+{
+    private protected BinlogEngine(DatabaseOptions options) => Options = options;
+
+    public abstract string Name { get; }
+
+    internal DatabaseOptions Options { get; }
+
+    internal abstract EnginePrograms Programs { get; }
+
+    /// <summary>Gets the file or directory in a snapshot that holds the base backup.</summary>
+    internal abstract string BaseEntry { get; }
+
+    /// <summary>Gets the variables that a server needs to read the restored files.</summary>
+    internal abstract string[] RecordedSettings { get; }
+
+    /// <summary>Gets the server options that turn off networking, replication and events.</summary>
+    internal abstract string[] Isolation { get; }
+
+    /// <summary>Gets the additional options of a temporary server.</summary>
+    internal abstract string[] TemporaryOptions { get; }
+
+    internal abstract string TemporaryUser { get; }
+
+    internal abstract string[] BinlogOptions { get; }
+
+    internal abstract string[] DumpOptions { get; }
+
+    /// <summary>Gets a query that returns rows only on a replica.</summary>
+    internal abstract string ReplicaQuery { get; }
+
+    /// <remarks>No identifier stays with the data through a restore, so the name is the identifier.</remarks>
+    public async Task<DatabaseIdentity> IdentifyAsync(CancellationToken cancellationToken) =>
+        new(Name, Options.Name, Options.Name, (await LiveServer.ConnectAsync(this, cancellationToken)).Version);
+
+    public async Task<IOnlineBackup> BeginAsync(CancellationToken cancellationToken) =>
+        new BaseBackup(this, await LiveServer.ConnectAsync(this, cancellationToken));
+
+    public Task<LogBackupResult> SaveLogAsync(
+        VaultRepository vault, VaultLock held, SnapshotRecorder? recorder, CancellationToken cancellationToken) =>
+        held.WhileHeldAsync(new BinlogBackup(this, vault, held, recorder ?? new()).RunAsync, cancellationToken);
+
+    public Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken) =>
+        RestoreFiles.WithWriteErrorsAsync(request.Folder, new BinlogRestore(this, request).RunAsync(cancellationToken));
+
+    public async Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken) =>
+        await RestoredServer.StartAsync(this, restored.Folder, restored.ReachedPoint ?? "", cancellationToken);
+
+    internal string PathOf(string program) =>
+        Options.Programs is { } directory && Path.GetFullPath(Path.Combine(directory, program)) is var path && File.Exists(path) ? path : program;
+
+    internal abstract string PositionQuery(string version);
+
+    /// <summary>The statements that let <see cref="TemporaryUser"/> log in with all privileges.</summary>
+    internal abstract string CreateAccount(string password);
+
+    /// <summary>Copies the running server into the vault as <see cref="BaseEntry"/>.</summary>
+    /// <param name="onCopied">Call it as soon as the copy's state is fixed.</param>
+    internal abstract Task<BackupResult> CopyAsync(LiveServer server, TreeBackup backup, List<string> warnings, Func<Task> onCopied, CancellationToken cancellationToken);
+
+    /// <summary>Turns <see cref="BaseEntry"/> into a data directory, and returns the lines of its option file.</summary>
+    internal abstract Task<List<string>> UnpackAsync(StoredFiles files, Node entry, string data, List<string> warnings, CancellationToken cancellationToken);
+
+    /// <summary>The file and offset at which the unpacked backup is consistent; null if it does not say.</summary>
+    internal abstract Task<string[]?> ReadBasePositionAsync(string data, SqlClient client, CancellationToken cancellationToken);
+
+    /// <summary>The statements with which a restore ends; null if it needs a server only to replay log.</summary>
+    internal abstract string? FinalStatements(bool isCopy);
+}

@@ -1,0 +1,160 @@
+using Holdfast.Vault.Trees;
+
+namespace Holdfast.Protection.Databases.Binlogs;
+
+/// <summary>Restores a MariaDB or MySQL base backup, and replays the binary log on it up to the target.</summary>
+internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest request)
+{
+    private readonly string _folder = Path.GetFullPath(request.Folder);
+    private readonly StoredFiles _files = new(request.Source, request.Meter);
+    private readonly BinlogStaging _log = new(request.Source, request.Meter);
+    private readonly List<string> _warnings = [];
+
+    public async Task<RestoredDatabase> RunAsync(CancellationToken token)
+    {
+        var plan = await PlanAsync(token);
+        RestoreFiles.RequireEmpty(_folder);
+        var entry = await _files.FindAsync(plan.Base.Snapshot.Tree, engine.BaseEntry, token)
+            ?? throw DatabaseErrors.Damaged(plan.Base, $"{engine.BaseEntry} is missing");
+        if (BinlogChain.InterruptionIn(plan.Path) is { } file)
+            _warnings.Add(BinlogChain.DescribeInterruption(plan.Base.Facts.Name, file));
+        var owner = OwnerOf(plan.Base.Facts);
+        var restored = Describe(plan, entry, owner);
+        if (request.DryRun)
+            return restored;
+
+        request.Meter?.SetTotal(restored.Bytes);
+        var target = RealPath.Of(_folder);
+        StoredFiles.MakeFolder(target, owner);
+        // The files move into place last, so that no server starts on a restore that ended before its target.
+        var work = Path.Combine(target, "holdfast-unfinished");
+        StoredFiles.MakeFolderWithin(work, owner);
+        try
+        {
+            var data = Path.Combine(work, "data");
+            await UnpackAsync(plan.Base.Facts, entry, data, owner, token);
+            await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, work, owner, token);
+            var reached = await RecoverAsync(plan.Base, data, token);
+            foreach (var path in Directory.GetFileSystemEntries(data))
+                Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
+            await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["--file-system", target], "database.write-failed", token);
+            return restored with { ReachedPoint = reached, Notes = [$"It was recovered up to {reached}.", .. restored.Notes] };
+        }
+        finally
+        {
+            Directory.Delete(work, recursive: true);
+        }
+    }
+
+    private static FileOwner OwnerOf(DatabaseFacts facts) =>
+        FileOwner.OfRestored(facts.Detail("owner") ?? "mysql",
+            facts.Detail("owner-ids")?.Split(':') is [var first, var second] && uint.TryParse(first, out var user) && uint.TryParse(second, out var group)
+                ? new(user, group) : FileOwner.Self);
+
+    private static HoldfastException Unsupported(string message, string hint) =>
+        new(ErrorKind.Invalid, "database.target-unsupported", message, hint);
+
+    private async Task<BinlogRestorePlan> PlanAsync(CancellationToken token)
+    {
+        var (chain, name) = (new BinlogChain(request.Chain), engine.Options.Name);
+        var bases = chain.Bases.FindAll(entry => entry.Snapshot.Id.StartsWith(request.Base ?? "", StringComparison.Ordinal));
+        if (bases.Count == 0)
+            throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "List the backups: holdfast database list");
+        if (request.Target is RecoveryTarget.Consistent)
+            return new(bases[^1], []);
+
+        BinlogFacts.RequireKnown(request.Chain);
+        switch (request.Target)
+        {
+            case RecoveryTarget.End:
+                return BinlogRestorePlan.ToLatest(chain, bases);
+            case var _ when chain.Head is null:
+                throw Unsupported($"The vault has no binary log of '{name}', so it can be restored only to the end of a backup.", "Choose the backup with --base.");
+            case RecoveryTarget.Moment moment:
+                return BinlogRestorePlan.ToTime(chain, bases, moment.Time);
+            case RecoveryTarget.GlobalTransaction wanted:
+                var gtid = Gtid.TryParse(wanted.Gtid)
+                    ?? throw new HoldfastException(ErrorKind.Invalid, "database.target-invalid", $"'{wanted.Gtid}' is not the GTID of one transaction.", "Write DOMAIN-SERVER-NUMBER for MariaDB, or UUID:NUMBER for MySQL.");
+                return BinlogRestorePlan.ToGtid(chain, bases, gtid, await _log.FindAsync(chain, gtid, token));
+            default:
+                throw Unsupported($"'{name}' is not PostgreSQL, so it has no LSN or XID to recover to.", "Use --target-time or --target-gtid.");
+        }
+    }
+
+    private RestoredDatabase Describe(BinlogRestorePlan plan, Node entry, FileOwner owner)
+    {
+        var bytes = (plan.Base.Snapshot.Summary?.TotalBytesProcessed ?? (long)entry.Size) + plan.Path.Sum(stored => stored.Range.To - stored.Range.Start.Offset);
+        string[] logs = [.. plan.Path.Select(stored => stored.Range.Start.File).Distinct()];
+        var socket = "--socket=" + Path.Combine(_folder, engine.Name + ".sock");
+        string[] start = [engine.PathOf(engine.Programs.Server), .. RestoredServer.Arguments(_folder, owner), socket, .. request.ReplaceSource ? [] : engine.Isolation];
+        return new(_folder, plan.Base, request.Target, logs, new Dictionary<string, string>(), bytes)
+        {
+            Warnings = _warnings,
+            StartCommand = ShellCommand.As(owner, start),
+            ConnectCommand = ShellCommand.Format(engine.PathOf(engine.Programs.Client), "--no-defaults", socket),
+            Notes = request.ReplaceSource
+                ? [$"This server replaces the source. Your option files must agree with {RestoredServer.OptionFile}.", "Take a base backup after you start it. Until then, its new commits cannot be restored."]
+                : ["This is an isolated copy: its start command turns off networking, replication and events."],
+        };
+    }
+
+    private async Task UnpackAsync(DatabaseFacts facts, Node entry, string data, FileOwner owner, CancellationToken token)
+    {
+        StoredFiles.MakeFolderWithin(data, owner);
+        var lines = await engine.UnpackAsync(_files, entry, data, _warnings, token);
+        foreach (var name in engine.RecordedSettings)
+        {
+            // A value must add neither another option nor a path.
+            if (facts.Detail(BinlogFacts.SettingPrefix + name) is { Length: > 0 } value && value.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or ';' or '_'))
+                lines.Add($"{name}={value}");
+        }
+
+        if (!request.ReplaceSource)
+            lines.AddRange(engine.Isolation.Select(option => option.TrimStart('-')));
+        RestoreFiles.Write(Path.Combine(data, RestoredServer.OptionFile), string.Join('\n', lines) + "\n", owner);
+        RestoreMarkers.Write(data, request.ReplaceSource ? null : facts.Name, owner);
+    }
+
+    /// <returns>A description of the point that was reached.</returns>
+    private async Task<string> RecoverAsync(DatabaseSnapshot backup, string data, CancellationToken token)
+    {
+        var reached = "the end of the backup";
+        var statements = engine.FinalStatements(isCopy: !request.ReplaceSource);
+        if (_log.Last is null && statements is null)
+            return reached;
+
+        await using var server = await RestoredServer.StartAsync(engine, data, reached, token);
+        if (_log.Last is { } last)
+        {
+            var start = ExactPosition(backup, await engine.ReadBasePositionAsync(data, server.Client, token));
+            if (_log.Files.FindAll(file => start.IsBefore(file.End)) is [var first, ..] files)
+            {
+                var offset = first.End.File == start.File ? start.Offset : BinlogScanner.MagicBytes;
+                await server.ReplayAsync(files.ConvertAll(file => file.Path), offset, token);
+                var gtid = last.Gtid is null ? "" : $"GTID {last.Gtid}, ";
+                reached = $"{files[^1].End} ({gtid}committed at {BinlogRestorePlan.Format(last.Time)})";
+            }
+        }
+
+        if (statements is not null)
+            await server.Client.QueryAsync(statements, token);
+        await server.StopAsync(token);
+        return reached;
+    }
+
+    private static BinlogPosition ExactPosition(DatabaseSnapshot backup, string[]? reported)
+    {
+        var (start, stop) = (BinlogFacts.StartOf(backup)!, BinlogFacts.StopOf(backup));
+        if (start == stop)
+            return start;
+        if (stop is not null && reported is [var file, var at, ..] && BinlogPosition.ParseOffset(at) is { } offset)
+        {
+            // A clone reports its last InnoDB commit, which may be older than the backup.
+            var exact = new BinlogPosition(Path.GetFileName(file), "", offset);
+            if (BinlogPosition.NumberOf(file) >= 0 && !stop.IsBefore(exact))
+                return exact.IsBefore(start) ? start : exact;
+        }
+
+        throw DatabaseErrors.Damaged(backup, $"it has no binary log position between {start} and {stop}");
+    }
+}

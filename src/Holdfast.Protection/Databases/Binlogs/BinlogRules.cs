@@ -1,0 +1,94 @@
+using Holdfast.Protection.Databases.Postgres;
+
+namespace Holdfast.Protection.Databases.Binlogs;
+
+/// <summary>The rules of MariaDB's and MySQL's binary log.</summary>
+internal sealed class BinlogRules : ILogRules
+{
+    public string Directory => BinlogFacts.Directory;
+
+    public static HoldfastException Error(string gap) =>
+        new(ErrorKind.Conflict, "database.log-gap", gap, "Take a base backup. Keep the binary logs with the data directory until they are backed up.");
+
+    public HoldfastException GapError(string gap) => Error(gap);
+
+    public string DescribePosition(DatabaseSnapshot entry)
+    {
+        if (entry.IsBase || !BinlogFacts.IsKnown(entry))
+            return $"{BinlogFacts.StopOf(entry)}";
+        var ranges = BinlogFacts.RangesOf(entry).ToList();
+        var gtids = BinlogFacts.GtidsOf(entry).Select(range => $", GTID {range.Source}{range.First} to {range.Last}");
+        return ranges is [] ? "the binary log was off" : $"{ranges[0].Start} to {ranges[^1].End}{string.Concat(gtids)}";
+    }
+
+    public IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain)
+    {
+        var log = new BinlogChain(chain);
+        List<ClosedLogGap> gaps = [];
+        foreach (var (earlier, later) in log.Bases.Zip(log.Bases.Skip(1)))
+        {
+            // Log from before the first log backup was never due, and the later base's log may still be on its way.
+            if (BinlogFacts.StartOf(earlier) is not { } from || BinlogFacts.StartOf(later) is not { } to
+                || log.LastOf(to.Id) is null || ChainSequence.Of(log.Logs[0]) > ChainSequence.Of(later)
+                || BinlogChain.Reaches(log.PathFrom(earlier), to with { Offset = 0 }))
+                continue;
+            var end = log.PathFrom(earlier).LastOrDefault()?.Range.End ?? from;
+            var next = later.Snapshot.ShortId;
+            var message = $"The binary log of '{later.Facts.Name}' has a gap at {end}, between base backups "
+                + $"{earlier.Snapshot.ShortId} and {next}. Times from the gap to the end of {next} cannot be restored.";
+            gaps.Add(new(later, message));
+        }
+
+        return gaps;
+    }
+
+    /// <remarks>Log beyond a gap stays too, because an administrator can still read its transactions.</remarks>
+    public Func<DatabaseSnapshot, string?> PlanRetention(IReadOnlyList<DatabaseSnapshot> chain)
+    {
+        var log = new BinlogChain(chain);
+        if (!chain.All(BinlogFacts.IsKnown))
+            return _ => "binary log in an unknown format";
+        if (log.Bases.Count == 0)
+            return _ => "binary log of a database without a base backup";
+        var oldest = log.Bases.Min(ChainSequence.Of);
+        var files = log.Bases.SelectMany(log.PathFrom).Select(stored => stored.Range.Start.Id).ToHashSet();
+        return entry => ChainSequence.Of(entry) > oldest || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
+            ? "binary log needed by a retained base backup" : null;
+    }
+
+    public List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf)
+    {
+        List<List<DatabaseSnapshot>> runs = [];
+        foreach (var entry in entries)
+        {
+            if (runs is not [.., [.., var previous]] || !Continues(previous, entry) || groupOf(previous) != groupOf(entry))
+                runs.Add([]);
+            runs[^1].Add(entry);
+        }
+
+        return runs;
+    }
+
+    public DatabaseSnapshot Combine(List<DatabaseSnapshot> run)
+    {
+        var ranges =
+            from range in run.SelectMany(BinlogFacts.RangesOf)
+            group range by range.Start.Id into file
+            let last = file.MaxBy(range => range.To)!
+            orderby BinlogPosition.NumberOf(last.Start.File)
+            select file.MinBy(range => range.Start.Offset)! with { To = last.To, IsClosed = last.IsClosed };
+        var (snapshot, facts) = run[^1];
+        var others = facts.Details.Where(detail => detail.Key is not (BinlogFacts.Range or BinlogFacts.Gtids or MergedPart.SinceFact));
+        facts = facts with { Details = [.. others, .. BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf))] };
+        return new(snapshot with { Facts = snapshot.Facts with { Unknown = facts.Format() } }, facts);
+    }
+
+    // A snapshot that an interrupted merge has left beside its parts continues them too, so that they get removed.
+    private static bool Continues(DatabaseSnapshot previous, DatabaseSnapshot next) =>
+        BinlogFacts.RangesOf(previous).LastOrDefault()?.End is { } end
+        && BinlogFacts.RangesOf(next).ToList() is [var first, ..] ranges
+        && (first.Start == end || first.After == end || (IsMerged(previous) && ranges[^1].End == end)
+            || (IsMerged(next) && ranges.Exists(range => range.Start.Id == end.Id && range.Start.Offset <= end.Offset && end.Offset <= range.To)));
+
+    private static bool IsMerged(DatabaseSnapshot entry) => entry.Facts.Detail(MergedPart.SinceFact) is not null;
+}

@@ -1,0 +1,27 @@
+namespace Holdfast.Protection.Databases;
+
+/// <summary>What the facts of an engine's snapshots say about its log. Pure; snapshots are oldest first.</summary>
+public interface ILogRules
+{
+    /// <summary>Gets the directory of a log snapshot that holds its files.</summary>
+    string Directory { get; }
+
+    /// <summary>Describes where in the log a snapshot lies, for a listing.</summary>
+    string DescribePosition(DatabaseSnapshot entry);
+
+    IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain);
+
+    /// <summary>The error for <see cref="DatabaseBackupResult.Gap"/>.</summary>
+    HoldfastException GapError(string gap);
+
+    /// <summary>Returns a function that gives the reason to keep a log snapshot, or null if there is none.</summary>
+    /// <param name="chain">One database's log snapshots, and those base backups that are retained.</param>
+    Func<DatabaseSnapshot, string?> PlanRetention(IReadOnlyList<DatabaseSnapshot> chain);
+
+    /// <summary>Splits the snapshots of one name into runs that <see cref="Combine"/> accepts, or single ones.</summary>
+    /// <param name="groupOf">What else the snapshots of a run must share.</param>
+    List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf);
+
+    /// <summary>The last snapshot of a run, with facts for all of it. Its ID and tree are unchanged.</summary>
+    DatabaseSnapshot Combine(List<DatabaseSnapshot> run);
+}

@@ -1,0 +1,59 @@
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>The rules of PostgreSQL's log.</summary>
+internal sealed class WalRules : ILogRules
+{
+    private const string UnknownPosition = "timeline record or WAL at an unknown position";
+
+    public string Directory => "wal";
+
+    public string DescribePosition(DatabaseSnapshot entry)
+    {
+        var facts = entry.Facts;
+        if (TimelineReservation.Of(entry) is { } reserved)
+            return $"timeline {reserved.Timeline} reserved by a restore";
+        if (entry.IsBase)
+            return $"{facts.Detail("start")} to {facts.Detail("stop")}, timeline {facts.Detail("timeline")}";
+        var ranges = facts.AllDetails("wal").Select(range => range.Split('-') is [var first, var last] && first == last ? first : range);
+        return string.Join(", ", ranges.Concat(HistoryFilesOf(entry)));
+    }
+
+    public IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain) => ClosedWalGap.FindAll(chain);
+
+    public HoldfastException GapError(string gap) => WalGaps.Error(gap);
+
+    /// <remarks>
+    /// It compares positions and never times, because the clocks of two owners may differ. A timeline branches off at a
+    /// position of its parent, so the oldest start counts for all of them.
+    /// </remarks>
+    public Func<DatabaseSnapshot, string?> PlanRetention(IReadOnlyList<DatabaseSnapshot> chain)
+    {
+        Lsn? oldest = null;
+        foreach (var entry in chain.Where(entry => entry.IsBase))
+        {
+            if (Lsn.TryParse(entry.Facts.Detail("start")) is not { } start)
+                return _ => UnknownPosition;
+            if (oldest is null || start < oldest)
+                oldest = start;
+        }
+
+        return log => oldest is { } from ? WhyNeeded(log, from) : "WAL of a database without a base backup";
+    }
+
+    public List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf) => WalRuns.Split(entries, groupOf);
+
+    public DatabaseSnapshot Combine(List<DatabaseSnapshot> run) => WalRuns.Combine(run);
+
+    private static string? WhyNeeded(DatabaseSnapshot log, Lsn from)
+    {
+        if (!PostgresLog.TrySegmentBytes(log.Facts, out var length))
+            return UnknownPosition;
+        var ends = log.Facts.AllDetails("wal").Select(range => WalSegment.TryParse(range.Split('-', 2)[^1], length)).ToList();
+        if (ends.Count == 0 || ends.Contains(null) || HistoryFilesOf(log).Any())
+            return UnknownPosition;
+        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from) ? "WAL needed by a retained base backup" : null;
+    }
+
+    private static IEnumerable<string> HistoryFilesOf(DatabaseSnapshot log) =>
+        log.Facts.AllDetails("file").Where(file => file.EndsWith(".history", StringComparison.Ordinal));
+}
