@@ -2,6 +2,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Databases;
 
 namespace Holdfast.Contracts.Jobs;
 
@@ -68,6 +69,10 @@ public static class JobKinds
                 RecordFormat.RequireKey(DatabaseJob.RoleKey, 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(SqlServerSource.Key))
                 RecordFormat.RequireKey(SqlServerSource.Key, SqlServerSource.SinceFormat, format, $"Job {role.Name}");
+            if ((OptionsOf(role.Name.Value, job) as DatabaseJob)?.FindBinaryLogSetting() is { } setting)
+                RecordFormat.RequireKey(setting, EngineCapabilities.BinaryLogFormat, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey("target-gtid"))
+                RecordFormat.RequireKey("target-gtid", EngineCapabilities.BinaryLogFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))

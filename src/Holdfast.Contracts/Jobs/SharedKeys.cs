@@ -25,7 +25,7 @@ internal static class SharedKeys
     );
     public static readonly PropertyRule Programs = Text(
         "programs",
-        "The directory of the PostgreSQL binaries. The default is the distribution's location for that version."
+        "The directory of the database server's programs. The default is the distribution's location."
     );
     public static readonly PropertyRule Target = Text(
         "target",

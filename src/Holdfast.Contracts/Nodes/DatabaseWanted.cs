@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -16,6 +17,7 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Tables">The tables to dump; empty for all.</param>
 /// <param name="ReplaceSource">Whether the restored server replaces the source and continues its backups. By default it is an isolated copy.</param>
 /// <param name="UntilSnapshot">Ignore the backups after this one. Needed when two servers wrote the same timeline.</param>
+/// <param name="Gtid">Instead of another target: recover MariaDB or MySQL up to and including this GTID.</param>
 public sealed record DatabaseWanted(
     string Name,
     string? Id = null,
@@ -28,7 +30,8 @@ public sealed record DatabaseWanted(
     string? Only = null,
     IReadOnlyList<string>? Tables = null,
     bool ReplaceSource = false,
-    string? UntilSnapshot = null
+    string? UntilSnapshot = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Gtid = null
 )
 {
     /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>
@@ -41,6 +44,7 @@ public sealed record DatabaseWanted(
             .. Given("--target-time", Time?.ToString("O", CultureInfo.InvariantCulture)),
             .. Given("--target-lsn", Lsn),
             .. Given("--target-xid", Transaction?.ToString(CultureInfo.InvariantCulture)),
+            .. Given("--target-gtid", Gtid),
             .. Immediate ? (string[])["--immediate"] : [],
             .. Given("--timeline", Timeline?.ToString(CultureInfo.InvariantCulture)),
             .. Given("--base", Base),
@@ -55,8 +59,8 @@ public sealed record DatabaseWanted(
     /// <summary>Why it cannot be meant, as a field and a sentence; null when it can.</summary>
     public (string Field, string Reason)? WhyNot() =>
         string.IsNullOrEmpty(Name) ? ("name", "is missing.")
-        : (Time is null ? 0 : 1) + (Lsn is null ? 0 : 1) + (Transaction is null ? 0 : 1) + (Immediate ? 1 : 0) > 1
-            ? ("time", "conflicts with another target: set only one of time, lsn, transaction and immediate.")
+        : new object?[] { Time, Lsn, Transaction, Gtid }.Count(target => target is not null) + (Immediate ? 1 : 0) > 1
+            ? ("time", "conflicts with another target: set only one of time, lsn, transaction, gtid and immediate.")
         : Only is { Length: 0 } ? ("only", "is empty: name a database, or omit it to restore the whole server.")
         : Only is null && Tables is { Count: > 0 }
             ? ("tables", "needs the field only, which names the database to dump.")

@@ -79,7 +79,7 @@ public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>
-/// <param name="Engine">postgresql or mariadb.</param>
+/// <param name="Engine">postgresql, mariadb or mysql.</param>
 /// <param name="Id">Its identifier; several may have had the name.</param>
 /// <param name="Latest">When the newest of its backups was made, of its log or of all of it.</param>
 /// <param name="AnyPoint">Whether it can be restored to any time between its oldest base backup and its newest backup; else to the end of a base backup.</param>

@@ -78,12 +78,13 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
             return null;
         var facts = DatabaseFacts.Of(snapshot)!;
         var point = new DatabaseWanted(name, facts.Id, Base: snapshot.Id, ReplaceSource: !mapping.IsRehearsal);
-        if (facts.Engine != PostgresEngine.EngineName)
+        var chain = ChainOf(all, snapshot);
+        if (facts.Engine != PostgresEngine.EngineName && chain.TrueForAll(entry => entry.IsBase))
             return point;
         try
         {
-            var plan = await PlanAsync(ChainOf(all, snapshot), request =>
-                new PostgresEngine(new() { Name = name }).RestoreAsync(request, cancellationToken)
+            var plan = await PlanAsync(chain, request =>
+                DatabaseEngines.Create(facts.Engine, new() { Name = name }).RestoreAsync(request, cancellationToken)
             );
             return point with { Base = plan.Base.Snapshot.Id, Time = (plan.Target as RecoveryTarget.Moment)?.Time };
         }

@@ -120,7 +120,8 @@ internal sealed class ItemSelector(
     private RebuildItem? FindDatabase(RoleSpec job, DatabaseJob database, DatabaseWanted point)
     {
         var all = Roles.Where(one => (StartRules.OptionsOf(one) as DatabaseJob)?.Name == database.Name).ToList();
-        var spool = all.Select(StartRules.OptionsOf).OfType<DatabaseJob>().FirstOrDefault(one => !IsStandalone(one));
+        var log = all.Select(StartRules.OptionsOf).OfType<DatabaseJob>().FirstOrDefault(one => !IsStandalone(one));
+        var spool = log is { Role: null, ReadsSpool: false } ? "" : log?.Directory; // A binary log has no spool.
         var item = new RebuildItem(RebuildItemKind.Database, PathParts.Clean(database.Directory), job.Name.Value)
         {
             Snapshot = snapshots.First(one => one.Id == point.Base),
@@ -129,7 +130,7 @@ internal sealed class ItemSelector(
 
         // A restore needs an empty directory, which a mount point is not.
         return Place(item, job) is { } placed && placed.Path != placed.Volume?.Path
-            ? _jobs.ForDatabase(placed, point, database.Programs, spool?.Directory, DiskSnapshotOf(placed))
+            ? _jobs.ForDatabase(placed, point, database.Programs, spool, DiskSnapshotOf(placed))
             : null;
     }
 

@@ -26,6 +26,15 @@ internal sealed class JobText(string name, string run)
         return this;
     }
 
+    /// <summary>How it reaches a database server. The server's programs read the password from MYSQL_PWD.</summary>
+    public JobText AddServer(DatabaseServer? server)
+    {
+        var password = new YamlBuilder().Add("MYSQL_PWD", new YamlBuilder().Add("secret", server?.PasswordSecret));
+        return Add("engine", server?.Engine).Add("data", server?.Data).Add("superuser", server?.User)
+            .Add("socket", server?.Socket).Add("option-file", server?.OptionFile)
+            .Done(_fields.Add("environment", password));
+    }
+
     /// <summary>Where it runs: bound to a node, with a role, or where its policy likes.</summary>
     public JobText AddPlace(ProtectedThing? thing, PolicySchedule schedule) =>
         thing?.Node is { } node ? Add("possible-owners", [node])

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 
@@ -94,7 +95,8 @@ public static class PolicyCompiler
             var backup = PolicyNames.Of(policy.Name, thing.Key, vault.Name, RoleBackups.IsGroup(thing.Key) ? thing.Role! : thing.Name, null);
             yield return ("backup", thing, thing.Kind == ThingKind.Cluster ? Manifest(policy, thing, vault, backup) : thing.Kind == ThingKind.Image ? Image(policy, thing, vault, backup) : thing.Kind == ThingKind.Database ? Database(policy, thing, thing.Server, vault, backup) : Files(policy, thing, vault, backup));
             // A log job empties the spool: with one per vault, every vault would get WAL with gaps. The members of a replicated role wait for all jobs.
-            if (thing.IsReplicated || (thing.HasWal && vault.Name == policy.Vaults[0])) yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
+            if (thing.HasWal && (thing.Server?.Spool is null || vault.Name == policy.Vaults[0]))
+                yield return ("log", thing, Log(policy, thing, thing.Server, vault, $"{backup}-log"));
 
             // Snapshots of a database carry its name as their host, all others that of their job: what this prunes and proves is what this policy made.
             var host = thing.Kind == ThingKind.Database ? thing.Name : backup;
@@ -122,13 +124,15 @@ public static class PolicyCompiler
 
     private static JobText Database(Policy policy, ProtectedThing thing, DatabaseServer? server, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule).Add(policy.Schedule).Add("consistency", policy.Consistency)
-            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("engine", server?.Engine).Add("data", server?.Data).Add("superuser", server?.User).Add("socket", server?.Socket);
+            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).AddServer(server)
+            .Add("clone-directory", server?.CloneDirectory).Add("programs", server?.Programs);
 
     // Log is what is lost between two backups, so it goes three times as often as the objective asks, and needs no window: there is little of it.
     private static JobText Log(Policy policy, ProtectedThing thing, DatabaseServer? server, PolicyVault vault, string name) =>
         Begin(policy, thing, vault, name, "database").AddPlace(thing, policy.Schedule)
             .Add("schedule", $"every {Durations.Format(TimeSpan.FromSeconds(Math.Clamp(Math.Floor((policy.Rpo ?? TimeSpan.FromMinutes(15)).TotalSeconds / 3), 10, 3600)))}").Add("retries", policy.Schedule.Rules.GetValueOrDefault("retries"))
-            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("type", "log").Add("spool", server?.Spool);
+            .Add("database", thing.Name).Add("role", thing.IsReplicated ? thing.Role : null).Add("type", "log").Add("spool", server?.Spool)
+            .AddServer(server is { BinaryLog: true } ? server : null).Add("programs", server?.Programs);
 
     private static JobText Prune(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "prune").AddPlace(null, policy.Schedule)
@@ -138,6 +142,7 @@ public static class PolicyCompiler
     private static JobText Proof(Policy policy, ProtectedThing thing, PolicyVault vault, string name, string host) =>
         Begin(policy, thing, vault, name, "proof").AddPlace(null, policy.Schedule)
             .Add("schedule", policy.Verification.ProofWhen).Add("zone", policy.Schedule.Zone).Add("host", host).Add("scratch", policy.Verification.Scratch).Add("sample", policy.Verification.Sample)
+            .Add("programs", thing.Server?.Programs)
             .Add(PolicyBoot.Keys(thing.Kind is ThingKind.Image or ThingKind.Machine ? policy.Verification : new()));
 
     private static JobText Begin(Policy policy, ProtectedThing? thing, PolicyVault? vault, string name, string run) =>
@@ -161,7 +166,7 @@ public static class PolicyCompiler
     {
         if (things.FirstOrDefault(thing => thing.HasWal) is not { } database) return;
         foreach (var rule in policy.Retention.Keep.Keys.Where(rule => rule != "within"))
-            problems.Add(new($"retention.keep.{rule}", $"would leave gaps in the WAL archive of {database.Key}. Use 'within', or a separate policy for databases."));
+            problems.Add(new($"retention.keep.{rule}", $"would leave gaps in the {EngineCapabilities.LogNameOf(database.Server?.Engine)} archive of {database.Key}. Use 'within', or a separate policy for databases."));
     }
 
     private sealed record Draft(string Purpose, ProtectedThing? Thing, string Vault, JobText Text);

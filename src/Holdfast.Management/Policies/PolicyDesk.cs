@@ -239,6 +239,14 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         }
 
         var items = batch.Policies.SelectMany(policy => policy.Things);
+        foreach (var item in items)
+        {
+            if (DatabaseServerRules.FindNewKey(item.Server) is not { } key) continue;
+            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
+            Cluster.Upgrades.RecordFormat.RequireKey(
+                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Database {item.Name}");
+        }
+
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;
         throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"{newer.Name}: allow-empty and a trailing slash need record format 2. Nothing was changed.",

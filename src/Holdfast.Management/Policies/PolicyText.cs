@@ -106,7 +106,10 @@ public static class PolicyText
             .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
         if (thing.SqlServer is { } sqlServer) node.Add(SqlServerSource.Key, sqlServer);
         if (thing.Server is { } server)
-            node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket));
+            node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket)
+                .Add("binary-log", server.BinaryLog == true ? "on" : null).Add("option-file", server.OptionFile)
+                .Add("password-secret", server.PasswordSecret).Add("clone-directory", server.CloneDirectory)
+                .Add("programs", server.Programs));
         return node;
     }
 
@@ -220,7 +223,19 @@ public static class PolicyText
 
     private static DatabaseServer ReadServer(YamlFields fields)
     {
-        var server = new DatabaseServer { Engine = fields.TakeText("engine") ?? "postgresql", Data = fields.TakeText("data") ?? "", Spool = fields.TakeText("spool"), User = fields.TakeText("user"), Socket = fields.TakeText("socket") };
+        var server = new DatabaseServer
+        {
+            Engine = fields.TakeText("engine") ?? Contracts.Databases.EngineCapabilities.Default.Name,
+            Data = fields.TakeText("data") ?? "",
+            Spool = fields.TakeText("spool"),
+            User = fields.TakeText("user"),
+            Socket = fields.TakeText("socket"),
+            BinaryLog = fields.TakeBoolean("binary-log", false),
+            OptionFile = fields.TakeText("option-file"),
+            PasswordSecret = fields.TakeText("password-secret"),
+            CloneDirectory = fields.TakeText("clone-directory"),
+            Programs = fields.TakeText("programs"),
+        };
         fields.RefuseRest("server");
         return server;
     }

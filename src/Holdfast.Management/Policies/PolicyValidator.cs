@@ -97,11 +97,8 @@ public static partial class PolicyValidator
         if (thing.Kind != ThingKind.Database) wrong($"{field}.server", "applies only to databases.");
         if (Pattern.IsPattern(thing.Name)) wrong($"{field}.name", "cannot be a pattern when 'server' is set.");
         if (thing is { With: null, Node: null }) wrong($"{field}.node", "is missing; set 'node' to the node that runs the database, or 'with' to its role.");
-        if (server.Engine is not ("postgresql" or "mariadb")) wrong($"{field}.server.engine", $"is '{server.Engine}'; it must be postgresql or mariadb.");
-        if (!IsCleanPath(server.Data ?? "")) wrong($"{field}.server.data", "must be the absolute path of the data directory.");
-        if (server.Spool is { } spool && !IsCleanPath(spool)) wrong($"{field}.server.spool", "must be an absolute path.");
-        if (server is { Spool: not null, Engine: "mariadb" }) wrong($"{field}.server.spool", "applies only to PostgreSQL; MariaDB binary logs are not archived.");
-        if (server is { Socket: not null, Engine: "postgresql" }) wrong($"{field}.server.socket", "applies only to MariaDB.");
+        foreach (var (key, problem) in DatabaseServerRules.Validate(server, IsCleanPath))
+            wrong($"{field}.server.{key}", problem);
     }
 
     private static void CheckRetention(PolicyRetention retention, Action<string, string> wrong)

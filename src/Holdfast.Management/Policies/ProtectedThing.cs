@@ -23,7 +23,7 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     public bool IsReplicated => this is { Kind: ThingKind.Database, Server: null };
 
     /// <summary>Gets whether it is a database whose WAL is backed up.</summary>
-    public bool HasWal => IsReplicated || Server?.Spool is not null;
+    public bool HasWal => IsReplicated || Server is { Spool: not null } or { BinaryLog: true };
 
     /// <summary>Gets what tells it from every other thing, whichever policy protects it: <c>tree:/srv@a</c>.</summary>
     public string Key => $"{KindWord(Kind)}:{Name}{(Node is not null ? $"@{Node}" : Role is not null && Kind is ThingKind.Tree or ThingKind.Image or ThingKind.Database ? $"@role/{Role}" : "")}";

@@ -110,6 +110,7 @@ internal static class RecoveryDeclaration
                 .Add("target-time", database.Time?.ToString("O", CultureInfo.InvariantCulture))
                 .Add("target-lsn", database.Lsn)
                 .Add("target-xid", Number(database.Transaction))
+                .Add("target-gtid", database.Gtid) // The resource refuses it, and so it is not silently ignored.
                 .Add("immediate", Flag(database.Immediate))
                 .Add("timeline", Number(database.Timeline))
                 .Add("base", database.Base)

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Vaults;
 
@@ -9,7 +10,7 @@ internal static class DatabasePreview
     /// <exception cref="HoldfastException"><c>database.node-too-old</c>, which also stops the real restore.</exception>
     public static RestoreAnswer Of(RestoreAsked asked, DatabaseRestoreInfo plan)
     {
-        var summary = $"{asked.Database!.Name} is restored {Source(plan.Base, plan.BaseTime, plan.Logs)}.";
+        var summary = $"{asked.Database!.Name} is restored {Source(plan.Base, plan.BaseTime, plan.Logs, plan.Engine)}.";
         var start = plan.StartCommand is { } command ? $" After the restore, start the server with: {command}" : "";
         var answer = Answer([summary, .. plan.Notes ?? throw NodeTooOld()], plan.Warnings, plan.Bytes, plan.Logs);
         return answer with
@@ -24,14 +25,14 @@ internal static class DatabasePreview
 
     public static RestoreAnswer Of(RestoreAsked asked, DatabaseDumpInfo plan)
     {
-        var (database, source) = (asked.Database!, Source(plan.Base, plan.BaseTime, plan.Logs));
+        var (database, source) = (asked.Database!, Source(plan.Base, plan.BaseTime, plan.Logs, plan.Engine));
         var summary = $"Database {database.Only} of {database.Name} is dumped {source}, using a temporary server.";
         var answer = Answer([summary], plan.Warnings, plan.Bytes, plan.Logs);
         return answer with { Changes = [new(asked.Target, "create", null)], ReusedTimelines = plan.ReusedTimelines };
     }
 
-    private static string Source(string snapshot, DateTimeOffset time, int logs) =>
-        $"from base backup {snapshot[..8]} of {time:u} and {Plural.Of(logs, "WAL file")}";
+    private static string Source(string snapshot, DateTimeOffset time, int logs, string? engine) =>
+        $"from base backup {snapshot[..8]} of {time:u} and " + Plural.Of(logs, $"{EngineCapabilities.LogNameOf(engine)} file");
 
     private static RestoreAnswer Answer(string[] notes, IReadOnlyList<string>? warnings, long bytes, int logs)
     {

@@ -1,6 +1,7 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
@@ -20,7 +21,6 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     private const int MostChanges = 1000;
 
     // The only point of others is the end of a base backup.
-    private const string EngineWithLog = "postgresql";
 
     /// <summary>One folder of a snapshot.</summary>
     public async Task<IReadOnlyList<SnapshotFile>> FilesAsync(string vault, string snapshot, string path, InsideOptions? inside, CancellationToken cancellationToken) =>
@@ -95,6 +95,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         var vault = vaults.Require(asked.Vault);
         RequirePlace(asked);
         await MayLookInsideAsync(asked.Inside ? asked.InsideOptions ?? new() : null, cancellationToken);
+        if (asked.Database?.Gtid is not null)
+            await format.RequireAsync("Recovery to a GTID", cancellationToken, EngineCapabilities.BinaryLogFormat);
         if (follower.Status?.Nodes.All(known => known.Name != NodeName.Normalize(asked.Node)) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");
         if (asked.DryRun) return await PreviewAsync(vault, asked, cancellationToken);
         // What is missing for a database is known before anything is written: a job that can only fail is not begun.
@@ -131,7 +133,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
            where backup is not { Type: "log", Bytes: 0 } // A restore reserves its timeline with an empty WAL snapshot.
            group backup by (backup.Database, backup.Engine, backup.Id) into all
            orderby all.Key.Database, all.Max(backup => backup.Time) descending
-           select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time), all.Key.Engine == EngineWithLog,
+           select new DatabaseInVault(all.Key.Database, all.Key.Engine, all.Key.Id, all.Max(backup => backup.Time),
+               EngineCapabilities.Find(all.Key.Engine)?.UsesSpool == true || all.Any(backup => backup.Type == "log"),
                [.. all.Where(backup => backup.Type != "log").OrderByDescending(backup => backup.Time).Select(backup => new DatabaseBase(backup.Snapshot, backup.Time, backup.Bytes, backup.Consistency ?? Contracts.History.SnapshotRow.UnknownConsistency))],
                [.. all.SelectMany(backup => backup.Warnings ?? [])]),
     ];

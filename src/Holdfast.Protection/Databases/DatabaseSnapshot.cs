@@ -16,6 +16,9 @@ public sealed record DatabaseSnapshot(Snapshot Snapshot, DatabaseFacts Facts)
     /// <summary>Gets the last part of a merged snapshot that a restore may use; null for all of it.</summary>
     public MergedPart? EndsWith { get; init; }
 
+    /// <summary>Gets the rules of its engine's log; null for an engine of a later version.</summary>
+    public ILogRules? LogRules => DatabaseEngines.LogRulesOf(Facts.Engine);
+
     /// <summary>The fact that <see cref="DataTime"/> reads.</summary>
     internal static KeyValuePair<string, string> FormatDataTime(bool isBase, DateTimeOffset time) =>
         new(TimeFact(isBase), PostgresBase.TimeText(time));

@@ -24,4 +24,11 @@ public interface ILogRules
 
     /// <summary>The last snapshot of a run, with facts for all of it. Its ID and tree are unchanged.</summary>
     DatabaseSnapshot Combine(List<DatabaseSnapshot> run);
+
+    /// <summary>Where a log snapshot ends, as one ASCII word for a merged snapshot's list of parts.</summary>
+    string EndOf(DatabaseSnapshot log);
+
+    /// <summary>A merged snapshot without the log that came after one of its parts.</summary>
+    /// <exception cref="HoldfastException"><c>database.backup-damaged</c></exception>
+    DatabaseSnapshot Truncate(DatabaseSnapshot merged, Postgres.MergedPart part);
 }

@@ -37,21 +37,18 @@ internal static class DatabaseRestorePoint
     }
 
     /// <exception cref="UsageException">More than one target is set.</exception>
-    public static RecoveryTarget TargetOf(DatabaseWanted database) =>
-        database switch
-        {
-            { Time: null, Lsn: null, Transaction: null, Immediate: false } => RecoveryTarget.Latest,
-            { Time: { } time, Lsn: null, Transaction: null, Immediate: false } => new RecoveryTarget.Moment(time),
-            { Time: null, Lsn: { } lsn, Transaction: null, Immediate: false } => new RecoveryTarget.Place(lsn),
-            { Time: null, Lsn: null, Transaction: { } id, Immediate: false } => new RecoveryTarget.Transaction(id),
-            { Time: null, Lsn: null, Transaction: null, Immediate: true } => RecoveryTarget.Immediate,
-            _ => throw new UsageException(
-                "target-twice",
-                "More than one recovery target is set.",
-                "Use only one of --target-time, --target-lsn, --target-xid and --immediate."
-            ),
-        } with
-        {
-            Timeline = database.Timeline,
-        };
+    public static RecoveryTarget TargetOf(DatabaseWanted database)
+    {
+        RecoveryTarget?[] targets =
+        [
+            database.Time is { } time ? new RecoveryTarget.Moment(time) : null,
+            database.Lsn is { } lsn ? new RecoveryTarget.Place(lsn) : null,
+            database.Transaction is { } id ? new RecoveryTarget.Transaction(id) : null,
+            database.Gtid is { } gtid ? new RecoveryTarget.GlobalTransaction(gtid) : null,
+            database.Immediate ? RecoveryTarget.Immediate : null,
+        ];
+        return targets.OfType<RecoveryTarget>().DefaultIfEmpty(RecoveryTarget.Latest).ToList() is [var only]
+            ? only with { Timeline = database.Timeline }
+            : throw new UsageException("target-twice", "More than one recovery target is set.", "Use only one of --target-time, --target-lsn, --target-xid, --target-gtid and --immediate.");
+    }
 }

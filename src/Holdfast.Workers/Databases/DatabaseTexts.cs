@@ -1,6 +1,6 @@
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Snapshots;
 
@@ -19,7 +19,7 @@ internal static class DatabaseTexts
     /// <summary>Describes snapshots for a listing. A base backup that follows a gap in the WAL has a warning.</summary>
     public static DatabaseBackupInfo[] List(IReadOnlyList<DatabaseSnapshot> entries)
     {
-        var gaps = ClosedWalGap.FindAll(entries).ToDictionary(gap => gap.NextBase.Snapshot.Id, gap => gap.Message);
+        var gaps = ClosedLogGap.FindAll(entries).ToDictionary(gap => gap.NextBase.Snapshot.Id, gap => gap.Message);
         return [.. entries.Select(entry => Info(entry) with { Warnings = gaps.TryGetValue(entry.Snapshot.Id, out var gap) ? [gap] : null })];
     }
 
@@ -29,11 +29,11 @@ internal static class DatabaseTexts
         new(name, restored.Folder, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, restored.Bytes, request.DryRun,
             request.ReplaceSource, restored.Timeline, restored.Notes, [.. unreadable, .. restored.Warnings], restored.StartCommand, restored.ConnectCommand,
             restored.Launch is { } launch ? new(launch.User, launch.Command(restored.Folder, []), launch.ReadinessCommand()) : null,
-            restored.ReusedTimelines);
+            restored.ReusedTimelines, restored.Base.Facts.Engine);
 
     public static DatabaseDumpInfo Info(string database, string file, bool dryRun, RestoredDatabase restored, IReadOnlyList<string> unreadable) =>
         new(database, file, restored.Base.Snapshot.Id, restored.Base.Snapshot.Time, restored.Logs.Count, dryRun ? restored.Bytes : new FileInfo(file).Length, dryRun, [.. unreadable, .. restored.Warnings],
-            restored.ReusedTimelines);
+            restored.ReusedTimelines, restored.Base.Facts.Engine);
 
     public static IReadOnlyList<string> Warnings(DatabaseBackupResult result) =>
         [.. result.Warnings, .. result.ArchiveProblem is { } problem ? (string[])[problem] : [], .. result.ClosedGaps.Select(gap => gap.Message)];
@@ -46,12 +46,9 @@ internal static class DatabaseTexts
     public static string Summary(IEnumerable<DatabaseCheck> checks) =>
         string.Join(", ", checks.CountBy(check => check.Status).Select(count => $"{count.Value} {count.Key}"));
 
-    /// <summary>Where in the log it lies.</summary>
-    private static string Position(DatabaseSnapshot entry)
-    {
-        if (entry.Facts.Engine != PostgresEngine.EngineName) return "";
-        if (TimelineReservation.Of(entry) is { } reserved) return $"timeline {reserved.Timeline} reserved by a restore";
-        if (!entry.IsBase) return string.Join(", ", entry.Facts.AllDetails("wal").Select(range => range.Split('-') is [var first, var last] && first == last ? first : range).Concat(entry.Facts.AllDetails("file").Where(file => file.EndsWith(".history", StringComparison.Ordinal))));
-        return $"{entry.Facts.Detail("start")} to {entry.Facts.Detail("stop")}, timeline {entry.Facts.Detail("timeline")}";
-    }
+    /// <summary>Counts log files, such as "3 WAL files".</summary>
+    public static string LogFiles(string? engine, int count) =>
+        Plural.Of(count, $"{EngineCapabilities.LogNameOf(engine)} file");
+
+    private static string Position(DatabaseSnapshot entry) => entry.LogRules?.DescribePosition(entry) ?? "";
 }

@@ -231,7 +231,7 @@ internal sealed class MachineJob(
 
         Task<DatabaseBackupResult> SaveAsync()
         {
-            var server = DatabaseEngines.Running(engine, Required("name"), Required("path"), null, null, null, Time);
+            var server = DatabaseEngines.Create(engine, new() { Name = Required("name"), DataFolder = Required("path"), Time = Time });
             return backup.RunAsync(server, DatabaseBackupType.Incremental, Report.Issue, token);
         }
     }

@@ -6,7 +6,7 @@ namespace Holdfast.Cli.Databases;
 /// <summary><c>holdfast database …</c></summary>
 internal static class DatabaseCommands
 {
-    public static VerbGroup Create() => new("database", "Replicate PostgreSQL; back up, verify and restore PostgreSQL and MariaDB.",
+    public static VerbGroup Create() => new("database", "Replicate PostgreSQL; back up, verify and restore PostgreSQL, MariaDB and MySQL.",
         "holdfast database create orders --nodes a,b,c --address 10.0.0.101/24",
         "holdfast database backup orders --data /var/lib/postgresql/15/main --vault /srv/vault",
         "holdfast database log orders --spool /var/lib/postgresql/15/spool --vault /srv/vault",

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Workers.Databases;
@@ -37,7 +38,7 @@ internal static class DatabaseDumpCommand
                 var info = DatabaseTexts.Info(run.Get(database), file, run.Get(dryRun), restored, unreadable);
                 run.Report.WarnAll(restored.Warnings);
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
-                    ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of WAL, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."
+                    ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of {EngineCapabilities.LogNameOf(done.Engine)}, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."
                     : $"Dumped '{done.Database}' to {done.File}: {SizeText.Format(done.Bytes)}."));
             });
     }

@@ -15,7 +15,7 @@ internal static class DatabaseListCommand
     {
         var access = new VaultAccess();
         var name = new Argument<string?>("NAME") { Description = "Only this database.", Arity = ArgumentArity.ZeroOrOne };
-        return access.AddTo(new Verb("list", "List base backups and WAL backups.", "holdfast database list --vault /srv/vault", "holdfast database list orders --json --vault /srv/vault") { name })
+        return access.AddTo(new Verb("list", "List base backups and log backups.", "holdfast database list --vault /srv/vault", "holdfast database list orders --json --vault /srv/vault") { name })
             .Does(async (run, cancellationToken) =>
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);

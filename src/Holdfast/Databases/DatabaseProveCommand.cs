@@ -55,6 +55,6 @@ internal static class DatabaseProveCommand
         }
 
         foreach (var check in proof.Checks) run.Report.Line($"{check.Status,-7}  {check.What}: {check.Finding}");
-        run.Report.Line($"'{proof.Name}' {(proof.IsProven ? "can be restored" : "failed verification")} (checks: {DatabaseTexts.Summary(proof.Checks)}): base {proof.Base[..8]}, {Phrases.Count(proof.Logs, "WAL file", "WAL files")}, up to {proof.ReachedPoint}; restore {proof.RestoreTook.TotalSeconds:0.0} s, recovery {proof.RecoveryTook.TotalSeconds:0.0} s, checks {proof.ChecksTook.TotalSeconds:0.0} s.");
+        run.Report.Line($"'{proof.Name}' {(proof.IsProven ? "can be restored" : "failed verification")} (checks: {DatabaseTexts.Summary(proof.Checks)}): base {proof.Base[..8]}, {DatabaseTexts.LogFiles(proof.Engine, proof.Logs)}, up to {proof.ReachedPoint}; restore {proof.RestoreTook.TotalSeconds:0.0} s, recovery {proof.RecoveryTook.TotalSeconds:0.0} s, checks {proof.ChecksTook.TotalSeconds:0.0} s.");
     }
 }

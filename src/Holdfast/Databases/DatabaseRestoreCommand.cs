@@ -84,7 +84,8 @@ internal static class DatabaseRestoreCommand
 
     private static void Draw(Report report, DatabaseRestoreInfo done, bool isJob)
     {
-        var wal = done.Timeline is { } timeline ? $", timeline {timeline}, {Phrases.Count(done.Logs, "WAL file", "WAL files")}" : "";
+        var logs = $", {DatabaseTexts.LogFiles(done.Engine, done.Logs)}";
+        var wal = done.Timeline is { } timeline ? $", timeline {timeline}{logs}" : done.Logs > 0 ? logs : "";
         report.Line($"{(done.DryRun ? "Would restore" : "Restored")} '{done.Database}' to {done.Folder}: base {done.Base[..8]}{wal}, {SizeText.Format(done.Bytes)}.");
         foreach (var note in done.Notes) report.Line(note);
         if (done.DryRun)

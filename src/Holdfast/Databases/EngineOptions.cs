@@ -1,21 +1,22 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Databases;
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Databases.Postgres;
-using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
 
-/// <summary>The options that say which server runs, or whose programs are used. Each command makes its own: a symbol belongs to one command.</summary>
+/// <summary>The options that say which server runs, or whose programs are used.</summary>
 internal sealed class EngineOptions
 {
-    private readonly Option<string> _engine = new("--engine") { Description = "postgresql or mariadb.", HelpName = "ENGINE", DefaultValueFactory = _ => PostgresEngine.EngineName };
+    private readonly Option<string> _engine = new("--engine") { Description = $"{EngineCapabilities.Choices}.", HelpName = "ENGINE", DefaultValueFactory = _ => EngineCapabilities.Default.Name };
     private readonly Option<string?> _data = Arguments.Text("--data", "The server's data directory.", "DIRECTORY");
-    private readonly Option<string?> _user = Arguments.Text("--user", "The superuser to connect as. The default is postgres, or root for MariaDB.", "USER");
-    private readonly Option<string?> _socket = Arguments.Text("--socket", "MariaDB's socket. PostgreSQL's socket is detected from its data directory.", "FILE");
-    private readonly Option<string?> _programs = Arguments.Text("--programs", "PostgreSQL's bin directory. The default is the distribution's directory for that version.", "DIRECTORY");
+    private readonly Option<string?> _user = Arguments.Text("--user", "The superuser to connect as. The default is postgres, or root for MariaDB and MySQL.", "USER");
+    private readonly Option<string?> _socket = Arguments.Text("--socket", "MariaDB's or MySQL's socket. The default is that of the server on the data directory.", "FILE");
+    private readonly Option<string?> _optionFile = Arguments.Text("--option-file", "A MariaDB or MySQL option file with the user and password under [client].", "FILE");
+    private readonly Option<string?> _programs = Arguments.Text("--programs", "The directory of the database server's programs. The default is the distribution's.", "DIRECTORY");
 
-    public EngineOptions() => _engine.AcceptOnlyFromAmong([.. DatabaseEngines.Names]);
+    public EngineOptions() => _engine.AcceptOnlyFromAmong([.. EngineCapabilities.Names]);
 
     /// <summary>Adds what a command needs that reads a running server.</summary>
     public T AddTo<T>(T command)
@@ -25,6 +26,7 @@ internal sealed class EngineOptions
         command.Add(_data);
         command.Add(_user);
         command.Add(_socket);
+        command.Add(_optionFile);
         command.Add(_programs);
         return command;
     }
@@ -37,9 +39,28 @@ internal sealed class EngineOptions
         return command;
     }
 
+    public bool UsesSpool(CommandResult parsed) =>
+        EngineCapabilities.Find(parsed.GetResult(_engine)?.Tokens is [var name] ? name.Value : null)?.UsesSpool == true;
+
+    public EngineCapabilities Capabilities(Invocation run) => EngineCapabilities.Find(run.Get(_engine))!;
+
     /// <summary>The engine of the server that runs here.</summary>
-    public IDatabaseEngine Running(Invocation run, string name) =>
-        DatabaseEngines.Running(run.Get(_engine)!, name, Data(run), run.Get(_user), run.Get(_socket), run.Get(_programs), run.Surroundings.Time);
+    /// <param name="spool">The spool of a log backup, which then needs no data directory.</param>
+    public IDatabaseEngine Running(Invocation run, string name, string? spool = null, string? cloneDirectory = null)
+    {
+        var engine = Capabilities(run);
+        var foreign = spool is not null && !engine.UsesSpool ? "--spool"
+            : cloneDirectory is not null && !engine.UsesClone ? "--clone-directory"
+            : run.Has(_optionFile) && !engine.UsesBinaryLog ? _optionFile.Name : null;
+        if (foreign is not null)
+            throw new UsageException("engine-option", $"{foreign} does not apply to {engine.Title}.", "Check --engine.");
+        DatabaseOptions options = new()
+        {
+            Name = name, DataFolder = spool is null ? Data(run) : null, Spool = spool, User = run.Get(_user), Socket = run.Get(_socket),
+            OptionFile = run.Get(_optionFile), CloneDirectory = cloneDirectory, Programs = Programs(run), Time = run.Surroundings.Time,
+        };
+        return DatabaseEngines.Create(engine.Name, options);
+    }
 
     /// <summary>The engine that a chain was made with.</summary>
     /// <exception cref="HoldfastException"><c>database.engine-unknown</c></exception>
@@ -47,5 +68,5 @@ internal sealed class EngineOptions
 
     public string? Programs(Invocation run) => run.Get(_programs);
 
-    private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is required: the server's data directory.", "Find it with: show data_directory");
+    private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is required: the server's data directory.", "Find it with: show data_directory, or select @@datadir");
 }

@@ -25,6 +25,8 @@ internal sealed class TargetOptions
 
     private readonly Option<string?> _place = Arguments.Text("--target-lsn", "Recover to a WAL position (LSN), such as 16/B374D848.", "LSN");
     private readonly Option<ulong?> _transaction = new("--target-xid") { Description = "Recover up to and including a transaction.", HelpName = "XID" };
+    private readonly Option<string?> _gtid = Arguments.Text(
+        "--target-gtid", "Recover MariaDB or MySQL up to and including a GTID, such as 0-1-42 or UUID:42.", "GTID");
     private readonly Option<bool> _immediate = new("--immediate") { Description = "Recover only to the end of the base backup. The default is the latest state in the vault." };
     private readonly Option<uint?> _timeline = new("--timeline") { Description = "The timeline to follow. Required when timelines have diverged.", HelpName = "N" };
     private readonly Option<string?> _base = Arguments.Text("--base", "The base backup to start from. The default is the newest before the target.", "SNAPSHOT");
@@ -37,6 +39,7 @@ internal sealed class TargetOptions
         command.Add(_time);
         command.Add(_place);
         command.Add(_transaction);
+        command.Add(_gtid);
         command.Add(_immediate);
         command.Add(_timeline);
         command.Add(_base);
@@ -70,13 +73,15 @@ internal sealed class TargetOptions
 
     /// <summary>The options that were given, as typed: a time without a date is another time tomorrow.</summary>
     public IEnumerable<string> AsTyped(Invocation run) =>
-        from option in (Option[])[_time, _place, _transaction, _immediate, _timeline, _base, _until, _id]
+        from option in (Option[])[_time, _place, _transaction, _gtid, _immediate, _timeline, _base, _until, _id]
         where run.Has(option)
         select string.Join(' ', [option.Name, .. run.Parsed.GetResult(option)!.Tokens.Select(token => token.Value)]);
 
     /// <summary>Whether an option ends the recovery before the newest log.</summary>
-    public bool HasEnd(Invocation run) => ((Option[])[_time, _place, _transaction, _immediate, _until]).Any(run.Has);
+    public bool HasEnd(Invocation run) =>
+        ((Option[])[_time, _place, _transaction, _gtid, _immediate, _until]).Any(run.Has);
 
     public DatabaseWanted Read(Invocation run, string name) =>
-        new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), Base(run), UntilSnapshot: Until(run));
+        new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), Base(run),
+            UntilSnapshot: Until(run), Gtid: run.Get(_gtid));
 }

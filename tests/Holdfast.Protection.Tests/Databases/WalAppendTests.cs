@@ -266,7 +266,7 @@ public sealed class WalAppendTests : IAsyncLifetime
 
     private async Task<LogChain> OpenChainAsync(VaultRepository vault, string? writer = null)
     {
-        var chain = new LogChain(vault, PostgresEngine.EngineName, "orders", WalRuns.Summarize, _lab.Clock);
+        var chain = new LogChain(vault, PostgresEngine.EngineName, "orders", _lab.Clock);
         await chain.OpenAsync(writer ?? _lab.Spool.Folder, default);
         return chain;
     }

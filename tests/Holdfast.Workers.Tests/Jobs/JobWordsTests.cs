@@ -34,7 +34,7 @@ public sealed class JobWordsTests
     [InlineData($"{Vault}, run: backup, paths: [/srv], source: freeze", "source", "auto, live or snapshot")]
     [InlineData($"{Vault}, run: backup, paths: [/srv], type: differential", "type", "full or incremental")]
     [InlineData($"{Vault}, run: image, path: disk.img", "path", "must be an absolute path")]
-    [InlineData($"{Vault}, run: database, database: o, data: /d, engine: oracle", "engine", "postgresql or mariadb")]
+    [InlineData($"{Vault}, run: database, database: o, data: /d, engine: oracle", "engine", "mariadb or mysql")]
     [InlineData($"{Vault}, run: database, database: o, data: /d, type: whole", "type", "full or differential")]
     [InlineData($"{Vault}, run: database, database: o, data: /d, full-every: soon", "full-every", "is not a duration")]
     [InlineData($"{Vault}, run: prune, keep: {{ dayly: '7', last: '1' }}", "keep.dayly", "is not a retention rule")]

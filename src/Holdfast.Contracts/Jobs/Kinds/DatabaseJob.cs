@@ -1,9 +1,10 @@
+using Holdfast.Contracts.Databases;
 using static Holdfast.Configuration.Jobs.JobProperties;
 
 namespace Holdfast.Contracts.Jobs;
 
 /// <summary><c>run: database</c> backs up a database server or its archived log.</summary>
-/// <param name="Directory">The spool for a backup of type <c>log</c>, otherwise the data directory.</param>
+/// <param name="Directory">The spool for a log backup of an engine that uses one, otherwise the data directory.</param>
 public sealed record DatabaseJob(
     JobVault Vault,
     BackupSettings Settings,
@@ -17,6 +18,10 @@ public sealed record DatabaseJob(
 {
     /// <summary>The key that names a replicated role. The agent then supplies <c>data</c> and <c>superuser</c>.</summary>
     public const string RoleKey = "role";
+
+    public const string OptionFileKey = "option-file";
+
+    public const string CloneDirectoryKey = "clone-directory";
 
     /// <summary>The figure of a WAL run with the timeline of the last segment in the vault.</summary>
     public const string TimelineFigure = "walTimeline";
@@ -55,20 +60,22 @@ public sealed record DatabaseJob(
                     RoleKey,
                     "The replicated PostgreSQL role to back up. The job follows its primary and needs no data, spool or placement; database defaults to the role's name."
                 ),
-                Text("engine", "The database engine: postgresql (the default) or mariadb."),
+                Text("engine", $"The database engine: {EngineCapabilities.Choices}. The default is the first."),
                 Text("data", "Absolute path of the database server's data directory."),
                 Text(
                     "spool",
-                    "Absolute path of the directory that 'holdfast database archive' writes to, for a database job of type log."
+                    "Absolute path of the directory that 'holdfast database archive' writes to, for a PostgreSQL job of type log."
                 ),
                 Text(
                     "superuser",
-                    "The database's superuser to connect as. The default is postgres, or root for MariaDB."
+                    "The database's superuser to connect as. The default is postgres, or root for MariaDB and MySQL."
                 ),
                 Text(
                     "socket",
-                    "MariaDB's socket. The default is /run/mysqld/mysqld.sock; PostgreSQL's is found from its data directory."
+                    "MariaDB's or MySQL's socket. The default is that of the server on the data directory."
                 ),
+                Text(OptionFileKey, "A MariaDB or MySQL option file with the user and password under [client]."),
+                Text(CloneDirectoryKey, "Where MySQL writes its temporary clone. The default is secure_file_priv, or else /var/tmp."),
                 SharedKeys.Programs,
                 .. BackupSettings.Properties,
             ],
@@ -78,6 +85,20 @@ public sealed record DatabaseJob(
     /// <summary>Gets the replicated role, whose data directory is <see cref="Directory"/> for every type.</summary>
     public string? Role { get; init; }
 
+    public string? OptionFile { get; init; }
+
+    public string? CloneDirectory { get; init; }
+
+    /// <summary>Gets whether <see cref="Directory"/> is a spool.</summary>
+    public bool ReadsSpool { get; private init; }
+
+    /// <summary>The first setting that needs <see cref="EngineCapabilities.BinaryLogFormat"/>, or null.</summary>
+    public string? FindBinaryLogSetting() =>
+        EngineCapabilities.Find(Engine)?.SinceFormat == EngineCapabilities.BinaryLogFormat ? $"engine: {Engine}"
+        : Settings.Type == "log" && Role is null && !ReadsSpool ? $"type: log with engine: {Engine}"
+        : OptionFile is not null ? OptionFileKey
+        : null;
+
     public override IEnumerable<string> DataPaths() => Directory.Length == 0 ? [] : [Directory];
 
     // A database's chain belongs to its name, wherever it runs.
@@ -86,6 +107,11 @@ public sealed record DatabaseJob(
     private static DatabaseJob Read(JobOptionsReader reader)
     {
         var settings = BackupSettings.Read(reader, "full", "differential", "incremental", "log");
+        var engine = EngineCapabilities.Find(reader.Has(RoleKey) ? null : reader.Text("engine")) ?? EngineCapabilities.Default;
+        if (!engine.UsesBinaryLog)
+            reader.RefuseAny($"does not apply to {engine.Title}.", OptionFileKey);
+        if (!engine.UsesClone)
+            reader.RefuseAny($"does not apply to {engine.Title}.", CloneDirectoryKey);
         if (reader.Text(RoleKey) is { } role)
         {
             return new(
@@ -103,19 +129,19 @@ public sealed record DatabaseJob(
             };
         }
 
-        var isLog = settings.Type == "log";
-        reader.Path(isLog ? "data" : "spool");
+        var readsSpool = settings.Type == "log" && engine.UsesSpool;
+        reader.Path(readsSpool ? "data" : "spool");
         return new(
             JobVault.Read(reader),
             settings,
             reader.Required("database", "a database job needs the database's name in the vault"),
-            isLog
+            readsSpool
                 ? reader.RequiredPath("spool", "a database job of type log needs the log archive directory")
                 : reader.RequiredPath("data", "a database job needs the server's data directory"),
             reader.Text("engine"),
             reader.Text("superuser"),
             reader.Path("socket"),
             reader.Path("programs")
-        );
+        ) { OptionFile = reader.Path(OptionFileKey), CloneDirectory = reader.Path(CloneDirectoryKey), ReadsSpool = readsSpool };
     }
 }

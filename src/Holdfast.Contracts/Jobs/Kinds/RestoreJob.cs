@@ -19,7 +19,7 @@ public sealed record RestoreJob(
     DatabaseWanted? Database = null
 ) : VaultJob(Vault), IWritableJob
 {
-    private static readonly string[] RecoveryTargets = ["target-time", "target-lsn", "target-xid", "immediate"];
+    private static readonly string[] RecoveryTargets = ["target-time", "target-lsn", "target-xid", "target-gtid", "immediate"];
 
     public static JobKind<RestoreJob> Kind { get; } =
         new(
@@ -49,6 +49,7 @@ public sealed record RestoreJob(
                 ),
                 Text("target-lsn", "Recover to a WAL position (LSN), such as 16/B374D848."),
                 Text("target-xid", "Recover up to and including a transaction."),
+                Text("target-gtid", "Recover MariaDB or MySQL up to and including the transaction with this GTID."),
                 Text("immediate", "Recover only to the end of the base backup: on or off (the default)."),
                 Text("timeline", "The timeline to follow. Required when timelines have diverged."),
                 Text("base", "The base backup to start from. The default is the newest before the target."),
@@ -97,6 +98,7 @@ public sealed record RestoreJob(
                 .Add("target-time", database.Time?.ToString("O", CultureInfo.InvariantCulture))
                 .Add("target-lsn", database.Lsn)
                 .Add("target-xid", database.Transaction?.ToString(CultureInfo.InvariantCulture))
+                .Add("target-gtid", database.Gtid)
                 .Add("immediate", database.Immediate)
                 .Add("timeline", database.Timeline?.ToString(CultureInfo.InvariantCulture))
                 .Add("base", database.Base)
@@ -182,7 +184,8 @@ public sealed record RestoreJob(
             reader.Has("dump") ? reader.Required("dump", "name the database to dump") : null,
             reader.Selection("tables"),
             reader.Switch("replace-source"),
-            reader.Text("until-snapshot")
+            reader.Text("until-snapshot"),
+            reader.Text("target-gtid")
         );
     }
 

@@ -11,7 +11,7 @@ internal static class RestoreSourceQuery
     // has no paths until the vault is listed.
     private const string Restorable = """
         status <> 'forgotten' AND paths <> '[]' AND paths NOT LIKE '["/holdfast-cluster/%/manifest.json"]'
-        AND NOT (paths = '["/wal"]' AND lower(coalesce(facts, '')) LIKE '%"databasebackup":"log"%')
+        AND NOT (paths IN ('["/wal"]', '["/binlog"]') AND lower(coalesce(facts, '')) LIKE '%"databasebackup":"log"%')
         """;
 
     /// <summary>Matches a part of the host, the protected item or a path.</summary>

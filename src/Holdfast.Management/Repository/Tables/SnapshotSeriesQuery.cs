@@ -14,7 +14,7 @@ internal static class SnapshotSeriesQuery
             proofs.state AS proof_state, proofs.at AS proof_at
         FROM snapshots
         LEFT JOIN proofs ON proofs.vault = snapshots.vault AND proofs.id = coalesce(snapshots.original, snapshots.id)
-        WHERE facts IS NOT NULL AND NOT (paths = '["/wal"]' AND facts LIKE '%"DatabaseBackup":"log"%')
+        WHERE facts IS NOT NULL AND NOT (paths IN ('["/wal"]', '["/binlog"]') AND facts LIKE '%"DatabaseBackup":"log"%')
         """;
 
     public static async Task<IReadOnlyList<SnapshotSeries>> RunAsync(

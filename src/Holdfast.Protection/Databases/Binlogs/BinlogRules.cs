@@ -77,18 +77,40 @@ internal sealed class BinlogRules : ILogRules
             let last = file.MaxBy(range => range.To)!
             orderby BinlogPosition.NumberOf(last.Start.File)
             select file.MinBy(range => range.Start.Offset)! with { To = last.To, IsClosed = last.IsClosed };
-        var (snapshot, facts) = run[^1];
-        var others = facts.Details.Where(detail => detail.Key is not (BinlogFacts.Range or BinlogFacts.Gtids or MergedPart.SinceFact));
-        facts = facts with { Details = [.. others, .. BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf))] };
+        return Rewrite(run[^1], BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf)));
+    }
+
+    public string EndOf(DatabaseSnapshot log) => Uri.EscapeDataString(BinlogFacts.RangesOf(log).Last().End.Format());
+
+    public DatabaseSnapshot Truncate(DatabaseSnapshot merged, MergedPart part)
+    {
+        var end = BinlogPosition.TryParse(Uri.UnescapeDataString(part.LastSegment))
+            ?? throw DatabaseErrors.Damaged(merged, "its list of merged snapshots is unreadable");
+        var ranges = BinlogFacts.RangesOf(merged).Where(range => range.Start.IsBefore(end))
+            .Select(range => range.Start.Id == end.Id ? range with { To = end.Offset } : range);
+        var until = DatabaseSnapshot.FormatDataTime(isBase: false, part.Until);
+        return Rewrite(merged, [until, .. BinlogFacts.Format(ranges, BinlogFacts.GtidsOf(merged))]);
+    }
+
+    private static DatabaseSnapshot Rewrite(DatabaseSnapshot log, IEnumerable<KeyValuePair<string, string>> details)
+    {
+        var (snapshot, facts) = log;
+        HashSet<string> replaced = [MergedPart.SinceFact, .. details.Select(detail => detail.Key)];
+        facts = facts with { Details = [.. facts.Details.Where(detail => !replaced.Contains(detail.Key)), .. details] };
         return new(snapshot with { Facts = snapshot.Facts with { Unknown = facts.Format() } }, facts);
     }
 
-    // A snapshot that an interrupted merge has left beside its parts continues them too, so that they get removed.
-    private static bool Continues(DatabaseSnapshot previous, DatabaseSnapshot next) =>
-        BinlogFacts.RangesOf(previous).LastOrDefault()?.End is { } end
-        && BinlogFacts.RangesOf(next).ToList() is [var first, ..] ranges
-        && (first.Start == end || first.After == end || (IsMerged(previous) && ranges[^1].End == end)
-            || (IsMerged(next) && ranges.Exists(range => range.Start.Id == end.Id && range.Start.Offset <= end.Offset && end.Offset <= range.To)));
+    private static bool Continues(DatabaseSnapshot previous, DatabaseSnapshot next)
+    {
+        var ranges = BinlogFacts.RangesOf(next).ToList();
+        if (BinlogFacts.RangesOf(previous).LastOrDefault()?.End is not { } end || ranges is not [var first, .. var rest])
+            return false;
+        // A snapshot with a gap inside starts a run, because the times before that gap must stay recoverable.
+        if (rest.Exists(range => range.After is null))
+            return false;
+        // An interrupted merge leaves its result beside the last part. The next merge must see both in one run.
+        return first.Start == end || first.After == end || (ranges[^1].End == end && (IsMerged(previous) || IsMerged(next)));
+    }
 
     private static bool IsMerged(DatabaseSnapshot entry) => entry.Facts.Detail(MergedPart.SinceFact) is not null;
 }

@@ -5,9 +5,10 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>
-/// A WAL snapshot that a merge has replaced. The merged snapshot lists its parts in a file and not in its facts, which
+/// A log snapshot that a merge has replaced. The merged snapshot lists its parts in a file and not in its facts, which
 /// every listing would have to read.
 /// </summary>
+/// <param name="LastSegment">Where it ends; see <see cref="ILogRules.EndOf"/>.</param>
 /// <param name="Until">When its newest segment was written.</param>
 public sealed record MergedPart(
     string Id,
@@ -25,9 +26,8 @@ public sealed record MergedPart(
 
     internal static MergedPart Of(DatabaseSnapshot entry)
     {
-        var (snapshot, log) = (entry.Snapshot, PostgresLog.Of(entry));
-        var last = log.Segments[^1].Name(log.SegmentBytes);
-        return new(snapshot.Id, snapshot.LastingId, snapshot.Time, last, log.Until ?? snapshot.Time);
+        var (snapshot, last) = (entry.Snapshot, entry.LogRules!.EndOf(entry));
+        return new(snapshot.Id, snapshot.LastingId, snapshot.Time, last, entry.DataTime ?? snapshot.Time);
     }
 
     /// <summary>Saves the list of a merged snapshot, and returns its file.</summary>
@@ -55,7 +55,7 @@ public sealed record MergedPart(
             line.Split(' ') is [var id, var lastingId, var timeText, var segment, var untilText]
             && PostgresBase.TryTime(timeText, out var time)
             && PostgresBase.TryTime(untilText, out var until)
-            && WalSegment.IsName(segment)
+            && (entry.Facts.Engine != PostgresEngine.EngineName || WalSegment.IsName(segment))
                 ? new(id, lastingId, time, segment, until)
                 : throw Unreadable();
 
@@ -64,22 +64,6 @@ public sealed record MergedPart(
 
     /// <summary>Whether a WAL file comes no later than this part's last segment.</summary>
     internal bool Reaches(string name) => string.CompareOrdinal(name, 0, LastSegment, 0, LastSegment.Length) <= 0;
-
-    /// <summary>The merged snapshot without the WAL that came after this part.</summary>
-    internal DatabaseSnapshot Truncate(DatabaseSnapshot merged)
-    {
-        var log = PostgresLog.Of(merged);
-        log = log with
-        {
-            Segments = [.. log.Segments.Where(segment => Reaches(segment.Name(log.SegmentBytes)))],
-            Others = [.. log.Others.Where(Reaches)],
-            Until = Until,
-        };
-        var others = merged.Facts.Details.Where(fact =>
-            fact.Key is not ("segment-bytes" or "wal" or "file" or "until")
-        );
-        return merged with { Facts = merged.Facts with { Details = [.. log.Format(), .. others] }, EndsWith = this };
-    }
 
     private string Format() =>
         $"{Id} {LastingId} {PostgresBase.TimeText(Time)} {LastSegment} {PostgresBase.TimeText(Until)}";

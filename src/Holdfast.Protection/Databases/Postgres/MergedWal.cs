@@ -31,8 +31,8 @@ public sealed class MergedWal(VaultRepository vault, Action<string> warn)
             .Where(each => existing is [var one] ? each.Part.LastingId == one.LastingId : IsNamed(each.Part.Id))
             .DistinctBy(each => each.Part.LastingId)
             .ToListAsync(token);
-        return found is [var (merged, part)]
-            ? [.. chain.Where(entry => entry.Snapshot.Time <= part.Time && entry != merged), part.Truncate(merged)]
+        return found is [var (merged, part)] && merged.LogRules is { } rules
+            ? [.. chain.Where(entry => entry.Snapshot.Time <= part.Time && entry != merged), rules.Truncate(merged, part)]
             : DatabaseCatalog.Until(chain, id);
 
         bool IsNamed(string candidate) => candidate.StartsWith(id, StringComparison.Ordinal);

@@ -15,6 +15,12 @@ public static class PostgresRestorePlanner
     /// <c>database.timeline-unknown</c>, <c>database.timelines-diverged</c>, <c>database.target-invalid</c>.</exception>
     public static PostgresRestorePlan Plan(PostgresChain chain, RecoveryTarget target, string? baseId)
     {
+        if (target is RecoveryTarget.GlobalTransaction)
+        {
+            throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported",
+                "PostgreSQL has no GTIDs.", "Use --target-time, --target-lsn or --target-xid.");
+        }
+
         if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has WAL for this database, but no base backup.", "Take one: holdfast database backup");
         var candidates = chain.Bases.Where(each => baseId is null || each.Snapshot.Snapshot.Id.StartsWith(baseId, StringComparison.Ordinal)).ToList();
         if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "List the backups: holdfast database list");

@@ -19,7 +19,8 @@ public static partial class WalFiles
     /// <summary>Reads the directory in which a snapshot has its WAL.</summary>
     internal static async Task<Tree> ListAsync(StoredFiles files, DatabaseSnapshot entry, CancellationToken token)
     {
-        var tree = await files.ListAsync(entry.Snapshot.Tree, entry.IsBase ? "data/pg_wal" : "wal", token)
+        var directory = entry.IsBase ? "data/pg_wal" : entry.LogRules?.Directory ?? "wal";
+        var tree = await files.ListAsync(entry.Snapshot.Tree, directory, token)
             ?? throw DatabaseErrors.Damaged(entry, "its WAL is missing");
         return entry.EndsWith is { } last ? new([.. tree.Nodes.Where(node => last.Reaches(node.Name))]) : tree;
     }

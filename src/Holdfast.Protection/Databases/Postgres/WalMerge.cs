@@ -8,8 +8,8 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>
-/// Replaces older WAL snapshots with a few that have the same files (ADR 138). It can be killed anywhere: no part is
-/// removed before its merged snapshot was read back, and the next merge removes the parts that are left.
+/// Replaces any engine's older log snapshots with a few that have the same files (ADR 138). It can be killed anywhere:
+/// no part is removed before its merged snapshot was read back, and the next merge removes the parts that are left.
 /// </summary>
 public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimeProvider time)
 {
@@ -80,10 +80,11 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
             if (whole is null)
             {
                 var list = await MergedPart.SaveAsync(writer, replaced, files.Nodes[0], token);
-                var root = await new LogFileWriter(writer, time).SaveTreesAsync("wal", files, [list], token);
+                var directory = parts[0].LogRules!.Directory;
+                var root = await new LogFileWriter(writer, time).SaveTreesAsync(directory, files, [list], token);
                 await writer.FlushAsync(token);
                 var stored = new StoredFiles(writer);
-                await stored.ListAsync(root, "wal", token);
+                await stored.ListAsync(root, directory, token);
                 await stored.ReadAsync(list, token);
                 var snapshot = WalMergePlanner.Describe(parts, replaced.Min(part => part.Time), root, files);
                 whole = await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token);

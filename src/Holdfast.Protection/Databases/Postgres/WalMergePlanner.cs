@@ -20,17 +20,16 @@ internal static class WalMergePlanner
         [
             .. DatabaseCatalog
                 .Of(snapshots)
-                .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
                 .Where(entry => now - entry.Snapshot.Time >= MinimumAge)
-                .GroupBy(entry => entry.Facts.Name)
-                .SelectMany(entries => WalRuns.Split(entries, GroupOf))
+                .GroupBy(entry => (entry.Facts.Engine, entry.Facts.Name))
+                .SelectMany(entries => entries.First().LogRules?.Split(entries, GroupOf) ?? [])
                 .Where(run => run.Count > 1),
         ];
 
     /// <summary>The merged snapshot. It has the time of its last part, when all of its WAL had arrived.</summary>
     public static Snapshot Describe(List<DatabaseSnapshot> parts, DateTimeOffset since, BlobId root, Tree files)
     {
-        var (snapshot, database) = WalRuns.Combine(parts);
+        var (snapshot, database) = parts[0].LogRules!.Combine(parts);
         database = database with
         {
             Details = [.. database.Details, new(MergedPart.SinceFact, PostgresBase.TimeText(since))],

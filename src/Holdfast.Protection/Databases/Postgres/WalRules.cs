@@ -44,6 +44,27 @@ internal sealed class WalRules : ILogRules
 
     public DatabaseSnapshot Combine(List<DatabaseSnapshot> run) => WalRuns.Combine(run);
 
+    public string EndOf(DatabaseSnapshot log)
+    {
+        var wal = PostgresLog.Of(log);
+        return wal.Segments[^1].Name(wal.SegmentBytes);
+    }
+
+    public DatabaseSnapshot Truncate(DatabaseSnapshot merged, MergedPart part)
+    {
+        var log = PostgresLog.Of(merged);
+        log = log with
+        {
+            Segments = [.. log.Segments.Where(segment => part.Reaches(segment.Name(log.SegmentBytes)))],
+            Others = [.. log.Others.Where(part.Reaches)],
+            Until = part.Until,
+        };
+        var others = merged.Facts.Details.Where(fact =>
+            fact.Key is not ("segment-bytes" or "wal" or "file" or "until")
+        );
+        return merged with { Facts = merged.Facts with { Details = [.. log.Format(), .. others] }, EndsWith = part };
+    }
+
     private static string? WhyNeeded(DatabaseSnapshot log, Lsn from)
     {
         if (!PostgresLog.TrySegmentBytes(log.Facts, out var length))

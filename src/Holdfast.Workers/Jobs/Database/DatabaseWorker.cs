@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Linux.Files;
 using Holdfast.Protection.Databases;
-using Holdfast.Protection.Databases.Postgres;
-using Holdfast.Protection.Databases.Postgres.Replicated;
 using Holdfast.Protection.Hooks;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Databases;
@@ -58,7 +57,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
             if (job.Settings.Type != "log")
             {
                 var type = TypeOf(job, assignment.Due, snapshots, talk);
-                return ResultOf(job.Name, await SaveBaseAsync(job, assignment, type, opened, talk), begun, talk);
+                return ResultOf(job, await SaveBaseAsync(job, assignment, type, opened, talk), begun, talk);
             }
 
             wal = await SaveLogAsync(job, assignment, opened, talk);
@@ -78,7 +77,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
 
     private WorkerMessage.Result WalResultOf(DatabaseJob job, LogBackupResult saved, long begun, WorkerTalk talk)
     {
-        var ended = ResultOf(job.Name, saved.Stored, begun, talk);
+        var ended = ResultOf(job, saved.Stored, begun, talk);
         if (saved.Warning is { } warning)
         {
             talk.Log("warning: " + warning);
@@ -139,15 +138,16 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         static long PositionOf(string segment) => Convert.ToInt64(segment[8..], 16);
     }
 
-    private WorkerMessage.Result ResultOf(string name, DatabaseBackupResult? result, long begun, WorkerTalk talk)
+    private WorkerMessage.Result ResultOf(DatabaseJob job, DatabaseBackupResult? result, long begun, WorkerTalk talk)
     {
+        var (name, log) = (job.Name, EngineCapabilities.LogNameOf(job.Engine));
         if (result is null)
-            return new WorkerMessage.Result(Completed: true, $"{name} has no new WAL");
+            return new WorkerMessage.Result(Completed: true, $"{name} has no new {log}");
 
         if (result.Gap is { } gap)
         {
             // Permanent, because a second attempt would find the snapshot and report success.
-            var error = WalGaps.Error(gap);
+            var error = result.Saved.LogRules!.GapError(gap);
             return new WorkerMessage.Result(
                 Completed: false,
                 $"{error.Message} {error.Hint} [{error.Code}]",
@@ -185,18 +185,15 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     {
         var volumes = HeldVolumes.OfDatabase(assignment.Attached, job.Directory);
         var recorder = assignment.RecorderTo(talk, job.Settings.Tags, volumes);
-        var backup = new PostgresLogBackup(opened.Repository, opened.Lock, time, recorder)
-        {
-            Superuser = job.Superuser,
-            Programs = job.Programs,
-        };
-        if (job.Role is not null)
-            return backup.RunAsync(job.Name, new MemberDirectory(job.Directory), opened.Working);
-
-        var spool = new WalSpool(job.Directory);
-        spool.RequireExists();
-        return backup.RunAsync(job.Name, spool, opened.Working);
+        return EngineOf(job).SaveLogAsync(opened.Repository, opened.Lock, recorder, opened.Working);
     }
+
+    private IDatabaseEngine EngineOf(DatabaseJob job) =>
+        DatabaseEngines.Create(job.Engine ?? EngineCapabilities.Default.Name, new()
+        {
+            Name = job.Name, DataFolder = job.ReadsSpool ? null : job.Directory, Spool = job.ReadsSpool ? job.Directory : null, User = job.Superuser,
+            Socket = job.Socket, OptionFile = job.OptionFile, CloneDirectory = job.CloneDirectory, Programs = job.Programs, Time = time,
+        });
 
     private async Task<DatabaseBackupResult?> SaveBaseAsync(
         DatabaseJob job,
@@ -206,15 +203,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         WorkerTalk talk
     )
     {
-        var engine = DatabaseEngines.Running(
-            job.Engine ?? PostgresEngine.EngineName,
-            job.Name,
-            job.Directory,
-            job.Superuser,
-            job.Socket,
-            job.Programs,
-            time
-        );
+        var engine = EngineOf(job);
         if (assignment.Attempt > 1)
             talk.Log(
                 $"attempt {assignment.Attempt} restarts the base backup, which cannot be resumed; data already in the vault is not uploaded again"
