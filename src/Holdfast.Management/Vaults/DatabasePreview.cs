@@ -32,7 +32,8 @@ internal static class DatabasePreview
     }
 
     private static string Source(string snapshot, DateTimeOffset time, int logs, string? engine) =>
-        $"from base backup {snapshot[..8]} of {time:u} and " + Plural.Of(logs, $"{EngineCapabilities.LogNameOf(engine)} file");
+        $"from base backup {snapshot[..8]} of {time:u} and "
+        + Plural.Of(logs, $"{EngineCapabilities.LogNameOf(engine)} file");
 
     private static RestoreAnswer Answer(string[] notes, IReadOnlyList<string>? warnings, long bytes, int logs)
     {

@@ -22,12 +22,25 @@ public static class DatabaseEngines
     /// <exception cref="HoldfastException"><c>database.engine-unknown</c></exception>
     public static IDatabaseEngine Create(string engine, DatabaseOptions options) =>
         Array.Find(All, known => known.Name == engine).Create?.Invoke(options)
-        ?? throw new HoldfastException(ErrorKind.Invalid, "database.engine-unknown", $"'{options.Name}' was backed up with an engine that this version does not support: {engine}.", "Use the version that made the backup.");
+        ?? throw new HoldfastException(
+            ErrorKind.Invalid,
+            "database.engine-unknown",
+            $"'{options.Name}' was backed up with an engine that this version does not support: {engine}.",
+            "Use the version that made the backup."
+        );
 
     /// <summary>The engine that made a chain, to work on restored files.</summary>
     /// <inheritdoc cref="Create"/>
     public static IDatabaseEngine Of(DatabaseFacts facts, string? programs, TimeProvider time) =>
-        Create(facts.Engine, new() { Name = facts.Name, Programs = programs, Time = time });
+        Create(
+            facts.Engine,
+            new()
+            {
+                Name = facts.Name,
+                Programs = programs,
+                Time = time,
+            }
+        );
 
     /// <summary>Null for an engine of a later version.</summary>
     public static ILogRules? LogRulesOf(string engine) => Array.Find(All, known => known.Name == engine).Log;

@@ -29,5 +29,11 @@ public sealed record DatabaseOptions
 
     /// <exception cref="HoldfastException"><c>database.folder-missing</c></exception>
     internal string RequireDataFolder() =>
-        DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data directory of '{Name}' is not set.", "Set it with --data.");
+        DataFolder
+        ?? throw new HoldfastException(
+            ErrorKind.Invalid,
+            "database.folder-missing",
+            $"The data directory of '{Name}' is not set.",
+            "Set it with --data."
+        );
 }

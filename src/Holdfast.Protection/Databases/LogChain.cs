@@ -12,12 +12,7 @@ namespace Holdfast.Protection.Databases;
 /// The snapshots of one database name, as a log backup of any engine needs them: from the last run's summary while the
 /// vault confirms it, and otherwise from a listing (ADR 138). The caller holds a lock.
 /// </summary>
-internal sealed class LogChain(
-    VaultRepository vault,
-    string engine,
-    string name,
-    TimeProvider time
-)
+internal sealed class LogChain(VaultRepository vault, string engine, string name, TimeProvider time)
 {
     // Only a listing shows what older releases have added, and each snapshot that was forgotten without a prune.
     private static readonly TimeSpan ListingInterval = TimeSpan.FromHours(1);
@@ -128,7 +123,9 @@ internal sealed class LogChain(
     }
 
     private void SaveSummary() =>
-        _cache.Write(new(_writer, _listedAt, [.. Summarize(DatabaseEngines.LogRulesOf(engine)!).Select(entry => entry.Snapshot)]));
+        _cache.Write(
+            new(_writer, _listedAt, [.. Summarize(DatabaseEngines.LogRulesOf(engine)!).Select(entry => entry.Snapshot)])
+        );
 
     // Keeps the first snapshot of each run and combines the others, so that the summary stays small.
     private IEnumerable<DatabaseSnapshot> Summarize(ILogRules rules) =>

@@ -133,7 +133,9 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
         if (slice.Length is { } length)
             buffer = buffer[..(int)Math.Min(buffer.Length, length - offset)];
         var filled = 0;
-        while (filled < buffer.Length && file.Read(buffer[filled..], slice.Offset + offset + filled) is > 0 and var read)
+        while (
+            filled < buffer.Length && file.Read(buffer[filled..], slice.Offset + offset + filled) is > 0 and var read
+        )
             filled += read;
         if (offset == 0)
             slice.Head.Span.CopyTo(buffer);
@@ -146,7 +148,11 @@ internal sealed class LogFileWriter(VaultRepository vault, TimeProvider time)
         using var file = File.OpenHandle(slice.Path);
         for (var done = 0; done < content.Length; )
         {
-            var read = RandomAccess.Read(file, buffer[..Math.Min(buffer.Length, content.Length - done)], slice.Offset + offset + done);
+            var read = RandomAccess.Read(
+                file,
+                buffer[..Math.Min(buffer.Length, content.Length - done)],
+                slice.Offset + offset + done
+            );
             if (offset + done == 0)
                 slice.Head.Span.CopyTo(buffer);
             if (read == 0 || !content[done..].StartsWith(buffer[..read]))

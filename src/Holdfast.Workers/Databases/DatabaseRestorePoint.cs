@@ -48,7 +48,14 @@ internal static class DatabaseRestorePoint
             database.Immediate ? RecoveryTarget.Immediate : null,
         ];
         return targets.OfType<RecoveryTarget>().DefaultIfEmpty(RecoveryTarget.Latest).ToList() is [var only]
-            ? only with { Timeline = database.Timeline }
-            : throw new UsageException("target-twice", "More than one recovery target is set.", "Use only one of --target-time, --target-lsn, --target-xid, --target-gtid and --immediate.");
+            ? only with
+            {
+                Timeline = database.Timeline,
+            }
+            : throw new UsageException(
+                "target-twice",
+                "More than one recovery target is set.",
+                "Use only one of --target-time, --target-lsn, --target-xid, --target-gtid and --immediate."
+            );
     }
 }

@@ -231,7 +231,15 @@ internal sealed class MachineJob(
 
         Task<DatabaseBackupResult> SaveAsync()
         {
-            var server = DatabaseEngines.Create(engine, new() { Name = Required("name"), DataFolder = Required("path"), Time = Time });
+            var server = DatabaseEngines.Create(
+                engine,
+                new()
+                {
+                    Name = Required("name"),
+                    DataFolder = Required("path"),
+                    Time = Time,
+                }
+            );
             return backup.RunAsync(server, DatabaseBackupType.Incremental, Report.Issue, token);
         }
     }

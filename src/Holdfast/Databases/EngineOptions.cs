@@ -9,12 +9,33 @@ namespace Holdfast.Cli.Databases;
 /// <summary>The options that say which server runs, or whose programs are used.</summary>
 internal sealed class EngineOptions
 {
-    private readonly Option<string> _engine = new("--engine") { Description = $"{EngineCapabilities.Choices}.", HelpName = "ENGINE", DefaultValueFactory = _ => EngineCapabilities.Default.Name };
+    private readonly Option<string> _engine = new("--engine")
+    {
+        Description = $"{EngineCapabilities.Choices}.",
+        HelpName = "ENGINE",
+        DefaultValueFactory = _ => EngineCapabilities.Default.Name,
+    };
     private readonly Option<string?> _data = Arguments.Text("--data", "The server's data directory.", "DIRECTORY");
-    private readonly Option<string?> _user = Arguments.Text("--user", "The superuser to connect as. The default is postgres, or root for MariaDB and MySQL.", "USER");
-    private readonly Option<string?> _socket = Arguments.Text("--socket", "MariaDB's or MySQL's socket. The default is that of the server on the data directory.", "FILE");
-    private readonly Option<string?> _optionFile = Arguments.Text("--option-file", "A MariaDB or MySQL option file with the user and password under [client].", "FILE");
-    private readonly Option<string?> _programs = Arguments.Text("--programs", "The directory of the database server's programs. The default is the distribution's.", "DIRECTORY");
+    private readonly Option<string?> _user = Arguments.Text(
+        "--user",
+        "The superuser to connect as. The default is postgres, or root for MariaDB and MySQL.",
+        "USER"
+    );
+    private readonly Option<string?> _socket = Arguments.Text(
+        "--socket",
+        "MariaDB's or MySQL's socket. The default is that of the server on the data directory.",
+        "FILE"
+    );
+    private readonly Option<string?> _optionFile = Arguments.Text(
+        "--option-file",
+        "A MariaDB or MySQL option file with the user and password under [client].",
+        "FILE"
+    );
+    private readonly Option<string?> _programs = Arguments.Text(
+        "--programs",
+        "The directory of the database server's programs. The default is the distribution's.",
+        "DIRECTORY"
+    );
 
     public EngineOptions() => _engine.AcceptOnlyFromAmong([.. EngineCapabilities.Names]);
 
@@ -49,24 +70,44 @@ internal sealed class EngineOptions
     public IDatabaseEngine Running(Invocation run, string name, string? spool = null, string? cloneDirectory = null)
     {
         var engine = Capabilities(run);
-        var foreign = spool is not null && !engine.UsesSpool ? "--spool"
+        var foreign =
+            spool is not null && !engine.UsesSpool ? "--spool"
             : cloneDirectory is not null && !engine.UsesClone ? "--clone-directory"
-            : run.Has(_optionFile) && !engine.UsesBinaryLog ? _optionFile.Name : null;
+            : run.Has(_optionFile) && !engine.UsesBinaryLog ? _optionFile.Name
+            : null;
         if (foreign is not null)
-            throw new UsageException("engine-option", $"{foreign} does not apply to {engine.Title}.", "Check --engine.");
+            throw new UsageException(
+                "engine-option",
+                $"{foreign} does not apply to {engine.Title}.",
+                "Check --engine."
+            );
         DatabaseOptions options = new()
         {
-            Name = name, DataFolder = spool is null ? Data(run) : null, Spool = spool, User = run.Get(_user), Socket = run.Get(_socket),
-            OptionFile = run.Get(_optionFile), CloneDirectory = cloneDirectory, Programs = Programs(run), Time = run.Surroundings.Time,
+            Name = name,
+            DataFolder = spool is null ? Data(run) : null,
+            Spool = spool,
+            User = run.Get(_user),
+            Socket = run.Get(_socket),
+            OptionFile = run.Get(_optionFile),
+            CloneDirectory = cloneDirectory,
+            Programs = Programs(run),
+            Time = run.Surroundings.Time,
         };
         return DatabaseEngines.Create(engine.Name, options);
     }
 
     /// <summary>The engine that a chain was made with.</summary>
     /// <exception cref="HoldfastException"><c>database.engine-unknown</c></exception>
-    public IDatabaseEngine Of(Invocation run, DatabaseFacts facts) => DatabaseEngines.Of(facts, run.Get(_programs), run.Surroundings.Time);
+    public IDatabaseEngine Of(Invocation run, DatabaseFacts facts) =>
+        DatabaseEngines.Of(facts, run.Get(_programs), run.Surroundings.Time);
 
     public string? Programs(Invocation run) => run.Get(_programs);
 
-    private string Data(Invocation run) => run.Get(_data) ?? throw new UsageException("option-missing", "--data is required: the server's data directory.", "Find it with: show data_directory, or select @@datadir");
+    private string Data(Invocation run) =>
+        run.Get(_data)
+        ?? throw new UsageException(
+            "option-missing",
+            "--data is required: the server's data directory.",
+            "Find it with: show data_directory, or select @@datadir"
+        );
 }

@@ -70,12 +70,12 @@ public sealed record DatabaseJob(
                     "superuser",
                     "The database's superuser to connect as. The default is postgres, or root for MariaDB and MySQL."
                 ),
-                Text(
-                    "socket",
-                    "MariaDB's or MySQL's socket. The default is that of the server on the data directory."
-                ),
+                Text("socket", "MariaDB's or MySQL's socket. The default is that of the server on the data directory."),
                 Text(OptionFileKey, "A MariaDB or MySQL option file with the user and password under [client]."),
-                Text(CloneDirectoryKey, "Where MySQL writes its temporary clone. The default is secure_file_priv, or else /var/tmp."),
+                Text(
+                    CloneDirectoryKey,
+                    "Where MySQL writes its temporary clone. The default is secure_file_priv, or else /var/tmp."
+                ),
                 SharedKeys.Programs,
                 .. BackupSettings.Properties,
             ],
@@ -107,7 +107,8 @@ public sealed record DatabaseJob(
     private static DatabaseJob Read(JobOptionsReader reader)
     {
         var settings = BackupSettings.Read(reader, "full", "differential", "incremental", "log");
-        var engine = EngineCapabilities.Find(reader.Has(RoleKey) ? null : reader.Text("engine")) ?? EngineCapabilities.Default;
+        var engine = EngineCapabilities.Find(reader.Has(RoleKey) ? null : reader.Text("engine"))
+            ?? EngineCapabilities.Default;
         if (!engine.UsesBinaryLog)
             reader.RefuseAny($"does not apply to {engine.Title}.", OptionFileKey);
         if (!engine.UsesClone)
@@ -142,6 +143,11 @@ public sealed record DatabaseJob(
             reader.Text("superuser"),
             reader.Path("socket"),
             reader.Path("programs")
-        ) { OptionFile = reader.Path(OptionFileKey), CloneDirectory = reader.Path(CloneDirectoryKey), ReadsSpool = readsSpool };
+        )
+        {
+            OptionFile = reader.Path(OptionFileKey),
+            CloneDirectory = reader.Path(CloneDirectoryKey),
+            ReadsSpool = readsSpool,
+        };
     }
 }

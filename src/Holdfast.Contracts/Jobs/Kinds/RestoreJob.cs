@@ -19,7 +19,14 @@ public sealed record RestoreJob(
     DatabaseWanted? Database = null
 ) : VaultJob(Vault), IWritableJob
 {
-    private static readonly string[] RecoveryTargets = ["target-time", "target-lsn", "target-xid", "target-gtid", "immediate"];
+    private static readonly string[] RecoveryTargets =
+    [
+        "target-time",
+        "target-lsn",
+        "target-xid",
+        "target-gtid",
+        "immediate",
+    ];
 
     public static JobKind<RestoreJob> Kind { get; } =
         new(

@@ -15,14 +15,21 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
 
     public bool CanBuildOn(DatabaseSnapshot parent) => true; // It reads everything, whatever the parent.
 
-    public async Task<SavedDatabase> SaveAsync(VaultRepository vault, DatabaseSnapshot? parent, Action<FileIssue>? onIssue, CancellationToken cancellationToken)
+    public async Task<SavedDatabase> SaveAsync(
+        VaultRepository vault,
+        DatabaseSnapshot? parent,
+        Action<FileIssue>? onIssue,
+        CancellationToken cancellationToken
+    )
     {
         var (owner, time) = (FileOwner.Of(server.Data), engine.Options.Time);
         List<KeyValuePair<string, string>> details =
         [
             new("owner", new AccountNames().User(owner.User)),
             new("owner-ids", $"{owner.User}:{owner.Group}"),
-            .. engine.RecordedSettings.Select(name => KeyValuePair.Create(BinlogFacts.SettingPrefix + name, server[name])),
+            .. engine.RecordedSettings.Select(name =>
+                KeyValuePair.Create(BinlogFacts.SettingPrefix + name, server[name])
+            ),
         ];
         var start = await TryStartLogAsync(cancellationToken);
         _backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time);
@@ -34,7 +41,12 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
             if (start is not null)
             {
                 var stop = await server.ReadPositionAsync(cancellationToken);
-                details.AddRange([BinlogFacts.Version, new(BinlogFacts.Start, start.Format()), new(BinlogFacts.Stop, stop.Format()), .. server.LogSettings.Format()]);
+                details.AddRange([
+                    BinlogFacts.Version,
+                    new(BinlogFacts.Start, start.Format()),
+                    new(BinlogFacts.Stop, stop.Format()),
+                    .. server.LogSettings.Format(),
+                ]);
             }
 
             details.Add(DatabaseSnapshot.FormatDataTime(isBase: true, time.GetUtcNow()));

@@ -8,7 +8,12 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Databases.Binlogs;
 
 /// <summary>Appends the new part of a server's binary log to its chain. It changes nothing on the server.</summary>
-internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, VaultLock held, SnapshotRecorder recorder)
+internal sealed class BinlogBackup(
+    BinlogEngine engine,
+    VaultRepository vault,
+    VaultLock held,
+    SnapshotRecorder recorder
+)
 {
     private readonly DatabaseOptions _options = engine.Options;
     private readonly LogChain _chain = new(vault, engine.Name, engine.Options.Name, engine.Options.Time);
@@ -40,13 +45,26 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
             return known.FindOpenGap() is { } gap ? throw BinlogRules.Error(gap) : await EndIdleAsync(warning, token);
 
         await _chain.BeginAppendAsync(token);
-        var root = await _writer.SaveTreesAsync(BinlogFacts.Directory, await _writer.SaveSlicesAsync(batch.Slices, token), [], token);
+        var root = await _writer.SaveTreesAsync(
+            BinlogFacts.Directory,
+            await _writer.SaveSlicesAsync(batch.Slices, token),
+            [],
+            token
+        );
         await vault.FlushAsync(token);
         var files = await new StoredFiles(vault).ListAsync(root, BinlogFacts.Directory, token);
         await _writer.VerifySlicesAsync(files!, batch.Slices, token);
         // A stopped server may have moved to another node, so its files vouch for no later time than their own.
         var until = server is null ? File.GetLastWriteTimeUtc(batch.Slices[^1].Path) : began;
-        var saved = await AppendAsync(root, [.. settings.Format(), .. BinlogFacts.Format(batch.Ranges, batch.Gtids), DatabaseSnapshot.FormatDataTime(isBase: false, until)], token);
+        var saved = await AppendAsync(
+            root,
+            [
+                .. settings.Format(),
+                .. BinlogFacts.Format(batch.Ranges, batch.Gtids),
+                DatabaseSnapshot.FormatDataTime(isBase: false, until),
+            ],
+            token
+        );
         var stored = new DatabaseBackupResult(saved, _writer.Counts)
         {
             Gap = new BinlogChain(_chain.Entries).FindOpenGap(),
@@ -55,7 +73,13 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
         return new LogBackupResult(stored, stored.ClosedGaps, warning).With(_chain);
     }
 
-    private static BinlogBatch ReadBatch(BinlogChain known, string data, BinlogSettings settings, BinlogPosition? position, CancellationToken token)
+    private static BinlogBatch ReadBatch(
+        BinlogChain known,
+        string data,
+        BinlogSettings settings,
+        BinlogPosition? position,
+        CancellationToken token
+    )
     {
         var baseName = Path.Combine(data, settings.BaseName);
         try
@@ -64,16 +88,30 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
             if (position is not null)
             {
                 files.RemoveAll(file => position.IsBefore(file.At(0)));
-                files = files.ConvertAll(file => file.Id == position.Id ? file with { Length = position.Offset } : file);
+                files = files.ConvertAll(file =>
+                    file.Id == position.Id ? file with { Length = position.Offset } : file
+                );
             }
 
             var batch = BinlogBatch.Read(known, files, settings.IsDurable, token);
-            return position is null || batch.End == position ? batch
-                : throw new HoldfastException(ErrorKind.Conflict, "database.log-damaged", $"The binary log '{baseName}' is readable up to {batch.End}, but the server is at {position}.", "Take a base backup, which starts a new file.");
+            return position is null || batch.End == position
+                ? batch
+                : throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "database.log-damaged",
+                    $"The binary log '{baseName}' is readable up to {batch.End}, but the server is at {position}.",
+                    "Take a base backup, which starts a new file."
+                );
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"The binary log '{baseName}' cannot be read: {error.Message}", "No snapshot was saved. Run the backup as root or as the server's account.", error);
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.incomplete",
+                $"The binary log '{baseName}' cannot be read: {error.Message}",
+                "No snapshot was saved. Run the backup as root or as the server's account.",
+                error
+            );
         }
     }
 
@@ -97,14 +135,26 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
     {
         var known = new BinlogChain(_chain.Entries);
         var directory = Path.GetDirectoryName(Path.Combine(data, BinlogSettings.Of(recorded).BaseName))!;
-        return known.Bases.Select(BinlogFacts.StartOf).TakeLast(1).Append(known.Head?.Range.End).OfType<BinlogPosition>()
-            .Any(file => Path.Combine(directory, file.File) is var path && File.Exists(path) && BinlogFile.TryOpen(path, RestoreMarkers.RestoreIdOf(data))?.Id == file.Id);
+        return known
+            .Bases.Select(BinlogFacts.StartOf)
+            .TakeLast(1)
+            .Append(known.Head?.Range.End)
+            .OfType<BinlogPosition>()
+            .Any(file =>
+                Path.Combine(directory, file.File) is var path
+                && File.Exists(path)
+                && BinlogFile.TryOpen(path, RestoreMarkers.RestoreIdOf(data))?.Id == file.Id
+            );
     }
 
     // Once logging is on again, the files alone would not show that anything is missing between them.
     private async Task<HoldfastException> RecordLogOffAsync(BinlogChain known, string problem, CancellationToken token)
     {
-        if (known.Logs is [.., var last] ? BinlogFacts.RangesOf(last).Any() : known.Bases.Exists(backup => BinlogFacts.StartOf(backup) is not null))
+        if (
+            known.Logs is [.., var last]
+                ? BinlogFacts.RangesOf(last).Any()
+                : known.Bases.Exists(backup => BinlogFacts.StartOf(backup) is not null)
+        )
         {
             await _chain.BeginAppendAsync(token);
             var empty = await new Tree([]).SaveAsync(vault, token);
@@ -112,7 +162,12 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
             await AppendAsync(empty.Id, [], token);
         }
 
-        return new(ErrorKind.Conflict, "database.binary-log-off", $"The binary log of '{_options.Name}' cannot be backed up: {problem}.", "Change the server's settings, restart it and take a base backup.");
+        return new(
+            ErrorKind.Conflict,
+            "database.binary-log-off",
+            $"The binary log of '{_options.Name}' cannot be backed up: {problem}.",
+            "Change the server's settings, restart it and take a base backup."
+        );
     }
 
     private async Task<LogBackupResult> EndIdleAsync(string? warning, CancellationToken token)
@@ -121,10 +176,24 @@ internal sealed class BinlogBackup(BinlogEngine engine, VaultRepository vault, V
         return new LogBackupResult(null, ClosedLogGap.FindAll(_chain.Entries), warning).With(_chain);
     }
 
-    private Task<DatabaseSnapshot> AppendAsync(BlobId root, KeyValuePair<string, string>[] details, CancellationToken token)
+    private Task<DatabaseSnapshot> AppendAsync(
+        BlobId root,
+        KeyValuePair<string, string>[] details,
+        CancellationToken token
+    )
     {
-        var facts = _chain.Entries[^1].Facts with { Type = DatabaseBackupType.Log, Details = [BinlogFacts.Version, .. details] };
+        var facts = _chain.Entries[^1].Facts with
+        {
+            Type = DatabaseBackupType.Log,
+            Details = [BinlogFacts.Version, .. details],
+        };
         var (result, now) = (new BackupResult(root, _writer.Counts, IsComplete: true), _options.Time.GetLocalNow());
-        return _chain.AppendAsync(facts, numbered => DatabaseSnapshots.Make(numbered, result, ["/" + BinlogFacts.Directory], null, now, now), recorder, held, token);
+        return _chain.AppendAsync(
+            facts,
+            numbered => DatabaseSnapshots.Make(numbered, result, ["/" + BinlogFacts.Directory], null, now, now),
+            recorder,
+            held,
+            token
+        );
     }
 }

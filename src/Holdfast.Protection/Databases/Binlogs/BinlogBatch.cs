@@ -9,7 +9,8 @@ internal sealed class BinlogBatch
 
     public List<LogSlice> Slices { get; } = [];
 
-    public IEnumerable<GtidRange> Gtids => _gtids.Select(each => new GtidRange(each.Key, each.Value.First, each.Value.Last));
+    public IEnumerable<GtidRange> Gtids =>
+        _gtids.Select(each => new GtidRange(each.Key, each.Value.First, each.Value.Last));
 
     /// <summary>Gets the position up to which the chain has the last file after this batch.</summary>
     public BinlogPosition? End { get; private set; }
@@ -26,7 +27,12 @@ internal sealed class BinlogBatch
             var stored = chain.LastOf(file.Id);
             var from = stored?.To ?? 0;
             if (file.Length < from)
-                throw new HoldfastException(ErrorKind.Conflict, "database.log-differs", $"'{file.Path}' is shorter than its copy in the vault.", "Check that only one server uses this database name, then take a base backup.");
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "database.log-differs",
+                    $"'{file.Path}' is shorter than its copy in the vault.",
+                    "Check that only one server uses this database name, then take a base backup."
+                );
 
             var scan = file.Scan(from, batch.Add, token);
             var range = new BinlogRange(file.At(from), scan.Boundary) { IsClosed = scan.IsClosed };
@@ -35,7 +41,12 @@ internal sealed class BinlogBatch
             if (range.To > from)
             {
                 batch.Ranges.Add(range);
-                batch.Slices.Add(new(file.Path, range.SliceName(from), from, range.To - from) { Head = from == 0 ? file.Head : default });
+                batch.Slices.Add(
+                    new(file.Path, range.SliceName(from), from, range.To - from)
+                    {
+                        Head = from == 0 ? file.Head : default,
+                    }
+                );
             }
 
             previous = scan.IsDamaged ? null : (range.End, range.IsClosed || stored is { IsClosed: true });
@@ -47,13 +58,18 @@ internal sealed class BinlogBatch
 
     private static int FirstToRead(BinlogChain chain, List<BinlogFile> files)
     {
-        if (chain.Head?.Range.End is { } head && files.FindIndex(file => file.Id == head.Id && file.Length >= head.Offset) is >= 0 and var index)
+        if (
+            chain.Head?.Range.End is { } head
+            && files.FindIndex(file => file.Id == head.Id && file.Length >= head.Offset) is >= 0 and var index
+        )
             return index;
 
         // The chain went on elsewhere, or its last file was purged. So no new file may be linked to a known one.
         var unknown = files.FindLastIndex(file => chain.LastOf(file.Id) is not null) + 1;
         var starts = chain.Bases.Select(backup => BinlogFacts.StartOf(backup)?.Id).ToHashSet();
-        return files.FindIndex(unknown, file => starts.Contains(file.Id)) is >= 0 and var first ? first : Math.Min(unknown, files.Count - 1);
+        return files.FindIndex(unknown, file => starts.Contains(file.Id)) is >= 0 and var first
+            ? first
+            : Math.Min(unknown, files.Count - 1);
     }
 
     private void Add(BinlogTransaction transaction)

@@ -45,17 +45,26 @@ public abstract class BinlogEngine : IDatabaseEngine
         new BaseBackup(this, await LiveServer.ConnectAsync(this, cancellationToken));
 
     public Task<LogBackupResult> SaveLogAsync(
-        VaultRepository vault, VaultLock held, SnapshotRecorder? recorder, CancellationToken cancellationToken) =>
-        held.WhileHeldAsync(new BinlogBackup(this, vault, held, recorder ?? new()).RunAsync, cancellationToken);
+        VaultRepository vault,
+        VaultLock held,
+        SnapshotRecorder? recorder,
+        CancellationToken cancellationToken
+    ) => held.WhileHeldAsync(new BinlogBackup(this, vault, held, recorder ?? new()).RunAsync, cancellationToken);
 
     public Task<RestoredDatabase> RestoreAsync(DatabaseRestoreRequest request, CancellationToken cancellationToken) =>
         RestoreFiles.WithWriteErrorsAsync(request.Folder, new BinlogRestore(this, request).RunAsync(cancellationToken));
 
-    public async Task<ITemporaryInstance> StartTemporaryAsync(RestoredDatabase restored, CancellationToken cancellationToken) =>
-        await RestoredServer.StartAsync(this, restored.Folder, restored.ReachedPoint ?? "", cancellationToken);
+    public async Task<ITemporaryInstance> StartTemporaryAsync(
+        RestoredDatabase restored,
+        CancellationToken cancellationToken
+    ) => await RestoredServer.StartAsync(this, restored.Folder, restored.ReachedPoint ?? "", cancellationToken);
 
     internal string PathOf(string program) =>
-        Options.Programs is { } directory && Path.GetFullPath(Path.Combine(directory, program)) is var path && File.Exists(path) ? path : program;
+        Options.Programs is { } directory
+        && Path.GetFullPath(Path.Combine(directory, program)) is var path
+        && File.Exists(path)
+            ? path
+            : program;
 
     internal abstract string PositionQuery(string version);
 
@@ -64,13 +73,29 @@ public abstract class BinlogEngine : IDatabaseEngine
 
     /// <summary>Copies the running server into the vault as <see cref="BaseEntry"/>.</summary>
     /// <param name="onCopied">Call it as soon as the copy's state is fixed.</param>
-    internal abstract Task<BackupResult> CopyAsync(LiveServer server, TreeBackup backup, List<string> warnings, Func<Task> onCopied, CancellationToken cancellationToken);
+    internal abstract Task<BackupResult> CopyAsync(
+        LiveServer server,
+        TreeBackup backup,
+        List<string> warnings,
+        Func<Task> onCopied,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Turns <see cref="BaseEntry"/> into a data directory, and returns the lines of its option file.</summary>
-    internal abstract Task<List<string>> UnpackAsync(StoredFiles files, Node entry, string data, List<string> warnings, CancellationToken cancellationToken);
+    internal abstract Task<List<string>> UnpackAsync(
+        StoredFiles files,
+        Node entry,
+        string data,
+        List<string> warnings,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>The file and offset at which the unpacked backup is consistent; null if it does not say.</summary>
-    internal abstract Task<string[]?> ReadBasePositionAsync(string data, SqlClient client, CancellationToken cancellationToken);
+    internal abstract Task<string[]?> ReadBasePositionAsync(
+        string data,
+        SqlClient client,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>The statements with which a restore ends; null if it needs a server only to replay log.</summary>
     internal abstract string? FinalStatements(bool isCopy);

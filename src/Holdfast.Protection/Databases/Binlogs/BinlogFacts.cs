@@ -22,11 +22,17 @@ internal static class BinlogFacts
     public static void RequireKnown(IEnumerable<DatabaseSnapshot> chain)
     {
         if (chain.FirstOrDefault(entry => !IsKnown(entry)) is { } newer)
-            throw new HoldfastException(ErrorKind.Invalid, "database.log-format", $"Snapshot {newer.Snapshot.ShortId} of '{newer.Facts.Name}' has an unknown binary log format.", "Use the version of Holdfast that made it.");
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "database.log-format",
+                $"Snapshot {newer.Snapshot.ShortId} of '{newer.Facts.Name}' has an unknown binary log format.",
+                "Use the version of Holdfast that made it."
+            );
     }
 
     /// <summary>The server's position before a base backup began.</summary>
-    public static BinlogPosition? StartOf(DatabaseSnapshot backup) => BinlogPosition.TryParse(backup.Facts.Detail(Start));
+    public static BinlogPosition? StartOf(DatabaseSnapshot backup) =>
+        BinlogPosition.TryParse(backup.Facts.Detail(Start));
 
     /// <summary>The server's position after a base backup ended.</summary>
     public static BinlogPosition? StopOf(DatabaseSnapshot backup) => BinlogPosition.TryParse(backup.Facts.Detail(Stop));
@@ -38,7 +44,10 @@ internal static class BinlogFacts
     public static IEnumerable<GtidRange> GtidsOf(DatabaseSnapshot log) =>
         log.Facts.AllDetails(Gtids).Select(GtidRange.TryParse).OfType<GtidRange>();
 
-    public static IEnumerable<KeyValuePair<string, string>> Format(IEnumerable<BinlogRange> ranges, IEnumerable<GtidRange> gtids) =>
+    public static IEnumerable<KeyValuePair<string, string>> Format(
+        IEnumerable<BinlogRange> ranges,
+        IEnumerable<GtidRange> gtids
+    ) =>
         [
             .. ranges.Select(range => KeyValuePair.Create(Range, range.Format())),
             .. GtidRange.Join(gtids).Select(range => KeyValuePair.Create(Gtids, range.Format())),

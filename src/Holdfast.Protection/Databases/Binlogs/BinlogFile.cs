@@ -25,10 +25,13 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
     /// <summary>The files of a <c>log_bin_basename</c>, oldest first.</summary>
     public static List<BinlogFile> List(string baseName, string restoreId) =>
         [
-            .. Directory.EnumerateFiles(System.IO.Path.GetDirectoryName(baseName)!)
+            .. Directory
+                .EnumerateFiles(System.IO.Path.GetDirectoryName(baseName)!)
                 .Where(path => System.IO.Path.GetFileNameWithoutExtension(path) == System.IO.Path.GetFileName(baseName))
                 .Where(path => BinlogPosition.NumberOf(path) >= 0)
-                .Select(path => TryOpen(path, restoreId)).OfType<BinlogFile>().OrderBy(file => file.Number),
+                .Select(path => TryOpen(path, restoreId))
+                .OfType<BinlogFile>()
+                .OrderBy(file => file.Number),
         ];
 
     /// <summary>Null if the file was purged, is encrypted, or lacks its first events.</summary>
@@ -39,9 +42,13 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
             using var file = File.OpenHandle(path);
             Span<byte> start = stackalloc byte[IdentifyingBytes];
             start = start[..RandomAccess.Read(file, start, 0)];
-            if (!start.StartsWith(Magic) || EndOfEvent(start, BinlogScanner.MagicBytes) is not { } second
-                || EndOfEvent(start, second) is not { } end || end > start.Length
-                || start[second + BinlogScanner.TypeOffset] == StartEncryptionEvent)
+            if (
+                !start.StartsWith(Magic)
+                || EndOfEvent(start, BinlogScanner.MagicBytes) is not { } second
+                || EndOfEvent(start, second) is not { } end
+                || end > start.Length
+                || start[second + BinlogScanner.TypeOffset] == StartEncryptionEvent
+            )
                 return null;
             start[BinlogScanner.MagicBytes + BinlogScanner.FlagsOffset] &= 0xFE;
             var origin = Encoding.UTF8.GetBytes($"{restoreId}/{System.IO.Path.GetFileName(path)}/");
@@ -64,7 +71,11 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
         // After a power loss, the vault must not have bytes that the server has lost.
         RandomAccess.FlushToDisk(file);
         var buffer = new byte[64 << 10];
-        while (RandomAccess.Read(file, buffer.AsSpan(0, (int)Math.Min(buffer.Length, Length - offset)), offset) is > 0 and var read)
+        while (
+            RandomAccess.Read(file, buffer.AsSpan(0, (int)Math.Min(buffer.Length, Length - offset)), offset)
+                is > 0
+                    and var read
+        )
         {
             cancellationToken.ThrowIfCancellationRequested();
             scanner.Feed(buffer.AsSpan(0, read));
@@ -75,6 +86,11 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
     }
 
     private static int? EndOfEvent(ReadOnlySpan<byte> bytes, int start) =>
-        bytes.Length < start + BinlogScanner.HeaderBytes ? null
-            : (int)Math.Min(IdentifyingBytes, start + BinaryPrimitives.ReadUInt32LittleEndian(bytes[(start + BinlogScanner.LengthOffset)..]));
+        bytes.Length < start + BinlogScanner.HeaderBytes
+            ? null
+            : (int)
+                Math.Min(
+                    IdentifyingBytes,
+                    start + BinaryPrimitives.ReadUInt32LittleEndian(bytes[(start + BinlogScanner.LengthOffset)..])
+                );
 }

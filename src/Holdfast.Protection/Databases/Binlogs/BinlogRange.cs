@@ -19,8 +19,15 @@ internal sealed record BinlogRange(BinlogPosition Start, long To)
 
     public static BinlogRange? TryParse(string text) =>
         text.Split('/', 6) is [var file, var id, var from, var to, var flags, var after]
-        && BinlogPosition.ParseOffset(from) is { } start && BinlogPosition.ParseOffset(to) is { } end && start < end
-            ? new(new(file, id, start), end) { After = BinlogPosition.TryParse(after), FollowsInterruption = flags.Contains('i'), IsClosed = flags.Contains('c') }
+        && BinlogPosition.ParseOffset(from) is { } start
+        && BinlogPosition.ParseOffset(to) is { } end
+        && start < end
+            ? new(new(file, id, start), end)
+            {
+                After = BinlogPosition.TryParse(after),
+                FollowsInterruption = flags.Contains('i'),
+                IsClosed = flags.Contains('c'),
+            }
             : null;
 
     public string Format() =>

@@ -37,8 +37,18 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             var reached = await RecoverAsync(plan.Base, data, token);
             foreach (var path in Directory.GetFileSystemEntries(data))
                 Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
-            await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["--file-system", target], "database.write-failed", token);
-            return restored with { ReachedPoint = reached, Notes = [$"It was recovered up to {reached}.", .. restored.Notes] };
+            await DatabaseProgram.RunAsync(
+                FileOwner.Self,
+                "sync",
+                ["--file-system", target],
+                "database.write-failed",
+                token
+            );
+            return restored with
+            {
+                ReachedPoint = reached,
+                Notes = [$"It was recovered up to {reached}.", .. restored.Notes],
+            };
         }
         finally
         {
@@ -47,9 +57,14 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     }
 
     private static FileOwner OwnerOf(DatabaseFacts facts) =>
-        FileOwner.OfRestored(facts.Detail("owner") ?? "mysql",
-            facts.Detail("owner-ids")?.Split(':') is [var first, var second] && uint.TryParse(first, out var user) && uint.TryParse(second, out var group)
-                ? new(user, group) : FileOwner.Self);
+        FileOwner.OfRestored(
+            facts.Detail("owner") ?? "mysql",
+            facts.Detail("owner-ids")?.Split(':') is [var first, var second]
+            && uint.TryParse(first, out var user)
+            && uint.TryParse(second, out var group)
+                ? new(user, group)
+                : FileOwner.Self
+        );
 
     private static HoldfastException Unsupported(string message, string hint) =>
         new(ErrorKind.Invalid, "database.target-unsupported", message, hint);
@@ -57,9 +72,16 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     private async Task<BinlogRestorePlan> PlanAsync(CancellationToken token)
     {
         var (chain, name) = (new BinlogChain(request.Chain), engine.Options.Name);
-        var bases = chain.Bases.FindAll(entry => entry.Snapshot.Id.StartsWith(request.Base ?? "", StringComparison.Ordinal));
+        var bases = chain.Bases.FindAll(entry =>
+            entry.Snapshot.Id.StartsWith(request.Base ?? "", StringComparison.Ordinal)
+        );
         if (bases.Count == 0)
-            throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "There is no such base backup of this database.", "List the backups: holdfast database list");
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.no-base",
+                "There is no such base backup of this database.",
+                "List the backups: holdfast database list"
+            );
         if (request.Target is RecoveryTarget.Consistent)
             return new(bases[^1], []);
 
@@ -69,43 +91,75 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             case RecoveryTarget.End:
                 return BinlogRestorePlan.ToLatest(chain, bases);
             case var _ when chain.Head is null:
-                throw Unsupported($"The vault has no binary log of '{name}', so it can be restored only to the end of a backup.", "Choose the backup with --base.");
+                throw Unsupported(
+                    $"The vault has no binary log of '{name}', so it can be restored only to the end of a backup.",
+                    "Choose the backup with --base."
+                );
             case RecoveryTarget.Moment moment:
                 return BinlogRestorePlan.ToTime(chain, bases, moment.Time);
             case RecoveryTarget.GlobalTransaction wanted:
                 var gtid = Gtid.TryParse(wanted.Gtid)
-                    ?? throw new HoldfastException(ErrorKind.Invalid, "database.target-invalid", $"'{wanted.Gtid}' is not the GTID of one transaction.", "Write DOMAIN-SERVER-NUMBER for MariaDB, or UUID:NUMBER for MySQL.");
+                    ?? throw new HoldfastException(
+                        ErrorKind.Invalid,
+                        "database.target-invalid",
+                        $"'{wanted.Gtid}' is not the GTID of one transaction.",
+                        "Write DOMAIN-SERVER-NUMBER for MariaDB, or UUID:NUMBER for MySQL."
+                    );
                 return BinlogRestorePlan.ToGtid(chain, bases, gtid, await _log.FindAsync(chain, gtid, token));
             default:
-                throw Unsupported($"'{name}' is not PostgreSQL, so it has no LSN or XID to recover to.", "Use --target-time or --target-gtid.");
+                throw Unsupported(
+                    $"'{name}' is not PostgreSQL, so it has no LSN or XID to recover to.",
+                    "Use --target-time or --target-gtid."
+                );
         }
     }
 
     private RestoredDatabase Describe(BinlogRestorePlan plan, Node entry, FileOwner owner)
     {
-        var bytes = (plan.Base.Snapshot.Summary?.TotalBytesProcessed ?? (long)entry.Size) + plan.Path.Sum(stored => stored.Range.To - stored.Range.Start.Offset);
+        var bytes =
+            (plan.Base.Snapshot.Summary?.TotalBytesProcessed ?? (long)entry.Size)
+            + plan.Path.Sum(stored => stored.Range.To - stored.Range.Start.Offset);
         string[] logs = [.. plan.Path.Select(stored => stored.Range.Start.File).Distinct()];
         var socket = "--socket=" + Path.Combine(_folder, engine.Name + ".sock");
-        string[] start = [engine.PathOf(engine.Programs.Server), .. RestoredServer.Arguments(_folder, owner), socket, .. request.ReplaceSource ? [] : engine.Isolation];
+        string[] start =
+        [
+            engine.PathOf(engine.Programs.Server),
+            .. RestoredServer.Arguments(_folder, owner),
+            socket,
+            .. request.ReplaceSource ? [] : engine.Isolation,
+        ];
         return new(_folder, plan.Base, request.Target, logs, new Dictionary<string, string>(), bytes)
         {
             Warnings = _warnings,
             StartCommand = ShellCommand.As(owner, start),
             ConnectCommand = ShellCommand.Format(engine.PathOf(engine.Programs.Client), "--no-defaults", socket),
             Notes = request.ReplaceSource
-                ? [$"This server replaces the source. Your option files must agree with {RestoredServer.OptionFile}.", "Take a base backup after you start it. Until then, its new commits cannot be restored."]
+                ?
+                [
+                    $"This server replaces the source. Your option files must agree with {RestoredServer.OptionFile}.",
+                    "Take a base backup after you start it. Until then, its new commits cannot be restored.",
+                ]
                 : ["This is an isolated copy: its start command turns off networking, replication and events."],
         };
     }
 
-    private async Task UnpackAsync(DatabaseFacts facts, Node entry, string data, FileOwner owner, CancellationToken token)
+    private async Task UnpackAsync(
+        DatabaseFacts facts,
+        Node entry,
+        string data,
+        FileOwner owner,
+        CancellationToken token
+    )
     {
         StoredFiles.MakeFolderWithin(data, owner);
         var lines = await engine.UnpackAsync(_files, entry, data, _warnings, token);
         foreach (var name in engine.RecordedSettings)
         {
             // A value must add neither another option nor a path.
-            if (facts.Detail(BinlogFacts.SettingPrefix + name) is { Length: > 0 } value && value.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or ';' or '_'))
+            if (
+                facts.Detail(BinlogFacts.SettingPrefix + name) is { Length: > 0 } value
+                && value.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or ';' or '_')
+            )
                 lines.Add($"{name}={value}");
         }
 

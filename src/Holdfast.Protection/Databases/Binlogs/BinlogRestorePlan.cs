@@ -23,56 +23,100 @@ internal sealed record BinlogRestorePlan(DatabaseSnapshot Base, List<StoredRange
             return BinlogChain.Reaches(plan.Path, end) ? plan.Until(end) : throw plan.Gap();
         }
 
-        throw plan.EndsAtGap(chain) ? plan.Gap()
-            : new HoldfastException(ErrorKind.Conflict, "database.target-too-late", $"The binary log in the vault ends at {Format(BinlogFacts.TimeOf(plan.LastComplete()))}, "
-                + $"before {Format(time)}.", "Back up the log first, or omit the target to restore the latest state.");
+        throw plan.EndsAtGap(chain)
+            ? plan.Gap()
+            : new HoldfastException(
+                ErrorKind.Conflict,
+                "database.target-too-late",
+                $"The binary log in the vault ends at {Format(BinlogFacts.TimeOf(plan.LastComplete()))}, "
+                    + $"before {Format(time)}.",
+                "Back up the log first, or omit the target to restore the latest state."
+            );
     }
 
     /// <param name="ends">The end of each stored transaction that has the GTID.</param>
     /// <exception cref="HoldfastException"><c>database.gtid-*</c></exception>
-    public static BinlogRestorePlan ToGtid(BinlogChain chain, List<DatabaseSnapshot> bases, Gtid gtid, IEnumerable<BinlogPosition> ends)
+    public static BinlogRestorePlan ToGtid(
+        BinlogChain chain,
+        List<DatabaseSnapshot> bases,
+        Gtid gtid,
+        IEnumerable<BinlogPosition> ends
+    )
     {
         var plans = (
             from end in ends
-            let backup = bases.FindLast(entry => BinlogFacts.StopOf(entry) is { } stop && !end.IsBefore(stop) && BinlogChain.Reaches(chain.PathFrom(entry), end))
+            let backup = bases.FindLast(entry =>
+                BinlogFacts.StopOf(entry) is { } stop
+                && !end.IsBefore(stop)
+                && BinlogChain.Reaches(chain.PathFrom(entry), end)
+            )
             where backup is not null
-            select new BinlogRestorePlan(backup, [.. chain.PathFrom(backup)]).Until(end) with { Stop = end }
+            select new BinlogRestorePlan(backup, [.. chain.PathFrom(backup)]).Until(end) with
+            {
+                Stop = end,
+            }
         ).ToList();
         var choices = string.Join(" and ", plans.Select(plan => plan.Base.Snapshot.ShortId));
         return plans switch
         {
             [var only] => only,
-            [] => throw new HoldfastException(ErrorKind.NotFound, "database.gtid-not-found", $"No base backup of '{bases[0].Facts.Name}' leads to a transaction with the GTID {gtid}.", "List the stored GTIDs and any gaps: holdfast database list"),
-            _ => throw new HoldfastException(ErrorKind.Conflict, "database.gtid-ambiguous", $"The GTID {gtid} was used more than once, after the base backups {choices}.", "Choose one with --base, or use --target-time."),
+            [] => throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.gtid-not-found",
+                $"No base backup of '{bases[0].Facts.Name}' leads to a transaction with the GTID {gtid}.",
+                "List the stored GTIDs and any gaps: holdfast database list"
+            ),
+            _ => throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.gtid-ambiguous",
+                $"The GTID {gtid} was used more than once, after the base backups {choices}.",
+                "Choose one with --base, or use --target-time."
+            ),
         };
     }
 
     /// <summary>Gets where the replay ends, if that is known before the log is read.</summary>
     public BinlogPosition? Stop { get; init; }
 
-    public static string Format(DateTimeOffset time) => FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+    public static string Format(DateTimeOffset time) =>
+        FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 
     private static HoldfastException TooEarly(DatabaseSnapshot oldest) =>
-        new(ErrorKind.Conflict, "database.target-too-early", $"The recovery target is before the end of base backup {oldest.Snapshot.ShortId} "
-            + $"({Format(BinlogFacts.TimeOf(oldest))}).", "Choose a later target or an earlier base backup.");
+        new(
+            ErrorKind.Conflict,
+            "database.target-too-early",
+            $"The recovery target is before the end of base backup {oldest.Snapshot.ShortId} "
+                + $"({Format(BinlogFacts.TimeOf(oldest))}).",
+            "Choose a later target or an earlier base backup."
+        );
 
     private BinlogRestorePlan Until(BinlogPosition end) =>
-        this with { Path = Path[..(Path.FindIndex(stored => BinlogChain.Reaches([stored], end)) + 1)] };
+        this with
+        {
+            Path = Path[..(Path.FindIndex(stored => BinlogChain.Reaches([stored], end)) + 1)],
+        };
 
     private bool EndsAtGap(BinlogChain chain) =>
-        chain.Head is { } head && !BinlogChain.Reaches(Path, head.Range.End)
+        chain.Head is { } head
+        && !BinlogChain.Reaches(Path, head.Range.End)
         && ChainSequence.Of(head.Entry) > ChainSequence.Of(Base)
         // A log backup that began before the base backup may have ended after it.
         && (Path.Count > 0 || BinlogFacts.TimeOf(head.Entry) > Base.Snapshot.Time);
 
     private DatabaseSnapshot LastComplete() =>
         Path.FindLast(stored => stored.Range == BinlogFacts.RangesOf(stored.Entry).Last())?.Entry is { } log
-        && ChainSequence.Of(log) > ChainSequence.Of(Base) ? log : Base;
+        && ChainSequence.Of(log) > ChainSequence.Of(Base)
+            ? log
+            : Base;
 
     private HoldfastException Gap()
     {
         var last = LastComplete();
-        return new(ErrorKind.Conflict, "database.log-gap", $"The binary log of '{Base.Facts.Name}' has a gap after {Format(BinlogFacts.TimeOf(last))}.",
-            $"Restore the state before it with --until-snapshot {last.Snapshot.ShortId}, or choose another target.");
+        return new(
+            ErrorKind.Conflict,
+            "database.log-gap",
+            $"The binary log of '{Base.Facts.Name}' has a gap after {Format(BinlogFacts.TimeOf(last))}.",
+            $"Restore the state before it with --until-snapshot {last.Snapshot.ShortId}, or choose another target."
+        );
     }
 }

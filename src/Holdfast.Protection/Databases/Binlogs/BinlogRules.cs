@@ -8,7 +8,12 @@ internal sealed class BinlogRules : ILogRules
     public string Directory => BinlogFacts.Directory;
 
     public static HoldfastException Error(string gap) =>
-        new(ErrorKind.Conflict, "database.log-gap", gap, "Take a base backup. Keep the binary logs with the data directory until they are backed up.");
+        new(
+            ErrorKind.Conflict,
+            "database.log-gap",
+            gap,
+            "Take a base backup. Keep the binary logs with the data directory until they are backed up."
+        );
 
     public HoldfastException GapError(string gap) => Error(gap);
 
@@ -28,13 +33,18 @@ internal sealed class BinlogRules : ILogRules
         foreach (var (earlier, later) in log.Bases.Zip(log.Bases.Skip(1)))
         {
             // Log from before the first log backup was never due, and the later base's log may still be on its way.
-            if (BinlogFacts.StartOf(earlier) is not { } from || BinlogFacts.StartOf(later) is not { } to
-                || log.LastOf(to.Id) is null || ChainSequence.Of(log.Logs[0]) > ChainSequence.Of(later)
-                || BinlogChain.Reaches(log.PathFrom(earlier), to with { Offset = 0 }))
+            if (
+                BinlogFacts.StartOf(earlier) is not { } from
+                || BinlogFacts.StartOf(later) is not { } to
+                || log.LastOf(to.Id) is null
+                || ChainSequence.Of(log.Logs[0]) > ChainSequence.Of(later)
+                || BinlogChain.Reaches(log.PathFrom(earlier), to with { Offset = 0 })
+            )
                 continue;
             var end = log.PathFrom(earlier).LastOrDefault()?.Range.End ?? from;
             var next = later.Snapshot.ShortId;
-            var message = $"The binary log of '{later.Facts.Name}' has a gap at {end}, between base backups "
+            var message =
+                $"The binary log of '{later.Facts.Name}' has a gap at {end}, between base backups "
                 + $"{earlier.Snapshot.ShortId} and {next}. Times from the gap to the end of {next} cannot be restored.";
             gaps.Add(new(later, message));
         }
@@ -52,16 +62,25 @@ internal sealed class BinlogRules : ILogRules
             return _ => "binary log of a database without a base backup";
         var oldest = log.Bases.Min(ChainSequence.Of);
         var files = log.Bases.SelectMany(log.PathFrom).Select(stored => stored.Range.Start.Id).ToHashSet();
-        return entry => ChainSequence.Of(entry) > oldest || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
-            ? "binary log needed by a retained base backup" : null;
+        return entry =>
+            ChainSequence.Of(entry) > oldest || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
+                ? "binary log needed by a retained base backup"
+                : null;
     }
 
-    public List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf)
+    public List<List<DatabaseSnapshot>> Split(
+        IEnumerable<DatabaseSnapshot> entries,
+        Func<DatabaseSnapshot, string> groupOf
+    )
     {
         List<List<DatabaseSnapshot>> runs = [];
         foreach (var entry in entries)
         {
-            if (runs is not [.., [.., var previous]] || !Continues(previous, entry) || groupOf(previous) != groupOf(entry))
+            if (
+                runs is not [.., [.., var previous]]
+                || !Continues(previous, entry)
+                || groupOf(previous) != groupOf(entry)
+            )
                 runs.Add([]);
             runs[^1].Add(entry);
         }
@@ -76,7 +95,11 @@ internal sealed class BinlogRules : ILogRules
             group range by range.Start.Id into file
             let last = file.MaxBy(range => range.To)!
             orderby BinlogPosition.NumberOf(last.Start.File)
-            select file.MinBy(range => range.Start.Offset)! with { To = last.To, IsClosed = last.IsClosed };
+            select file.MinBy(range => range.Start.Offset)! with
+            {
+                To = last.To,
+                IsClosed = last.IsClosed,
+            };
         return Rewrite(run[^1], BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf)));
     }
 
@@ -86,7 +109,9 @@ internal sealed class BinlogRules : ILogRules
     {
         var end = BinlogPosition.TryParse(Uri.UnescapeDataString(part.LastSegment))
             ?? throw DatabaseErrors.Damaged(merged, "its list of merged snapshots is unreadable");
-        var ranges = BinlogFacts.RangesOf(merged).Where(range => range.Start.IsBefore(end))
+        var ranges = BinlogFacts
+            .RangesOf(merged)
+            .Where(range => range.Start.IsBefore(end))
             .Select(range => range.Start.Id == end.Id ? range with { To = end.Offset } : range);
         var until = DatabaseSnapshot.FormatDataTime(isBase: false, part.Until);
         return Rewrite(merged, [until, .. BinlogFacts.Format(ranges, BinlogFacts.GtidsOf(merged))]);
@@ -103,13 +128,18 @@ internal sealed class BinlogRules : ILogRules
     private static bool Continues(DatabaseSnapshot previous, DatabaseSnapshot next)
     {
         var ranges = BinlogFacts.RangesOf(next).ToList();
-        if (BinlogFacts.RangesOf(previous).LastOrDefault()?.End is not { } end || ranges is not [var first, .. var rest])
+        if (
+            BinlogFacts.RangesOf(previous).LastOrDefault()?.End is not { } end
+            || ranges is not [var first, .. var rest]
+        )
             return false;
         // A snapshot with a gap inside starts a run, because the times before that gap must stay recoverable.
         if (rest.Exists(range => range.After is null))
             return false;
         // An interrupted merge leaves its result beside the last part. The next merge must see both in one run.
-        return first.Start == end || first.After == end || (ranges[^1].End == end && (IsMerged(previous) || IsMerged(next)));
+        return first.Start == end
+            || first.After == end
+            || (ranges[^1].End == end && (IsMerged(previous) || IsMerged(next)));
     }
 
     private static bool IsMerged(DatabaseSnapshot entry) => entry.Facts.Detail(MergedPart.SinceFact) is not null;

@@ -55,7 +55,10 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
         while (!bytes.IsEmpty && !IsDamaged)
         {
             var seen = _position - _eventStart;
-            var wanted = seen < 0 ? 0 : seen < HeaderBytes ? HeaderBytes : Length;
+            var wanted =
+                seen < 0 ? 0
+                : seen < HeaderBytes ? HeaderBytes
+                : Length;
             var count = (int)Math.Min(bytes.Length, wanted - seen);
             if (seen >= 0 && seen < _event.Length)
                 bytes[..Math.Min(count, _event.Length - (int)seen)].CopyTo(_event.AsSpan((int)seen));
@@ -80,13 +83,14 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
     private static bool Is(ReadOnlySpan<byte> text, ReadOnlySpan<byte> statement) =>
         text.StartsWith(statement) && text.Length - statement.Length is 0 or ChecksumBytes;
 
-    private static long ReadPackedInteger(ReadOnlySpan<byte> bytes) => bytes[0] switch
-    {
-        252 => ReadUInt16LittleEndian(bytes[1..]),
-        253 => ReadUInt32LittleEndian(bytes[1..]) & 0xFFFFFF,
-        254 => ReadInt64LittleEndian(bytes[1..]),
-        var small => small,
-    };
+    private static long ReadPackedInteger(ReadOnlySpan<byte> bytes) =>
+        bytes[0] switch
+        {
+            252 => ReadUInt16LittleEndian(bytes[1..]),
+            253 => ReadUInt32LittleEndian(bytes[1..]) & 0xFFFFFF,
+            254 => ReadInt64LittleEndian(bytes[1..]),
+            var small => small,
+        };
 
     private void OnEvent(EventType type, ReadOnlySpan<byte> body)
     {
@@ -103,9 +107,16 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
             // Flags (1), UUID (16), number (8), logical clock (17), and the commit time in microseconds (55 bits).
             case EventType.MySqlGtid or EventType.MySqlAnonymousGtid when body.Length >= 50:
                 var microseconds = ReadInt64LittleEndian(body[42..]) & ((1L << 55) - 1);
-                Gtid? gtid = type == EventType.MySqlGtid
-                    ? new($"{new Guid(body[1..17], bigEndian: true)}:", ReadUInt64LittleEndian(body[17..])) : null;
-                Begin(gtid, DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond), isExact: true, isOneStatement: false);
+                Gtid? gtid =
+                    type == EventType.MySqlGtid
+                        ? new($"{new Guid(body[1..17], bigEndian: true)}:", ReadUInt64LittleEndian(body[17..]))
+                        : null;
+                Begin(
+                    gtid,
+                    DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond),
+                    isExact: true,
+                    isOneStatement: false
+                );
                 // The transaction's length follows, on a replica after the source's commit time.
                 _openEnd = _eventStart + ReadPackedInteger(_event.AsSpan(HeaderBytes + (body[48] < 0x80 ? 49 : 56)));
                 break;

@@ -17,7 +17,9 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
     public async Task<HashSet<BinlogPosition>> FindAsync(BinlogChain chain, Gtid gtid, CancellationToken token)
     {
         HashSet<BinlogPosition> ends = [];
-        foreach (var stored in chain.Ranges.Where(each => BinlogFacts.GtidsOf(each.Entry).Any(range => range.Contains(gtid))))
+        foreach (
+            var stored in chain.Ranges.Where(each => BinlogFacts.GtidsOf(each.Entry).Any(range => range.Contains(gtid)))
+        )
         {
             await ScanAsync(stored, Stream.Null, Check, token);
 
@@ -32,7 +34,13 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
     }
 
     /// <summary>Writes the plan's files, and cuts the last one off before the first unwanted transaction.</summary>
-    public async Task WriteAsync(BinlogRestorePlan plan, DateTimeOffset? time, string directory, FileOwner owner, CancellationToken token)
+    public async Task WriteAsync(
+        BinlogRestorePlan plan,
+        DateTimeOffset? time,
+        string directory,
+        FileOwner owner,
+        CancellationToken token
+    )
     {
         foreach (var ranges in plan.Path.GroupBy(stored => stored.Range.Start.Id))
         {
@@ -68,15 +76,29 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
                 return stop.Id != stored.Range.Start.Id || transaction.End <= stop.Offset;
             // A time after the snapshot's own comes from SET TIMESTAMP, and must not end the replay early.
             var saved = stored.Entry.Snapshot.Time;
-            return time is not { } limit || !transaction.MayFollow(limit) || (transaction.Time > saved && saved <= limit);
+            return time is not { } limit
+                || !transaction.MayFollow(limit)
+                || (transaction.Time > saved && saved <= limit);
         }
     }
 
-    private async Task ScanAsync(StoredRange stored, Stream copy, Action<BinlogTransaction> onTransaction, CancellationToken token)
+    private async Task ScanAsync(
+        StoredRange stored,
+        Stream copy,
+        Action<BinlogTransaction> onTransaction,
+        CancellationToken token
+    )
     {
         var scanner = new BinlogScanner(stored.Range.Start.Offset, onTransaction);
         var blobs = (await stored.ListSlicesAsync(new(source), token)).SelectMany(slice => slice.Content ?? []);
-        await foreach (var content in ReadAhead.SelectAsync(blobs, ReadsAhead, (id, stop) => source.LoadAsync(BlobKind.Data, id, stop), token))
+        await foreach (
+            var content in ReadAhead.SelectAsync(
+                blobs,
+                ReadsAhead,
+                (id, stop) => source.LoadAsync(BlobKind.Data, id, stop),
+                token
+            )
+        )
         {
             scanner.Feed(content);
             await copy.WriteAsync(content, token);

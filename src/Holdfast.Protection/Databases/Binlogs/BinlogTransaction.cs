@@ -4,7 +4,13 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// <param name="Gtid">Null if it is anonymous or has a tag.</param>
 /// <param name="Time">When it was committed.</param>
 /// <param name="IsTimeExact">False for MariaDB, whose log has whole seconds.</param>
-internal readonly record struct BinlogTransaction(long Start, long End, Gtid? Gtid, DateTimeOffset Time, bool IsTimeExact)
+internal readonly record struct BinlogTransaction(
+    long Start,
+    long End,
+    Gtid? Gtid,
+    DateTimeOffset Time,
+    bool IsTimeExact
+)
 {
     /// <summary>Whether it may have been committed after a time.</summary>
     public bool MayFollow(DateTimeOffset time) => (IsTimeExact ? Time : Time.AddSeconds(1)) > time;

@@ -11,9 +11,14 @@ internal readonly record struct Gtid(string Source, ulong Number)
         var source = text[..(text.LastIndexOfAny(['-', ':']) + 1)];
         var isValid = source.EndsWith(':')
             ? Guid.TryParseExact(source[..^1], "D", out _)
-            : source.Split('-') is [var domain, var server, ""] && uint.TryParse(domain, out _) && uint.TryParse(server, out _);
-        return isValid && ulong.TryParse(text[source.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? new(source.ToLowerInvariant(), number) : null;
+            : source.Split('-') is [var domain, var server, ""]
+                && uint.TryParse(domain, out _)
+                && uint.TryParse(server, out _);
+        return
+            isValid
+            && ulong.TryParse(text[source.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? new(source.ToLowerInvariant(), number)
+            : null;
     }
 
     public override string ToString() => $"{Source}{Number}";

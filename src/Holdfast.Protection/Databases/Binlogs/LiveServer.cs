@@ -9,7 +9,8 @@ internal sealed class LiveServer
     private readonly BinlogEngine _engine;
     private readonly Dictionary<string, string> _variables = new(StringComparer.OrdinalIgnoreCase);
 
-    private LiveServer(BinlogEngine engine, SqlClient client, string data) => (_engine, Client, Data) = (engine, client, data);
+    private LiveServer(BinlogEngine engine, SqlClient client, string data) =>
+        (_engine, Client, Data) = (engine, client, data);
 
     public SqlClient Client { get; }
 
@@ -28,9 +29,12 @@ internal sealed class LiveServer
 
     public BinlogSettings LogSettings =>
         new(
-            Path.GetRelativePath(this["datadir"], this["log_bin_basename"]) is var relative && !relative.StartsWith("../", StringComparison.Ordinal)
-                ? relative : Client.Site.HostPath(this["log_bin_basename"]),
-            this["sync_binlog"] == "1" && this["innodb_flush_log_at_trx_commit"] is "1" or "3");
+            Path.GetRelativePath(this["datadir"], this["log_bin_basename"]) is var relative
+            && !relative.StartsWith("../", StringComparison.Ordinal)
+                ? relative
+                : Client.Site.HostPath(this["log_bin_basename"]),
+            this["sync_binlog"] == "1" && this["innodb_flush_log_at_trx_commit"] is "1" or "3"
+        );
 
     /// <summary>Gets whether the last position came with binlog-do-db or binlog-ignore-db.</summary>
     public bool IsLogFiltered { get; private set; }
@@ -60,7 +64,9 @@ internal sealed class LiveServer
             server._variables[row[0]] = row[^1];
         server.RequireExpected();
         if (server["log_bin"] == "ON" && !server.LogsReplicatedChanges)
-            server.IsReplica = server["wsrep_on"] == "ON" || (await client.QueryAsync(engine.ReplicaQuery, cancellationToken)).Count > 0;
+            server.IsReplica =
+                server["wsrep_on"] == "ON"
+                || (await client.QueryAsync(engine.ReplicaQuery, cancellationToken)).Count > 0;
         return server;
     }
 
@@ -72,15 +78,24 @@ internal sealed class LiveServer
         var directory = Path.GetDirectoryName(Path.Combine(Data, LogSettings.BaseName))!;
         try
         {
-            if (rows is not [[var name, var at, var only, var ignored, ..]] || BinlogPosition.ParseOffset(at) is not { } offset
-                || BinlogFile.TryOpen(Path.Combine(directory, name), RestoreMarkers.RestoreIdOf(Data)) is not { } file)
+            if (
+                rows is not [[var name, var at, var only, var ignored, ..]]
+                || BinlogPosition.ParseOffset(at) is not { } offset
+                || BinlogFile.TryOpen(Path.Combine(directory, name), RestoreMarkers.RestoreIdOf(Data)) is not { } file
+            )
                 throw new IOException("The server's current file is missing or damaged.");
             IsLogFiltered = only != "" || ignored != "";
             return file.At(offset);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"The binary log in '{directory}' cannot be read: {error.Message}", "Check the files, and run the backup as root or as the server's account.", error);
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.incomplete",
+                $"The binary log in '{directory}' cannot be read: {error.Message}",
+                "Check the files, and run the backup as root or as the server's account.",
+                error
+            );
         }
     }
 
@@ -88,7 +103,12 @@ internal sealed class LiveServer
     {
         var file = options.OptionFile;
         // The host and the protocol keep an option file or MYSQL_HOST from leading to another machine.
-        List<string> login = [file is null ? "--no-defaults" : "--defaults-file=" + Path.GetFullPath(file), "--host=localhost", "--protocol=socket"];
+        List<string> login =
+        [
+            file is null ? "--no-defaults" : "--defaults-file=" + Path.GetFullPath(file),
+            "--host=localhost",
+            "--protocol=socket",
+        ];
         if ((options.Socket ?? ServerSocket.Find(data) ?? (file is null ? ServerSocket.Default : null)) is { } socket)
             login.Add("--socket=" + Path.GetFullPath(socket));
         if ((options.User ?? (file is null ? "root" : null)) is { } user)
@@ -113,10 +133,20 @@ internal sealed class LiveServer
     private void RequireExpected()
     {
         if (IdentityOf(Client.Site.HostPath(this["datadir"])) is not { } owned || owned != IdentityOf(Data))
-            throw new HoldfastException(ErrorKind.Conflict, "database.wrong-server", $"The server at '{this["socket"]}' has the data directory '{this["datadir"]}', not '{Data}'.", "Start the server of that directory, or set its socket with --socket or the key socket.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.wrong-server",
+                $"The server at '{this["socket"]}' has the data directory '{this["datadir"]}', not '{Data}'.",
+                "Start the server of that directory, or set its socket with --socket or the key socket."
+            );
         // The variable version can be overridden, but only MySQL has a server UUID.
         var found = this["server_uuid"] == "" ? MariaDb.MariaDbEngine.EngineName : MySql.MySqlEngine.EngineName;
         if (found != _engine.Name)
-            throw new HoldfastException(ErrorKind.Invalid, "database.wrong-engine", $"The server of '{Data}' is {found} {Version}, not {_engine.Name}.", $"Set --engine or the key engine to {found}.");
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "database.wrong-engine",
+                $"The server of '{Data}' is {found} {Version}, not {_engine.Name}.",
+                $"Set --engine or the key engine to {found}."
+            );
     }
 }

@@ -23,7 +23,12 @@ internal static class RestoreMarkers
     {
         var marker = Path.Combine(data, CopyOf);
         if (Read(marker) == name)
-            throw new HoldfastException(ErrorKind.Conflict, "database.is-copy", $"'{data}' is a restored copy of '{name}' and must not add to its backups.", $"Back it up under another name. If it has replaced the source, delete {marker}.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.is-copy",
+                $"'{data}' is a restored copy of '{name}' and must not add to its backups.",
+                $"Back it up under another name. If it has replaced the source, delete {marker}."
+            );
     }
 
     private static string? Read(string path) => File.Exists(path) ? File.ReadAllText(path) : null;

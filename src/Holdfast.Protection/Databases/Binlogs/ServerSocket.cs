@@ -16,7 +16,10 @@ internal static class ServerSocket
             return null;
         try
         {
-            var open = new DirectoryInfo($"/proc/{server.Pid}/fd").EnumerateFileSystemInfos().Select(link => link.LinkTarget).ToHashSet();
+            var open = new DirectoryInfo($"/proc/{server.Pid}/fd")
+                .EnumerateFileSystemInfos()
+                .Select(link => link.LinkTarget)
+                .ToHashSet();
             // The columns are in proc_net(5). MySQL opens the socket of its X protocol after the classic one.
             var paths =
                 from line in File.ReadLines($"/proc/{server.Pid}/net/unix")

@@ -5,19 +5,34 @@ namespace Holdfast.Protection.Databases.Binlogs;
 internal sealed record SqlClient(string Name, DatabaseSite Site, string Program, IReadOnlyList<string> Login)
 {
     /// <summary>A string literal that means the same in every SQL mode, provided that it has no backslash.</summary>
-    public static string Literal(string text) => $"'{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
+    public static string Literal(string text) =>
+        $"'{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
 
     /// <exception cref="HoldfastException"><c>database.refused</c></exception>
     public async Task<List<string[]>> QueryAsync(string sql, CancellationToken cancellationToken)
     {
         var (rows, error) = await TryQueryAsync(sql, cancellationToken);
-        return rows ?? throw new HoldfastException(ErrorKind.Unavailable, "database.refused", $"A statement failed on the server of '{Name}': {error}", "Check the account's privileges and the server's error log.");
+        return rows
+            ?? throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.refused",
+                $"A statement failed on the server of '{Name}': {error}",
+                "Check the account's privileges and the server's error log."
+            );
     }
 
     /// <summary>The rows, or null and the client's error.</summary>
     public async Task<(List<string[]>? Rows, string Error)> TryQueryAsync(string sql, CancellationToken token)
     {
-        string[] arguments = [.. Login, "--default-character-set=utf8mb4", "--batch", "--skip-column-names", "--skip-force", "--execute=" + sql];
+        string[] arguments =
+        [
+            .. Login,
+            "--default-character-set=utf8mb4",
+            "--batch",
+            "--skip-column-names",
+            "--skip-force",
+            "--execute=" + sql,
+        ];
         var (exit, output, error) = await DatabaseProgram.TryAsync(Site, Program, arguments, token);
         var rows = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t'));
         return (exit == 0 ? [.. rows] : null, DatabaseProgram.LastLines(error));

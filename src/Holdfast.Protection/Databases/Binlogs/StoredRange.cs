@@ -13,8 +13,11 @@ internal sealed record StoredRange(DatabaseSnapshot Entry, BinlogRange Range)
         List<Node> slices = [];
         for (var offset = Range.Start.Offset; offset != Range.To; offset += (long)slices[^1].Size)
         {
-            slices.Add(tree?.Find(Range.SliceName(offset)) is { Size: > 0 and <= long.MaxValue } slice
-                ? slice : throw DatabaseErrors.Damaged(Entry, $"it lacks {Range.Start.File} from offset {offset}"));
+            slices.Add(
+                tree?.Find(Range.SliceName(offset)) is { Size: > 0 and <= long.MaxValue } slice
+                    ? slice
+                    : throw DatabaseErrors.Damaged(Entry, $"it lacks {Range.Start.File} from offset {offset}")
+            );
         }
 
         return slices;

@@ -12,14 +12,22 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
 
     private const string BackupProgram = "mariadb-backup";
 
-    private static readonly string[] SourcePaths = ["datadir", "innodb_undo_directory", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_buffer_pool_filename"];
+    private static readonly string[] SourcePaths =
+    [
+        "datadir",
+        "innodb_undo_directory",
+        "innodb_data_home_dir",
+        "innodb_log_group_home_dir",
+        "innodb_buffer_pool_filename",
+    ];
 
     // MariaDB 11.1 renamed the file.
     private static readonly string[] PositionFiles = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
     public override string Name => EngineName;
 
-    internal override EnginePrograms Programs { get; } = new("mariadbd", "mariadb", "mariadb-binlog", "mariadb-dump", "mariadb-check");
+    internal override EnginePrograms Programs { get; } =
+        new("mariadbd", "mariadb", "mariadb-binlog", "mariadb-dump", "mariadb-check");
 
     internal override string BaseEntry => "backup.mbstream";
 
@@ -44,19 +52,29 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
     // The original row is put back, so the password and the privileges exist only in the server's memory.
     internal override string CreateAccount(string password) =>
         $"""
-        set @original = (select priv from mysql.global_priv where user = 'root' and host = 'localhost');
-        create user if not exists root@localhost identified by '{password}-';
-        alter user root@localhost identified by '{password}' require none account unlock;
-        grant all on *.* to root@localhost with grant option;
-        delete from mysql.global_priv where user = 'root' and host = 'localhost' and @original is null;
-        update mysql.global_priv set priv = @original where user = 'root' and host = 'localhost';
-        """;
+            set @original = (select priv from mysql.global_priv where user = 'root' and host = 'localhost');
+            create user if not exists root@localhost identified by '{password}-';
+            alter user root@localhost identified by '{password}' require none account unlock;
+            grant all on *.* to root@localhost with grant option;
+            delete from mysql.global_priv where user = 'root' and host = 'localhost' and @original is null;
+            update mysql.global_priv set priv = @original where user = 'root' and host = 'localhost';
+            """;
 
     internal override string? FinalStatements(bool isCopy) => null;
 
-    internal override async Task<BackupResult> CopyAsync(LiveServer server, TreeBackup backup, List<string> warnings, Func<Task> onCopied, CancellationToken cancellationToken)
+    internal override async Task<BackupResult> CopyAsync(
+        LiveServer server,
+        TreeBackup backup,
+        List<string> warnings,
+        Func<Task> onCopied,
+        CancellationToken cancellationToken
+    )
     {
-        using var process = DatabaseProgram.Start(server.Client.Site, PathOf(BackupProgram), [.. server.Client.Login, "--backup", "--stream=mbstream", "--datadir=" + server["datadir"]]);
+        using var process = DatabaseProgram.Start(
+            server.Client.Site,
+            PathOf(BackupProgram),
+            [.. server.Client.Login, "--backup", "--stream=mbstream", "--datadir=" + server["datadir"]]
+        );
         process.StandardInput.Close();
         var error = process.StandardError.ReadToEndAsync(cancellationToken);
         var request = new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc };
@@ -64,21 +82,44 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
         await process.WaitForExitAsync(cancellationToken);
         // A stream that was cut off looks like one that has ended.
         if (process.ExitCode != 0)
-            throw new HoldfastException(ErrorKind.Unavailable, "database.incomplete", $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await error)}", "No snapshot was saved. Fix the cause and retry.");
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.incomplete",
+                $"'mariadb-backup' exited with {process.ExitCode}: {DatabaseProgram.LastLines(await error)}",
+                "No snapshot was saved. Fix the cause and retry."
+            );
         await onCopied();
         return result;
     }
 
-    internal override async Task<List<string>> UnpackAsync(StoredFiles files, Node entry, string data, List<string> warnings, CancellationToken cancellationToken)
+    internal override async Task<List<string>> UnpackAsync(
+        StoredFiles files,
+        Node entry,
+        string data,
+        List<string> warnings,
+        CancellationToken cancellationToken
+    )
     {
         var owner = FileOwner.Of(data);
-        var (exit, error) = await DatabaseProgram.FeedAsync(owner, PathOf("mbstream"), ["--extract", "--directory=" + data], input => files.CopyAsync(entry, input, cancellationToken), cancellationToken);
+        var (exit, error) = await DatabaseProgram.FeedAsync(
+            owner,
+            PathOf("mbstream"),
+            ["--extract", "--directory=" + data],
+            input => files.CopyAsync(entry, input, cancellationToken),
+            cancellationToken
+        );
         if (exit != 0)
-            throw new HoldfastException(ErrorKind.Unavailable, "database.unpack-failed", $"'mbstream' exited with {exit}: {error}");
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "database.unpack-failed",
+                $"'mbstream' exited with {exit}: {error}"
+            );
 
         // Preparing the backup must not touch the source's files.
         var optionFile = Path.Combine(data, "backup-my.cnf");
-        var lines = File.ReadLines(optionFile).Where(line => !SourcePaths.Contains(line.Split('=')[0].Trim().Replace('-', '_'))).ToList();
+        var lines = File.ReadLines(optionFile)
+            .Where(line => !SourcePaths.Contains(line.Split('=')[0].Trim().Replace('-', '_')))
+            .ToList();
         RestoreFiles.Write(optionFile, string.Join('\n', lines) + "\n", owner);
         // A table with DATA DIRECTORY is backed up into its database directory, beside a link to the live file.
         foreach (var link in Directory.GetFiles(data, "*.isl", SearchOption.AllDirectories))
@@ -88,11 +129,22 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
             warnings.Add($"Table {table} had its own DATA DIRECTORY. It was restored into the data directory instead.");
         }
 
-        await DatabaseProgram.RunAsync(owner, PathOf(BackupProgram), ["--prepare", "--target-dir=" + data], "database.prepare-failed", cancellationToken);
+        await DatabaseProgram.RunAsync(
+            owner,
+            PathOf(BackupProgram),
+            ["--prepare", "--target-dir=" + data],
+            "database.prepare-failed",
+            cancellationToken
+        );
         return lines;
     }
 
-    internal override async Task<string[]?> ReadBasePositionAsync(string data, SqlClient client, CancellationToken cancellationToken) =>
+    internal override async Task<string[]?> ReadBasePositionAsync(
+        string data,
+        SqlClient client,
+        CancellationToken cancellationToken
+    ) =>
         PositionFiles.Select(name => Path.Combine(data, name)).FirstOrDefault(File.Exists) is { } file
-            ? (await File.ReadAllTextAsync(file, cancellationToken)).Trim().Split('\t') : null;
+            ? (await File.ReadAllTextAsync(file, cancellationToken)).Trim().Split('\t')
+            : null;
 }

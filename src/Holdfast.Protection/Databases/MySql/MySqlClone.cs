@@ -19,7 +19,12 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
 
     /// <param name="directory">As the server sees it; null for one that its security profile usually allows.</param>
     /// <exception cref="HoldfastException"><c>database.not-innodb</c>, <c>database.clone-failed</c>.</exception>
-    public static async Task<MySqlClone> CreateAsync(LiveServer server, string? directory, List<string> warnings, CancellationToken token)
+    public static async Task<MySqlClone> CreateAsync(
+        LiveServer server,
+        string? directory,
+        List<string> warnings,
+        CancellationToken token
+    )
     {
         var client = server.Client;
         await RequireInnoDbAsync(client, token);
@@ -29,7 +34,9 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
             warnings.Add("The clone plugin was installed in the server, because base backups need it.");
         }
 
-        directory = Path.GetFullPath(directory ?? (server["secure_file_priv"] is ['/', ..] files ? files : DatabaseEngines.DefaultScratch));
+        directory = Path.GetFullPath(
+            directory ?? (server["secure_file_priv"] is ['/', ..] files ? files : DatabaseEngines.DefaultScratch)
+        );
         var onHost = client.Site.HostPath(directory);
         var size = await client.QueryAsync("select sum(file_size) from information_schema.innodb_tablespaces", token);
         var scratch = Prepare(onHost, BinlogPosition.ParseOffset(size[0][0]) ?? 0);
@@ -40,7 +47,8 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
             var target = SqlClient.Literal(Path.Combine(directory, Path.GetRelativePath(onHost, clone.Data)));
             if (await client.TryQueryAsync($"clone local data directory = {target}", token) is (null, var error))
                 throw Failed(directory, error);
-            return File.Exists(Path.Combine(clone.Data, "mysql.ibd")) ? clone
+            return File.Exists(Path.Combine(clone.Data, "mysql.ibd"))
+                ? clone
                 : throw Failed(directory, $"the server wrote {target} into a private directory. Remove it there.");
         }
         catch
@@ -61,8 +69,12 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
         if (tables.Count == 0)
             return;
         var names = string.Join(", ", tables.Take(TablesNamed).Select(row => row[0]));
-        throw new HoldfastException(ErrorKind.Conflict, "database.not-innodb", $"MySQL clones only InnoDB, so a backup would lack {Plural.Of(tables.Count, "table")}, such as {names}.",
-            "Convert each with ALTER TABLE ... ENGINE=InnoDB, or back up the files from a volume snapshot.");
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "database.not-innodb",
+            $"MySQL clones only InnoDB, so a backup would lack {Plural.Of(tables.Count, "table")}, such as {names}.",
+            "Convert each with ALTER TABLE ... ENGINE=InnoDB, or back up the files from a volume snapshot."
+        );
     }
 
     // A clone that filled the server's own disk would stop the server.
@@ -84,5 +96,10 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
     }
 
     private static HoldfastException Failed(string directory, string cause) =>
-        new(ErrorKind.Unavailable, "database.clone-failed", $"MySQL cannot write its clone into '{directory}': {cause}", "Fix the cause, or set clone-directory to another directory outside the data directory.");
+        new(
+            ErrorKind.Unavailable,
+            "database.clone-failed",
+            $"MySQL cannot write its clone into '{directory}': {cause}",
+            "Fix the cause, or set clone-directory to another directory outside the data directory."
+        );
 }

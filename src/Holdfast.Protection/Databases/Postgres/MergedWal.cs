@@ -32,7 +32,11 @@ public sealed class MergedWal(VaultRepository vault, Action<string> warn)
             .DistinctBy(each => each.Part.LastingId)
             .ToListAsync(token);
         return found is [var (merged, part)] && merged.LogRules is { } rules
-            ? [.. chain.Where(entry => entry.Snapshot.Time <= part.Time && entry != merged), rules.Truncate(merged, part)]
+            ?
+            [
+                .. chain.Where(entry => entry.Snapshot.Time <= part.Time && entry != merged),
+                rules.Truncate(merged, part),
+            ]
             : DatabaseCatalog.Until(chain, id);
 
         bool IsNamed(string candidate) => candidate.StartsWith(id, StringComparison.Ordinal);

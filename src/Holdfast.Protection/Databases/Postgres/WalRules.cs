@@ -14,11 +14,14 @@ internal sealed class WalRules : ILogRules
             return $"timeline {reserved.Timeline} reserved by a restore";
         if (entry.IsBase)
             return $"{facts.Detail("start")} to {facts.Detail("stop")}, timeline {facts.Detail("timeline")}";
-        var ranges = facts.AllDetails("wal").Select(range => range.Split('-') is [var first, var last] && first == last ? first : range);
+        var ranges = facts
+            .AllDetails("wal")
+            .Select(range => range.Split('-') is [var first, var last] && first == last ? first : range);
         return string.Join(", ", ranges.Concat(HistoryFilesOf(entry)));
     }
 
-    public IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain) => ClosedWalGap.FindAll(chain);
+    public IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain) =>
+        ClosedWalGap.FindAll(chain);
 
     public HoldfastException GapError(string gap) => WalGaps.Error(gap);
 
@@ -40,7 +43,10 @@ internal sealed class WalRules : ILogRules
         return log => oldest is { } from ? WhyNeeded(log, from) : "WAL of a database without a base backup";
     }
 
-    public List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf) => WalRuns.Split(entries, groupOf);
+    public List<List<DatabaseSnapshot>> Split(
+        IEnumerable<DatabaseSnapshot> entries,
+        Func<DatabaseSnapshot, string> groupOf
+    ) => WalRuns.Split(entries, groupOf);
 
     public DatabaseSnapshot Combine(List<DatabaseSnapshot> run) => WalRuns.Combine(run);
 
@@ -69,10 +75,15 @@ internal sealed class WalRules : ILogRules
     {
         if (!PostgresLog.TrySegmentBytes(log.Facts, out var length))
             return UnknownPosition;
-        var ends = log.Facts.AllDetails("wal").Select(range => WalSegment.TryParse(range.Split('-', 2)[^1], length)).ToList();
+        var ends = log
+            .Facts.AllDetails("wal")
+            .Select(range => WalSegment.TryParse(range.Split('-', 2)[^1], length))
+            .ToList();
         if (ends.Count == 0 || ends.Contains(null) || HistoryFilesOf(log).Any())
             return UnknownPosition;
-        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from) ? "WAL needed by a retained base backup" : null;
+        return ends.Any(last => new Lsn((last!.Value.Number + 1) * (ulong)length) > from)
+            ? "WAL needed by a retained base backup"
+            : null;
     }
 
     private static IEnumerable<string> HistoryFilesOf(DatabaseSnapshot log) =>

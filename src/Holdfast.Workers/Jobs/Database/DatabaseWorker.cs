@@ -189,11 +189,21 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     private IDatabaseEngine EngineOf(DatabaseJob job) =>
-        DatabaseEngines.Create(job.Engine ?? EngineCapabilities.Default.Name, new()
-        {
-            Name = job.Name, DataFolder = job.ReadsSpool ? null : job.Directory, Spool = job.ReadsSpool ? job.Directory : null, User = job.Superuser,
-            Socket = job.Socket, OptionFile = job.OptionFile, CloneDirectory = job.CloneDirectory, Programs = job.Programs, Time = time,
-        });
+        DatabaseEngines.Create(
+            job.Engine ?? EngineCapabilities.Default.Name,
+            new()
+            {
+                Name = job.Name,
+                DataFolder = job.ReadsSpool ? null : job.Directory,
+                Spool = job.ReadsSpool ? job.Directory : null,
+                User = job.Superuser,
+                Socket = job.Socket,
+                OptionFile = job.OptionFile,
+                CloneDirectory = job.CloneDirectory,
+                Programs = job.Programs,
+                Time = time,
+            }
+        );
 
     private async Task<DatabaseBackupResult?> SaveBaseAsync(
         DatabaseJob job,
