@@ -69,7 +69,8 @@ public sealed class DatabaseBackup(VaultRepository vault, TimeProvider time, Sna
         var recorded = new DatabaseSnapshot(await (recorder ?? new()).WriteAsync(vault, held, snapshot, cancellationToken), facts);
         return new(recorded, saved.Result.Counts)
         {
-            Warnings = saved.Warnings, ArchiveProblem = saved.ArchiveProblem, ClosedGaps = ClosedLogGap.FindAll([.. before, recorded]),
+            Warnings = saved.Warnings, ArchiveProblem = saved.ArchiveProblem,
+            ClosedGaps = ClosedLogGap.FindAll([.. before, recorded]),
         };
 
         void Report(FileIssue issue)

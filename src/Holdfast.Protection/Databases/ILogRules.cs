@@ -18,7 +18,7 @@ public interface ILogRules
     /// <param name="chain">One database's log snapshots, and those base backups that are retained.</param>
     Func<DatabaseSnapshot, string?> PlanRetention(IReadOnlyList<DatabaseSnapshot> chain);
 
-    /// <summary>Splits the snapshots of one name into runs that <see cref="Combine"/> accepts, or single ones.</summary>
+    /// <summary>Splits one name's snapshots into runs that <see cref="Combine"/> accepts, or single ones.</summary>
     /// <param name="groupOf">What else the snapshots of a run must share.</param>
     List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf);
 

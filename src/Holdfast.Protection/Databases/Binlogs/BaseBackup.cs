@@ -73,7 +73,8 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
             _warnings.AddRange(CheckSettings());
             return start;
         }
-        catch (HoldfastException error) when (error.Code is "database.refused" or "database.incomplete")
+        catch (HoldfastException error)
+            when (error.Code is "database.refused" or "database.incomplete" or "database.container-unusable")
         {
             _warnings.Add($"{error.Message.TrimEnd('.')}. {Consequence}");
             return null;

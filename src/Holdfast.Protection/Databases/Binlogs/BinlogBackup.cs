@@ -124,7 +124,11 @@ internal sealed class BinlogBackup(
         }
         catch (HoldfastException error) when (error.Code is "database.unreachable" or "database.wrong-server")
         {
-            if (recorded is null || DatabaseProcesses.At(data) is not null || !HasKnownFile(data, recorded))
+            if (
+                recorded is null
+                || DatabaseProcesses.At(data, HostProc.Path) is not null
+                || !HasKnownFile(data, recorded)
+            )
                 throw;
             return null;
         }

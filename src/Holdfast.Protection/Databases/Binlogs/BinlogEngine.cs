@@ -81,7 +81,7 @@ public abstract class BinlogEngine : IDatabaseEngine
         CancellationToken cancellationToken
     );
 
-    /// <summary>Turns <see cref="BaseEntry"/> into a data directory, and returns the lines of its option file.</summary>
+    /// <summary>Turns <see cref="BaseEntry"/> into a data directory, and returns its option file's lines.</summary>
     internal abstract Task<List<string>> UnpackAsync(
         StoredFiles files,
         Node entry,

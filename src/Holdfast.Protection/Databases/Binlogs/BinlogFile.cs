@@ -9,7 +9,7 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// A hash of its name, its first two events (server ID, creation time and earlier GTIDs) and the ID of the restore that
 /// created the data directory. The last keeps a restored server from continuing log files that outlived its source.
 /// </param>
-/// <param name="Head">Its first bytes without the "in use" flag, which the server clears when it closes the file.</param>
+/// <param name="Head">Its first bytes without the "in use" flag, which the server clears at a rotation.</param>
 internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyMemory<byte> Head)
 {
     private const int HeadBytes = BinlogScanner.MagicBytes + BinlogScanner.HeaderBytes;

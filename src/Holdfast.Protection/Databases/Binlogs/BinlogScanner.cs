@@ -2,7 +2,7 @@ using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Protection.Databases.Binlogs;
 
-/// <summary>Finds the transactions in a MariaDB or MySQL binary log, which is fed to it in any portions. Pure.</summary>
+/// <summary>Finds the transactions in a MariaDB or MySQL binary log that is fed in any portions. Pure.</summary>
 /// <param name="start">The offset of the first byte: 0, or one between two transactions.</param>
 internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTransaction)
 {
@@ -138,7 +138,7 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
             End(_position);
     }
 
-    // Thread (4 bytes), duration (4), length of the schema (1), error (2), length of the variables (2), those two, text.
+    // Thread (4 bytes), duration (4), schema length (1), error (2), variables length (2), variables, schema, text.
     private void OnQuery(ReadOnlySpan<byte> body, DateTimeOffset began)
     {
         var ended = began.AddSeconds(ReadInt32LittleEndian(body[4..]));

@@ -47,7 +47,7 @@ internal sealed class LiveServer
     public string this[string variable] => _variables.GetValueOrDefault(variable, "");
 
     /// <exception cref="HoldfastException">
-    /// <c>database.unreachable</c>, <c>database.wrong-server</c>, <c>database.wrong-engine</c>, <c>database.is-copy</c>.
+    /// <c>database.unreachable</c>, <c>database.wrong-*</c>, <c>database.is-copy</c>.
     /// </exception>
     public static async Task<LiveServer> ConnectAsync(BinlogEngine engine, CancellationToken cancellationToken)
     {
@@ -132,7 +132,11 @@ internal sealed class LiveServer
     // Both mariadb-backup and CLONE copy the server at the socket, whichever directory was named.
     private void RequireExpected()
     {
-        if (IdentityOf(Client.Site.HostPath(this["datadir"])) is not { } owned || owned != IdentityOf(Data))
+        if (
+            Client.Site.TryHostPath(this["datadir"]) is not { } path
+            || IdentityOf(path) is not { } owned
+            || owned != IdentityOf(Data)
+        )
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "database.wrong-server",

@@ -1,6 +1,6 @@
 namespace Holdfast.Protection.Databases.Binlogs;
 
-/// <summary>The files in a restored data directory that protect the source's chain, whatever options start it.</summary>
+/// <summary>Files in a restored directory that protect the source's chain, whatever options start it.</summary>
 internal static class RestoreMarkers
 {
     private const string CopyOf = "holdfast-copy-of";

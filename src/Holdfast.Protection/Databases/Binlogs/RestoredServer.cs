@@ -206,7 +206,8 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
         new(
             ErrorKind.Conflict,
             "database.replay-failed",
-            $"The binary log of '{client.Name}' could not be replayed: {cause[^Math.Min(cause.Length, LongestCause)..]}",
+            $"The binary log of '{client.Name}' could not be replayed: "
+                + cause[^Math.Min(cause.Length, LongestCause)..],
             "Nothing was restored. Choose an earlier target, or a base backup from after that statement."
         );
 }

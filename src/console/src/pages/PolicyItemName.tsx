@@ -2,6 +2,8 @@ import { Autocomplete, Select, SimpleGrid, TextInput } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet, useList } from '../api/hooks';
 import type { PolicyThing } from '../api/management';
+import { BinaryLogFields } from '../parts/database/BinaryLogFields';
+import { defaultEngine, engineChoices, engineOf } from '../parts/database/engines';
 import { FolderInput, useMachine } from '../parts/FolderInput';
 import { useCluster } from '../parts/useCluster';
 
@@ -68,8 +70,6 @@ export function PolicyItemName({
   );
 }
 
-const engines = { postgresql: 'PostgreSQL', mariadb: 'MariaDB' } as Record<string, string>;
-
 /** How to reach a database that is not a replicated role. */
 export function DatabaseServerFields({ thing, user, onChange }: Props) {
   const can = useCan();
@@ -81,15 +81,23 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
   const { server } = thing;
   const choices = [
     { value: 'role', label: 'A replicated database of this cluster' },
-    ...running.map(({ engine, data }) => ({ value: data, label: `${engines[engine]} in ${data} on ${machine}` })),
+    ...running.map(({ engine, data }) => ({
+      value: data,
+      label: `${engineOf(engine)?.title ?? engine} in ${data} on ${machine}`,
+    })),
     { value: 'other', label: 'Another server' },
   ];
   const choose = (value: string | null) => {
     const found = running.find(({ data }) => data === value);
     if (value === 'role') onChange({ ...thing, server: undefined });
-    else if (!found) onChange({ ...thing, server: { engine: 'postgresql', data: '' } });
+    else if (!found) onChange({ ...thing, server: { engine: defaultEngine, data: '' } });
     else
-      onChange({ ...thing, name: thing.name || found.engine, node: thing.with ? undefined : machine, server: found });
+      onChange({
+        ...thing,
+        name: thing.name || found.engine,
+        node: thing.with ? undefined : machine,
+        server: { engine: found.engine, data: found.data },
+      });
   };
   const place = { node: thing.node, role: thing.with, user };
   return (
@@ -104,9 +112,11 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
         <>
           <Select
             label="Engine"
-            data={Object.entries(engines).map(([value, label]) => ({ value, label }))}
-            value={server.engine ?? 'postgresql'}
-            onChange={(engine) => onChange({ ...thing, server: { data: server.data, engine: engine ?? 'postgresql' } })}
+            data={engineChoices}
+            value={server.engine ?? defaultEngine}
+            onChange={(engine) =>
+              onChange({ ...thing, server: { data: server.data, engine: engine ?? defaultEngine } })
+            }
           />
           <FolderInput
             label="Data directory"
@@ -115,7 +125,10 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
             value={server.data}
             onChange={(data) => onChange({ ...thing, server: { ...server, data } })}
           />
-          {server.engine !== 'mariadb' && (
+          {engineOf(server.engine)?.usesBinaryLog && (
+            <BinaryLogFields server={server} onChange={(changed) => onChange({ ...thing, server: changed })} />
+          )}
+          {engineOf(server.engine)?.usesSpool && (
             <FolderInput
               label="WAL archive directory"
               description="Where archive_command copies WAL. Needed for point-in-time recovery."

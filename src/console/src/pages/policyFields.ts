@@ -40,6 +40,8 @@ const ofItem = labelsFrom({
   server: 'Server',
   'server.engine': 'Engine',
   'server.data': 'Data directory',
+  'server.optionFile': 'Option file',
+  'server.passwordSecret': 'Password secret',
   'server.spool': 'WAL archive directory',
 });
 

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { useCan } from '../../api/features';
 import { useList, usePaged } from '../../api/hooks';
 import type { DatabaseInVault } from '../../api/management';
+import { engineOf } from '../database/engines';
 import { moment } from '../format';
 import { go, usePlace } from '../router';
 import { restoreLink, type RestoreAddress } from './links';
@@ -58,7 +59,8 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
 
   const database = databaseAt(databases, snapshot, time);
   const point = points.find(({ id }) => id === snapshot);
-  const target = snapshot ? { base: snapshot, immediate: true } : time === 'latest' ? {} : { time };
+  const gtid = query.get('gtid') ?? undefined;
+  const target = snapshot ? { base: snapshot, immediate: true } : time === 'latest' ? { gtid } : { time };
   return (
     <>
       {what}
@@ -68,7 +70,11 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
           point ? (
             <PointLabel point={point} withDay />
           ) : time === 'latest' ? (
-            'The latest state in the vault'
+            gtid ? (
+              `Up to and including GTID ${gtid}`
+            ) : (
+              'The latest state in the vault'
+            )
           ) : (
             moment(time, true)
           )
@@ -84,7 +90,7 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
             snapshot: '',
             paths: [],
             database: { name, id: database.id, ...target },
-            hasWal: database.anyPoint,
+            hasWal: engineOf(database.engine)?.hasInstantRestore,
           }
         }
       />
@@ -130,6 +136,7 @@ function PointInTime({ database, address }: { database?: DatabaseInVault; addres
           </Button>
         </Group>
       </form>
+      {engineOf(database?.engine)?.usesBinaryLog && <GtidTarget address={address} />}
       {database?.walGaps?.map((gap) => (
         <Alert key={gap} color="yellow" variant="outline">
           {gap}
@@ -137,5 +144,30 @@ function PointInTime({ database, address }: { database?: DatabaseInVault; addres
       ))}
       <Text size="sm">Or restore to the end of a base backup:</Text>
     </>
+  );
+}
+
+function GtidTarget({ address }: { address: RestoreAddress }) {
+  const [typed, setTyped] = useState('');
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        go(restoreLink({ ...address, time: 'latest', gtid: typed.trim() }));
+      }}
+    >
+      <Group gap="xs" align="flex-end">
+        <TextInput
+          size="xs"
+          label="GTID"
+          description="The last transaction to restore, such as 0-1-42 or UUID:42."
+          value={typed}
+          onChange={(event) => setTyped(event.currentTarget.value)}
+        />
+        <Button disabled={!typed.trim()} type="submit" variant="default">
+          Use this GTID
+        </Button>
+      </Group>
+    </form>
   );
 }

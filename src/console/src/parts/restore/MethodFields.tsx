@@ -111,7 +111,11 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
             mt={6}
             value="true"
             label="A replacement for the source"
-            description="It continues the source’s backups. Stop the source before you start it."
+            description={
+              backup.hasWal
+                ? 'It continues the source’s backups. Stop the source before you start it.'
+                : 'Stop the source before you start it. Then take a base backup.'
+            }
           />
         </Radio.Group>
       )}

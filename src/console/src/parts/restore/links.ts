@@ -15,6 +15,8 @@ export type RestoreAddress = {
   snapshot?: string;
   /** For a database, instead of a snapshot: `latest` or an instant. */
   time?: string;
+  /** With the time `latest`: the last transaction to restore. */
+  gtid?: string;
   /** A path to preselect. */
   select?: string;
   run?: string;
