@@ -11,7 +11,7 @@ namespace Holdfast.Bench.WebConsole;
 /// <summary>Follows the guides' console tasks, and saves the part of each page that they describe.</summary>
 internal sealed class GuideScreenshots(DemoSite site, Window window)
 {
-    private const string Data = "/run/office";
+    private const string Data = "/srv/office";
 
     private IPage Page => window.Page;
 

@@ -58,7 +58,7 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
   const submit = (backUp: boolean) => apply.mutateAsync({ params: { name: policy.name }, body: { revision: name ? undefined : 'none', ...policy } }).then(async answer => {
     told(answer, `Policy ${policy.name} applied.`);
     const applied = executed(answer);
-    if (backUp && applied) await startBackups(applied);
+    if (backUp && applied) await startBackups(policy.name);
     leave();
   }, () => undefined);
   return (

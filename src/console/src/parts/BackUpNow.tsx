@@ -3,25 +3,24 @@ import { useState } from 'react';
 import { executed } from '../api/acts';
 import { useCan } from '../api/features';
 import { invalidate, queries } from '../api/hooks';
-import type { Policy, PolicyPreview } from '../api/management';
+import type { Policy } from '../api/management';
 import { sentenceOf } from '../api/problem';
 import { call } from '../api/world';
 import { count } from './format';
 import { tell } from './toasts';
 
 /** Requests a run of each backup job of a policy, and reports the result. */
-export async function startBackups({ jobs }: PolicyPreview, problem = 'The policy has no backup jobs.'): Promise<void> {
-  const backups = jobs.filter((job) => job.purpose === 'backup');
+export async function startBackups(name: string): Promise<void> {
   try {
-    const warnings: string[] = [];
-    for (const { name } of backups) {
-      const warning = executed(await call('POST /jobs/{job}/run', { params: { job: name } }))?.warning;
-      if (warning) warnings.push(warning);
-    }
-    const requested = `Requested ${count(backups.length, 'backup')}.`;
-    if (backups.length === 0) tell(problem, 'bad');
-    else if (warnings.length > 1) tell(`${requested} ${warnings.length} wait for paused or disabled jobs.`, 'warn');
-    else tell([requested, ...warnings].join(' '), warnings.length > 0 ? 'warn' : 'ok');
+    const result = executed(await call('POST /policies/{name}/run', { params: { name } }));
+    if (!result) return;
+    const [first, ...others] = result.runs.filter((run) => run.warning);
+    const warnings = [
+      ...(first ? [`${first.displayName}: ${first.warning}`] : []),
+      ...(others.length > 0 ? [`${count(others.length, 'other backup')} did not start either.`] : []),
+      ...result.warnings,
+    ];
+    tell([result.message, ...warnings].join(' '), warnings.length > 0 ? 'warn' : 'ok');
   } catch (error) {
     tell(sentenceOf(error), 'bad');
   }
@@ -33,13 +32,10 @@ export function BackUpNow({ policy, ...button }: { policy: Policy } & ButtonProp
   const [busy, setBusy] = useState(false);
   // Fleet machines are started on their own pages.
   if (!policy.things?.length) return null;
-  if (policy.suspended || !can('POST /jobs/{job}/run') || !can('POST /policies/{name}/preview')) return null;
+  if (policy.suspended || !can('POST /policies/{name}/run')) return null;
   const start = () => {
     setBusy(true);
-    call('POST /policies/{name}/preview', { params: { name: policy.name }, body: policy })
-      .then((preview) => startBackups(preview, preview.problems[0]?.message))
-      .catch((error: unknown) => tell(sentenceOf(error), 'bad'))
-      .finally(() => setBusy(false));
+    void startBackups(policy.name).finally(() => setBusy(false));
   };
   return (
     <Button variant="default" loading={busy} onClick={start} {...button}>
