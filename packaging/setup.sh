@@ -19,7 +19,8 @@ declare -A package_of=(
   [/usr/lib/ocf/resource.d/heartbeat/IPaddr2]=resource-agents [nginx]=nginx [/lib/systemd/systemd]=systemd
   [/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1]=faketime [named]=bind9 [dnsmasq]=dnsmasq-base [nsupdate]=bind9-dnsutils [modprobe]=kmod [curl]=curl [fence_dummy]=fence-agents
   [mariadbd]=mariadb-server-core [mariadb-install-db]=mariadb-server-core [mariadb-backup]=mariadb-backup [mbstream]=mariadb-backup
-  [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core [redis-cli]=redis-tools
+  [mariadb]=mariadb-client-core [mariadb-dump]=mariadb-client [mariadb-check]=mariadb-client-core
+  [mariadb-binlog]=mariadb-client [zstd]=zstd [redis-cli]=redis-tools
   [corosync]=corosync [pacemakerd]=pacemaker [crm_mon]=pacemaker-cli-utils [patroni]=patroni [/usr/lib/python3/dist-packages/etcd/__init__.py]=python3-etcd
   [restic]=restic [rclone]=rclone [borg]=borgbackup [mkfs.xfs]=xfsprogs [mkfs.btrfs]=btrfs-progs [partclone.extfs]=partclone [fsfreeze]=util-linux
   [apprise]=apprise [node]=nodejs [npm]=npm [chromium]=chromium [chromium-headless-shell]=chromium-headless-shell
@@ -48,7 +49,7 @@ shared_volume_needs=(mkfs.xfs fio stress-ng dbench sqlite3 setfacl setfattr)
 # What the tests of vault storage run: rclone and an S3 server.
 s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.
-database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
+database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check mariadb-binlog)
 # What creates, serves and boots disk images.
 disk_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so)
 disk_needs+=(sfdisk mkfs.fat objcopy)
@@ -170,6 +171,16 @@ need_new_postgres() {
   say "Installing PostgreSQL 18 from conda-forge into $folder."
   (umask 022 && micromamba create --yes --quiet --prefix "$folder" --channel conda-forge postgresql=18 >/dev/null) ||
     fail "PostgreSQL 18 could not be installed into $folder."
+}
+
+# Debian has no MySQL.
+need_mysql() {
+  local folder=/usr/local/lib/holdfast-tests/mysql
+  [[ ! -x $folder/bin/mysqld ]] || return 0
+  command -v micromamba >/dev/null || { say "micromamba is not installed; the tests on MySQL are skipped."; return 0; }
+  say "Installing MySQL from conda-forge into $folder."
+  (umask 022 && micromamba create -yq --prefix "$folder" --channel conda-forge mysql-server mysql-client >/dev/null) ||
+    fail "MySQL could not be installed into $folder."
 }
 
 # PowerShell and a restic newer than Debian's, from conda-forge, for the scripts of fleet machines.

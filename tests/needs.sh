@@ -28,6 +28,7 @@ needs_of() {
         needs+=(podman runc)
         ;;
       postgres | postgres-operations) needs+=("${console_needs[@]}") ;;
+      mysql) needs+=("${database_needs[@]}") ;;
       sync) needs+=("${sync_needs[@]}" "${share_needs[@]}" "${console_needs[@]}") ;;
       sync-shares) needs+=("${sync_needs[@]}" "${share_needs[@]}" "${machine_needs[@]}") ;;
       instant | images)
@@ -57,7 +58,7 @@ fetch_for() {
   local selection
   for selection; do
     case $selection in postgres | postgres-operations) need_new_postgres ;; fleet | upgrade) need_fleet_clients ;; esac
-    case $selection in instant | images) need_helper_kernel ;; esac
+    case $selection in instant | images) need_helper_kernel ;; mysql) need_mysql ;; esac
     case $selection in
       resources | backup | sync-shares | instant | images | volume* | disaster-*) need_kernel; need_guest_agent ;;
     esac

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # The parts wal and restore of bench/database/run: backups.sh PART… MEASURE is the path of bench-database.dll.
-# shellcheck source=bench/recovery/common.sh
-. "$(dirname "$0")/../recovery/common.sh"
-shopt -s inherit_errexit
-unset HOLDFAST_KEY_CACHE
+# shellcheck source=bench/database/common.sh
+. "$(dirname "$0")/common.sh"
 
 programs=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1)
 export PATH=$programs:$PATH PGHOST=/dev/shm PGUSER=postgres PGDATABASE=postgres PGBACKREST_CONFIG=$WORK/pgbackrest.conf
@@ -16,18 +14,6 @@ start() { as_postgres postgres -D "$@" >>server.log 2>&1 & }
 stop() { as_postgres pg_ctl -s -D "$1" -m "$2" stop; }
 answers() { [[ $(sql "$1" 2>/dev/null) == t ]]; }
 listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
-
-await() {
-  local deadline=$((SECONDS + 120))
-  until "$@"; do
-    if ((SECONDS > deadline)); then
-      echo "error: timed out: $*" >&2
-      tail ./*.log >&2
-      exit 1
-    fi
-    sleep 0.05
-  done
-}
 
 # Takes a base backup with each program, then collects the WAL of a workload in the directory wal.
 prepare() {

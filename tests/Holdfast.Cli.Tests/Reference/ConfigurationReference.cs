@@ -151,7 +151,7 @@ internal static class ConfigurationReference
             | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
-            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `socket`. | none |
+            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`, and [more for MariaDB and MySQL](mariadb-and-mysql.md#settings). | none |
 
             ### Fleet item
 
@@ -169,7 +169,7 @@ internal static class ConfigurationReference
             | `whole-machine` | `on` backs up a Linux machine with its disk layout. | `off` |
             | `image` | The absolute path of a device or image file. | |
             | `database`, `data` | The name of a database server, and its data directory. | |
-            | `engine` | `postgresql` or `mariadb`. | `postgresql` |
+            | `engine` | `postgresql`, `mariadb` or `mysql`. | `postgresql` |
             | `exclude` | Patterns to exclude from `paths` or `whole-machine`. | none |
             | `allow-empty` | `on` accepts a backup without any file, or an empty dump. | `off` |
 

@@ -228,6 +228,22 @@ public sealed class PolicyCompilerTests
     }
 
     [Fact]
+    public void Every_vault_gets_the_binary_log_once_no_older_node_is_left()
+    {
+        DatabaseServer server = new() { Engine = "mariadb", Data = "/srv/db", BinaryLog = true, PasswordSecret = "pw" };
+        var database = new PolicyThing { Kind = ThingKind.Database, Name = "shop", With = "db", Server = server };
+        var policy = PolicySamples.Gold with { Things = [database], Retention = new(), Vaults = ["office", "far"] };
+
+        var logs = PolicySamples.Compile(policy).Jobs.Where(job => job.Purpose == "log").ToList();
+
+        Assert.Equal(["far", "office"], logs.Select(job => job.Vault).Order());
+        var job = logs[0].Role.Resources.Single();
+        Assert.Equal(("mariadb", "/srv/db"), (job.Text("engine"), job.Text("data")));
+        Assert.Equal("pw", Assert.Single(Configuration.Secrets.EnvironmentValues.ReferencesOf(job)).Secret);
+        Assert.Throws<HoldfastException>(() => Contracts.Jobs.JobKinds.RequireFormat(logs[0].Role, 3));
+    }
+
+    [Fact]
     public void A_spool_is_emptied_into_one_vault_only()
     {
         var database = new PolicyThing { Kind = ThingKind.Database, Name = "orders", With = "db", Server = new() { Data = "/srv/pg", Spool = "/srv/wal" } };

@@ -41,6 +41,9 @@ public static class Area
     /// <summary>A replicated database under random faults.</summary>
     public const string PostgresFaults = "postgres-faults";
 
+    /// <summary>Point-in-time recovery of MariaDB and MySQL.</summary>
+    public const string MySql = "mysql";
+
     /// <summary>File sync.</summary>
     public const string Sync = "sync";
 
