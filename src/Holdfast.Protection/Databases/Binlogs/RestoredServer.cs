@@ -10,6 +10,7 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
     public const string OptionFile = "holdfast.cnf";
 
     private const string LargestPacket = "--max-allowed-packet=1G";
+    private const string PluginLoadedTwice = "MY-013180"; // Harmless, and usual for the clone plugin.
     private const int LongestCause = 600;
 
     private static readonly TimeSpan StartLimit = TimeSpan.FromHours(1);
@@ -198,8 +199,10 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
     private static string CauseIn(IReadOnlyList<string>? lines) =>
         lines is null
             ? $"timed out after {StartLimit}"
-            : lines.FirstOrDefault(line => line.Contains("[ERROR]", StringComparison.Ordinal))
-                ?? DatabaseProgram.LastLines(string.Join('\n', lines));
+            : lines.FirstOrDefault(line =>
+                line.Contains("[ERROR]", StringComparison.Ordinal)
+                && !line.Contains(PluginLoadedTwice, StringComparison.Ordinal)
+            ) ?? DatabaseProgram.LastLines(string.Join('\n', lines));
 
     // The client prints the failed statement, which can be very long, before its error.
     private HoldfastException ReplayFailed(string cause) =>

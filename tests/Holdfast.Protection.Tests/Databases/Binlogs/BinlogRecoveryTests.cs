@@ -129,7 +129,7 @@ public sealed class BinlogRecoveryTests
     private static async Task RecoverAsync(string engine)
     {
         await using var lab = await BinlogLab.CreateAsync(engine);
-        var server = lab.StartShop();
+        var server = lab.StartShop(engine == "mysql" ? ["--gtid-mode=on", "--enforce-gtid-consistency=on"] : []);
         var privileges = server.IsMySql ? "select, backup_admin, replication client" : "lock tables, binlog monitor";
         server.Ask(
             $"create user b@localhost identified by 'pw'; grant reload, process, {privileges} on *.* to b@localhost"

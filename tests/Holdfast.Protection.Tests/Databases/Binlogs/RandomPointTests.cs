@@ -12,7 +12,7 @@ public sealed class RandomPointTests(ITestOutputHelper output)
     private const int Points = 20;
     private const int DropStep = 22;
 
-    // The tables have no key, so a transaction that is replayed twice changes the result.
+    // The tables have no key and MySQL has no GTIDs, so a transaction that is replayed twice changes the result.
     private const string State = "show tables from shop; select count(*), sum(id), sum(crc32(note)) from shop.orders";
 
     [Fact, Slow]
