@@ -7,6 +7,15 @@ namespace Holdfast.Linux.Databases;
 /// <summary>The container of a running database server. Its programs and paths are not trusted (ADR 156).</summary>
 public sealed class DatabaseContainer
 {
+    // In another PID namespace, /proc/self is missing. mariadb-backup and the dynamic loader then need to be told
+    // where the program is.
+    private const string Launcher = """
+        PATH=$1; shift
+        program=$(command -v "$0") || { echo "The container has no $0." >&2; exit 127; }
+        export LD_ORIGIN_PATH="${program%/*}"
+        exec "$program" "$@"
+        """;
+
     private static readonly string[] Namespaces = ["user", "mnt", "net", "ipc", "uts", "cgroup"];
 
     private readonly ProcessEntry _server;
@@ -65,7 +74,7 @@ public sealed class DatabaseContainer
             select $"--{(name == "mnt" ? "mount" : name)}={_server.PathOf($"ns/{name}")}";
         var (root, beside) = (_server.PathOf("root"), Path.GetDirectoryName(_server.Link("exe")));
         string[] enter = ["nsenter", .. joined, $"--root={root}", $"--wd={root}", $"-S{user}", $"-G{group}", "--"];
-        string[] command = ["env", $"PATH={beside}:{ProcessSpec.SystemPath}", program, .. arguments];
+        string[] command = ["/bin/sh", "-c", Launcher, program, $"{beside}:{ProcessSpec.SystemPath}", .. arguments];
 
         // setsid takes the administrator's terminal away, and setpriv the effect of setuid files.
         return new("setsid", ["--wait", "setpriv", "--no-new-privs", "--", .. emptyPidNamespace, .. enter, .. command])
