@@ -12,6 +12,17 @@ internal static class ContainerOrigin
     public static FileOwner OwnerOf(DatabaseSnapshot backup, string account, FileOwner recorded) =>
         FileOwner.OfRestored(Has(backup) ? "" : account, recorded);
 
+    /// <summary>Runtimes keep volumes below a directory that the owner of the files cannot enter on the host.</summary>
+    public static async Task<DatabaseScratch?> ScratchIfUnreachableAsync(
+        DatabaseSnapshot backup,
+        string directory,
+        FileOwner owner,
+        CancellationToken token
+    ) =>
+        Has(backup) && (await DatabaseProgram.TryAsync(owner, "test", ["-x", directory], token)).ExitCode != 0
+            ? DatabaseScratch.Below(DatabaseEngines.DefaultScratch)
+            : null;
+
     /// <summary>Replaces the instructions for starting a server on the host.</summary>
     public static RestoredDatabase Explain(RestoredDatabase restored, FileOwner owner) =>
         restored.Base.Facts.Detail(Fact) is not { } name

@@ -75,7 +75,12 @@ internal sealed record DatabaseSite(FileOwner Owner)
     {
         try
         {
-            return container.SpecOf(program, arguments, Variables.SetItem("LC_ALL", "C").SetItem("TZ", "UTC"));
+            // A directory of programs is the host's, for restores.
+            return container.SpecOf(
+                Path.GetFileName(program),
+                arguments,
+                Variables.SetItem("LC_ALL", "C").SetItem("TZ", "UTC")
+            );
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

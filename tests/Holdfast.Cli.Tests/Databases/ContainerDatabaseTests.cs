@@ -61,8 +61,8 @@ public sealed class ContainerDatabaseTests
             start "mariadb-install-db --force --auth-root-authentication-method=normal; $serve" "${map[@]}"
             eventually pod exec shop mariadb -S /tmp/socket -uroot -e "set password = password('sesame')"
             sql 'create table test.t as select 1'
-            (umask 077; printf '[client]\nuser=root\npassword=sesame\n' >login.cnf)
-            server=(shop --engine mariadb --data "$PWD/volume/data" --option-file "$PWD/login.cnf")
+            export MYSQL_PWD=sesame
+            server=(shop --engine mariadb --data "$PWD/volume/data")
 
             as_job holdfast database backup "${server[@]}"
             sql 'insert into test.t values (2)'
@@ -70,7 +70,9 @@ public sealed class ContainerDatabaseTests
 
             stop
             find volume/data -mindepth 1 -delete
+            chmod 700 . # Like the directory of a runtime's volumes.
             holdfast database restore shop --target volume/data --replace-source
+            chmod 755 .
             test -z "$(find volume/data ! -uid 204242)"
             start "$serve --user=root" "${map[@]}" --user 0:0
             eventually sql 'select 1'

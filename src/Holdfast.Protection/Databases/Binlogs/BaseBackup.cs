@@ -31,6 +31,8 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
                 KeyValuePair.Create(BinlogFacts.SettingPrefix + name, server[name])
             ),
         ];
+        if (server.Client.Site.Container is { } container)
+            details.Add(new(ContainerOrigin.Fact, container.Name));
         var start = await TryStartLogAsync(cancellationToken);
         _backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time);
         var result = await engine.CopyAsync(server, _backup, _warnings, RecordStopAsync, cancellationToken);

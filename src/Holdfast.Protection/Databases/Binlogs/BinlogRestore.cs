@@ -18,8 +18,8 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             ?? throw DatabaseErrors.Damaged(plan.Base, $"{engine.BaseEntry} is missing");
         if (BinlogChain.InterruptionIn(plan.Path) is { } file)
             _warnings.Add(BinlogChain.DescribeInterruption(plan.Base.Facts.Name, file));
-        var owner = OwnerOf(plan.Base.Facts);
-        var restored = Describe(plan, entry, owner);
+        var owner = OwnerOf(plan.Base);
+        var restored = ContainerOrigin.Explain(Describe(plan, entry, owner), owner);
         if (request.DryRun)
             return restored;
 
@@ -31,11 +31,16 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         StoredFiles.MakeFolderWithin(work, owner);
         try
         {
-            var data = Path.Combine(work, "data");
+            using var scratch = await ContainerOrigin.ScratchIfUnreachableAsync(plan.Base, work, owner, token);
+            var reachable = scratch?.Data ?? work;
+            StoredFiles.MakeFolderWithin(reachable, owner);
+            var data = Path.Combine(reachable, "data");
             await UnpackAsync(plan.Base.Facts, entry, data, owner, token);
-            await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, work, owner, token);
+            await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, reachable, owner, token);
             var reached = await RecoverAsync(plan.Base, data, token);
-            foreach (var path in Directory.GetFileSystemEntries(data))
+            if (scratch is not null)
+                await DatabaseProgram.RunAsync(FileOwner.Self, "mv", [data, work], "database.write-failed", token);
+            foreach (var path in Directory.GetFileSystemEntries(Path.Combine(work, "data")))
                 Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
             await DatabaseProgram.RunAsync(
                 FileOwner.Self,
@@ -56,10 +61,11 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         }
     }
 
-    private static FileOwner OwnerOf(DatabaseFacts facts) =>
-        FileOwner.OfRestored(
-            facts.Detail("owner") ?? "mysql",
-            facts.Detail("owner-ids")?.Split(':') is [var first, var second]
+    private static FileOwner OwnerOf(DatabaseSnapshot backup) =>
+        ContainerOrigin.OwnerOf(
+            backup,
+            backup.Facts.Detail("owner") ?? "mysql",
+            backup.Facts.Detail("owner-ids")?.Split(':') is [var first, var second]
             && uint.TryParse(first, out var user)
             && uint.TryParse(second, out var group)
                 ? new(user, group)
@@ -133,12 +139,15 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             Warnings = _warnings,
             StartCommand = ShellCommand.As(owner, start),
             ConnectCommand = ShellCommand.Format(engine.PathOf(engine.Programs.Client), "--no-defaults", socket),
-            Notes = request.ReplaceSource
-                ?
-                [
-                    $"This server replaces the source. Your option files must agree with {RestoredServer.OptionFile}.",
-                    "Take a base backup after you start it. Until then, its new commits cannot be restored.",
-                ]
+            Notes =
+                request.ReplaceSource
+                    ?
+                    [
+                        $"This server replaces the source. Your options must agree with {RestoredServer.OptionFile}.",
+                        "Take a base backup after you start it. Until then, its new commits cannot be restored.",
+                    ]
+                : ContainerOrigin.Has(plan.Base)
+                    ? [$"To isolate this copy, start it with {string.Join(' ', engine.Isolation)}."]
                 : ["This is an isolated copy: its start command turns off networking, replication and events."],
         };
     }

@@ -57,6 +57,11 @@ internal sealed class LiveServer
         RestoreMarkers.RefuseCopy(data, options.Name);
         // As this process, because the socket authenticates root.
         var site = DatabaseSite.OfServer(data, FileOwner.Self);
+        // A container's programs inherit nothing.
+        site = site with
+        {
+            Variables = site.Variables.Add("MYSQL_PWD", Environment.GetEnvironmentVariable("MYSQL_PWD")),
+        };
         var client = new SqlClient(options.Name, site, engine.PathOf(engine.Programs.Client), LoginOf(options, data));
         var server = new LiveServer(engine, client, data);
         var (rows, error) = await client.TryQueryAsync("show global variables", cancellationToken);
@@ -76,6 +81,7 @@ internal sealed class LiveServer
     {
         var rows = await Client.QueryAsync(_engine.PositionQuery(Version), cancellationToken);
         var directory = Path.GetDirectoryName(Path.Combine(Data, LogSettings.BaseName))!;
+        Client.Site.RequireInside(directory);
         try
         {
             if (

@@ -74,6 +74,7 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
     )
     {
         using var clone = await MySqlClone.CreateAsync(server, Options.CloneDirectory, warnings, cancellationToken);
+        server.Client.Site.RequireInside(clone.Data);
         await onCopied();
         var source = new BackupSource("/" + BaseEntry) { ReadFrom = clone.Data };
         return await backup.RunAsync(
