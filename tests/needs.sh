@@ -21,6 +21,7 @@ needs_of() {
       cluster) needs+=("${type_needs[@]}" "${clock_needs[@]}") ;;
       membership) needs+=("${type_needs[@]}" "${deploy_needs[@]}" "${console_needs[@]}" sqlite3) ;;
       resources) needs+=("${type_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" rsync) ;;
+      hosts) needs+=("${container_needs[@]}") ;;
       jobs) needs+=("${clock_needs[@]}" "${disk_needs[@]}" rclone) ;;
       backup)
         needs+=("${volume_needs[@]}" "${s3_needs[@]}" "${database_needs[@]}" "${disk_needs[@]}" "${machine_needs[@]}")
@@ -55,10 +56,13 @@ needs_of() {
 
 # fetch_for SELECTION…: gets what is not installed as a Debian package.
 fetch_for() {
-  local selection
+  local selection suite
   for selection; do
     case $selection in postgres | postgres-operations) need_new_postgres ;; fleet | upgrade) need_fleet_clients ;; esac
     case $selection in instant | images) need_helper_kernel ;; mysql) need_mysql ;; esac
+    if [[ $selection == hosts ]]; then
+      for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done
+    fi
     case $selection in
       resources | backup | sync-shares | instant | images | volume* | disaster-*) need_kernel; need_guest_agent ;;
     esac

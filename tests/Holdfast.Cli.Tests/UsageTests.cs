@@ -21,7 +21,7 @@ public sealed class UsageTests
     [InlineData("delete", "error: Specify either a role or a file. Try 'holdfast delete web' or 'holdfast delete -f roles.yaml'. [usage.role-or-file]")]
     [InlineData("help rolee", "error: There is no help on 'rolee'. Did you mean 'role'? [usage.unknown-command]")]
     [InlineData("role create UPPER", "error: 'UPPER' is not a valid role name. Use 1 to 63 of a-z, 0-9 and '-', starting and ending with a letter or digit. [name.invalid]")]
-    [InlineData("role create web --user joe", "error: --user and --probe require --process. Add --process COMMAND. [usage.option-alone]")]
+    [InlineData("role create web --user joe", "error: --user requires --process. Add --process COMMAND. [usage.option-alone]")]
     [InlineData("resource add web x --type process --set oops", "error: --set 'oops' is not KEY=VALUE. [usage.set]")]
     public async Task A_wrong_command_line_is_answered_with_one_line_that_says_what_to_type(string line, string expected)
     {

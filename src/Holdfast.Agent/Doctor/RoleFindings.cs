@@ -1,6 +1,7 @@
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Status;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
@@ -25,7 +26,9 @@ internal sealed class RoleFindings(LocalNode local, ClusterOperations operations
             "Repair or add a member, or set 'on-standby-loss: continue'."));
         var volumes = view.Volumes().Select(role => status.Volume(view, seen, role)).Where(volume => volume.Problems.Count > 0).Select(volume => new Finding(
             local.Name.Value, "volumes", FindingLevel.Problem, $"Shared volume {volume.Name} is {volume.State.ToString().ToLowerInvariant()}. {string.Join(' ', volume.Problems)}", $"See 'holdfast events --role {volume.Name}'."));
-        return [.. findings, .. volumes, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
+        var services = view.Roles.Values.SelectMany(role => ServiceProblem.Of(view, role.Value))
+            .Select(one => new Finding(local.Name.Value, "roles", FindingLevel.Warning, one.Message, one.Hint));
+        return [.. findings, .. services, .. volumes, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
 
         Finding Problem(string what, string todo) => new(local.Name.Value, "roles", FindingLevel.Problem, what, todo);
     }

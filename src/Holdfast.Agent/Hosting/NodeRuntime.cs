@@ -25,6 +25,7 @@ using Holdfast.Agent.Rehearsals;
 using Holdfast.Agent.Roles;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Secrets;
+using Holdfast.Agent.Services;
 using Holdfast.Agent.Status;
 using Holdfast.Agent.Support;
 using Holdfast.Agent.Syncs;
@@ -78,6 +79,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, secrets, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             logs, new SupportFeature(node, logs, management, peers),
+            new ServiceFeature(node, operations, peers),
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),
             new InstantRecoveryFeature(node, operations, vaults, status, peers), new SyncFeature(node, leases, operations, jobs, peers),

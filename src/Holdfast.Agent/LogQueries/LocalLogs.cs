@@ -171,7 +171,7 @@ internal sealed class LocalLogs(
 
     private IEnumerable<(string Source, string Unit)> UnitsOf(string? role)
     {
-        if (!ServiceUnit.IsManagerHere)
+        if (!Systemd.IsRunning)
             return [];
         if (role is null)
             return isInstalled ? [("agent", "holdfast.service")] : [];

@@ -24,7 +24,8 @@ internal sealed class SystemJournal(string node, TimeProvider time)
         var key = $"{node}/{unit}";
         var after = query.After?.GetValueOrDefault(key) ?? 0;
         var since = Math.Max(after / 1_000_000, query.Since?.ToUnixTimeSeconds() ?? 0);
-        var id = (await ServiceUnit.FindAsync(unit, time, cancellationToken))?.Id ?? unit; // The journal knows no aliases.
+        // The journal knows no aliases.
+        var id = (await new Systemd(time).TryShowAsync(unit, cancellationToken))?.Id ?? unit;
         List<string> arguments =
         [
             $"--unit={id}",

@@ -72,6 +72,7 @@ internal sealed record ProgressAnswer(WorkerMessage.Progress? Progress);
 [JsonSerializable(typeof(PeerFreezeRequest))]
 [JsonSerializable(typeof(PeerThawAnswer))]
 [JsonSerializable(typeof(MountAnswer))]
+[JsonSerializable(typeof(PeerService))]
 [JsonSerializable(typeof(LinkAnswer))]
 [JsonSerializable(typeof(PeerStanding))]
 [JsonSerializable(typeof(NodeBuildAnswer))]

@@ -113,6 +113,9 @@ public sealed record ResourceContext
     /// <summary>Gets what shows one of the <see cref="Impairments"/> in the resource's status; null ends it.</summary>
     public Action<string?> ReportImpairment { get; init; } = _ => { };
 
+    /// <summary>Gets whether the role is in maintenance, during which a check must start nothing.</summary>
+    public Func<bool> IsInMaintenance { get; init; } = () => false;
+
     /// <summary>Gets what records an event about the resource, given its kind and its message.</summary>
     public Action<string, string> Tell { get; init; } = (_, _) => { };
 
@@ -170,6 +173,12 @@ public interface IResource
 
     /// <summary>The type's own check while online (a script's <c>check</c>, an address still there); null when well, else what is wrong.</summary>
     Task<string?> CheckAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Whether a package upgrade has stopped it, which excuses failed probes in its role for a limited time. Unlike the
+    /// other methods, it can be called during <see cref="CheckAsync"/>.
+    /// </summary>
+    Task<bool> IsUpgradingAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <summary>Gets the main process whose end the leash tells of, once online; 0 when there is none.</summary>
     int ProcessId => 0;

@@ -23,6 +23,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
     private readonly System.Collections.Concurrent.ConcurrentDictionary<(ResourceName, ProbeSpec), string> _probeOutput = new();
     // Most programs answer sooner; who waits for one that does not wants to know what it does not do.
     private static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(5);
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<ResourceName, IResource> _watched = new();
     private long? _toldUnseen;
 
     /// <summary>Waits until every probe that a start waits for passes.</summary>
@@ -58,6 +59,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
     {
         using var round = CancellationTokenSource.CreateLinkedTokenSource(changed, stopped);
         var (spec, resource) = (run.Spec, run.Resource);
+        _watched[spec.Name] = resource;
         var watches = spec.Probes.Where(probe => probe.Purpose != ProbePurpose.Readiness).Select(probe => ProbeUntilFailedAsync(spec, probe, round.Token)).ToList();
         watches.Add(WatchReadinessAsync(spec, round.Token));
         if (resource.CheckInterval is { } interval) watches.Add(CheckUntilFailedAsync(spec.Name, resource, interval, round.Token));
@@ -77,6 +79,7 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         }
         finally
         {
+            _watched.TryRemove(spec.Name, out _);
             round.Cancel();
             foreach (Task watch in watches) await watch.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -111,7 +114,8 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
             await Task.Delay(probe.Interval, context.Time, cancellationToken);
             var asked = context.Time.GetTimestamp();
             if (await AskAsync(spec, probe, cancellationToken) is not { } answer) continue;
-            if (answer.Reason is not { } problem || OnlyWaited(asked) || WaitsForVolume())
+            if (answer.Reason is not { } problem || OnlyWaited(asked) || WaitsForVolume()
+                || await IsUpgradingAsync(cancellationToken))
             {
                 failures = 0;
                 if (noticed) Notice(spec.Name, null, ref noticed);
@@ -168,6 +172,17 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
 
     /// <summary>Whether I/O on one of the role's shared volumes is frozen. A restart would only wait too.</summary>
     private bool WaitsForVolume() => machine().Spec.SharedVolumes.Any(volume => context.MountReportOf(volume) is { IsWaiting: true });
+
+    /// <summary>Whether a package upgrade has stopped a service of the role, which any probe may depend on.</summary>
+    private async Task<bool> IsUpgradingAsync(CancellationToken cancellationToken)
+    {
+        foreach (var resource in _watched.Values)
+        {
+            if (await resource.IsUpgradingAsync(cancellationToken)) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Asks whether anybody uses the resource; idle is what was so for as many times in a row as the threshold says.</summary>
     private async Task<string> AskWhetherIdleAsync(ResourceSpec spec, ProbeSpec probe, CancellationToken cancellationToken)

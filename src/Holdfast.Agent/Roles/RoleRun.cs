@@ -209,6 +209,7 @@ internal sealed class RoleRun
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, Logs = _context.Logs, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
                 DataGuard = _context.DataGuard,
+                IsInMaintenance = () => _machine.Observing,
                 ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });

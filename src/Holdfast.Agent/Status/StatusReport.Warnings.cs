@@ -38,6 +38,8 @@ internal sealed partial class StatusReport
             yield return new($"The cluster store is unreachable: {trouble} Showing the last known state.");
         foreach (var (_, problem) in view.Roles.Keys.SelectMany(role => DataProblems.Of(view, role)))
             yield return new($"{problem.Message} {problem.Hint}");
+        foreach (var problem in view.Roles.Values.SelectMany(role => ServiceProblem.Of(view, role.Value)))
+            yield return new($"{problem.Message} {problem.Hint}", SuggestedAction.Show($"role:{problem.Role}"));
         if (view.Settings is { Stopped: true })
             yield return new(
                 "The cluster is stopped: roles and jobs, including backups, do not run. To start it: "

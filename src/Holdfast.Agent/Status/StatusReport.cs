@@ -293,6 +293,8 @@ internal sealed partial class StatusReport(
             { Replication: not null } => Replicated(view, seen, spec, Database(view, seen, spec)),
             _ => Placed(view, seen, spec),
         };
+        if (ServiceProblem.Of(view, spec).ToList() is [_, ..] services)
+            summary = summary with { ServiceProblems = services };
         var problems = DataProblems.Of(view, spec.Name).Select(one => one.Problem).ToList();
         return problems.Count == 0 ? summary : summary with { DataProblems = problems };
     }

@@ -52,6 +52,10 @@ public sealed record ClusterView
     /// <summary>Gets which ping targets each node does not reach.</summary>
     public ImmutableSortedDictionary<NodeName, Versioned<NodeReachability>> Reachability { get; init; } = ImmutableSortedDictionary<NodeName, Versioned<NodeReachability>>.Empty;
 
+    /// <summary>Gets what each node finds wrong with the systemd units of roles.</summary>
+    public ImmutableSortedDictionary<NodeName, Versioned<NodeServices>> Services { get; init; } =
+        ImmutableSortedDictionary<NodeName, Versioned<NodeServices>>.Empty;
+
     /// <summary>Gets the device of each disk resource that has started, by <c>role/resource</c>.</summary>
     public ImmutableSortedDictionary<string, Versioned<DeviceClaim>> DeviceClaims { get; init; } = ImmutableSortedDictionary.Create<string, Versioned<DeviceClaim>>(StringComparer.Ordinal);
 

@@ -148,6 +148,10 @@ public sealed record RoleSummary(string Name, string? Owner, string Epoch, Place
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DataProblem>? DataProblems { get; init; }
 
+    /// <summary>Gets what the nodes find wrong with its systemd units; null when there is nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ServiceProblem>? ServiceProblems { get; init; }
+
     /// <summary>Gets the last lines that the role or its resource printed; null unless it has failed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LogPage? LastOutput { get; init; }

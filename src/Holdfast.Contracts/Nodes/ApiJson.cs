@@ -33,6 +33,8 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(RoleDetail))]
 [JsonSerializable(typeof(RoleExplain))]
 [JsonSerializable(typeof(IReadOnlyList<Standby>))]
+[JsonSerializable(typeof(ServiceRequest))]
+[JsonSerializable(typeof(ServiceInspection))]
 [JsonSerializable(typeof(MoveRequest))]
 [JsonSerializable(typeof(AcceptDataRequest))]
 [JsonSerializable(typeof(Vms.VmStatus))]

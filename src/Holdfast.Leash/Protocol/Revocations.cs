@@ -25,6 +25,15 @@ public static class Revocations
     /// <summary>Removes a file.</summary>
     public static string File(string path) => $"file\t{Escape(path)}";
 
+    /// <summary>
+    /// Shell code that stops the service <c>$1</c>. In a shutdown, its stop job is ordered after Holdfast's own, which
+    /// waits for this command (ADR 152).
+    /// </summary>
+    public const string StopService = """
+        case $(systemctl is-system-running) in stopping) mode=ignore-dependencies ;; *) mode=replace ;; esac
+        systemctl --no-ask-password --job-mode=$mode stop "$1"
+        """;
+
     /// <summary>Takes back the grant without which the service manager does not start the service, kills its control group and has it stopped.</summary>
     /// <param name="service">The unit of the service manager, such as <c>nginx.service</c>.</param>
     /// <param name="grant">The file that the unit asserts when it starts.</param>

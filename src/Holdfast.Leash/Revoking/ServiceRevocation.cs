@@ -9,8 +9,8 @@ namespace Holdfast.Leash.Revoking;
 /// </summary>
 internal sealed class ServiceRevocation(string service, string grant, string controlGroup) : Revocation
 {
-    private const string Stop = """
-        systemctl --no-ask-password stop "$1" 2>/dev/null
+    private const string Stop = $"""
+        {Protocol.Revocations.StopService} 2>/dev/null
         state=$(systemctl --no-ask-password show --property=ActiveState --property=Job "$1") || exit 1
         case $state in *Job=[1-9]*) exit 1 ;; esac
         case $state in *ActiveState=inactive*|*ActiveState=failed*) exit 0 ;; esac

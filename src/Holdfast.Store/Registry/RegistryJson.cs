@@ -60,6 +60,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(MemberReport))]
 [JsonSerializable(typeof(RewindRecord))]
 [JsonSerializable(typeof(NodeReachability))]
+[JsonSerializable(typeof(NodeServices))]
 [JsonSerializable(typeof(DeviceClaim))]
 [JsonSerializable(typeof(DataRecord))]
 public sealed partial class RegistryJson : JsonSerializerContext

@@ -16,6 +16,9 @@ public static class RegistryKeys
     /// <summary>Which ping targets each node does not reach.</summary>
     public const string Reachability = "reachability/";
 
+    /// <summary>What each node finds wrong with the systemd units of roles.</summary>
+    public const string Services = "services/";
+
     /// <summary>Followed by <c>role/resource</c>: the device that a disk resource uses.</summary>
     public const string DeviceClaims = "devices/";
 

@@ -15,7 +15,7 @@ namespace Holdfast.Store.Registry;
 /// <param name="Generation">The fresh generation (<see cref="Generations.Fresh"/>).</param>
 public sealed record StoreRebirth(NodeName By, int Generation)
 {
-    private static readonly string[] OfTheMoment = [RegistryKeys.Planner, RegistryKeys.Tokens, RegistryKeys.Statuses, RegistryKeys.Healths, RegistryKeys.Reachability, RegistryKeys.Doctor];
+    private static readonly string[] OfTheMoment = [RegistryKeys.Planner, RegistryKeys.Tokens, RegistryKeys.Statuses, RegistryKeys.Healths, RegistryKeys.Reachability, RegistryKeys.Services, RegistryKeys.Doctor];
 
     /// <summary>Gets whether no commit that was ever acknowledged can be missing: then what is known of how leases ended stays known.</summary>
     public bool Lossless { get; init; }

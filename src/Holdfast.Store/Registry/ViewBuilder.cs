@@ -115,6 +115,11 @@ public static class ViewBuilder
             RegistryKeys.Leases => view with { Leases = Set(view.Leases, known.Leases, new NodeName(name), value, RegistryJson.Default.LeaseRecord, revision, lease => lease.Node) },
             RegistryKeys.Healths => view with { Health = Set(view.Health, known.Health, new NodeName(name), value, RegistryJson.Default.NodeHealth, revision) },
             RegistryKeys.Reachability => view with { Reachability = Set(view.Reachability, known.Reachability, new NodeName(name), value, RegistryJson.Default.NodeReachability, revision) },
+            RegistryKeys.Services => view with
+            {
+                Services = Set(
+                    view.Services, known.Services, new(name), value, RegistryJson.Default.NodeServices, revision),
+            },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = Set(view.DeviceClaims, known.DeviceClaims, name, value, RegistryJson.Default.DeviceClaim, revision) },
             RegistryKeys.Data => view with
             {
@@ -167,6 +172,8 @@ public static class ViewBuilder
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
             RegistryKeys.Data => view with { Data = view.Data.Remove(name) },
+            RegistryKeys.Services =>
+                EntityName.IsValid(name) ? view with { Services = view.Services.Remove(new(name)) } : view,
             RegistryKeys.Reachability => EntityName.IsValid(name) ? view with { Reachability = view.Reachability.Remove(new NodeName(name)) } : view,
             _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.Remove(key) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.Remove(key) },

@@ -14,6 +14,7 @@ const page = <K extends string>(load: () => Promise<Record<K, ComponentType<neve
 const routes: [string, PageOf][] = [
   ['/cluster', page(() => import('./pages/Cluster'), 'Cluster')],
   ['/roles', page(() => import('./pages/Roles'), 'Roles')],
+  ['/new-service-role', page(() => import('./pages/ServiceRole'), 'ServiceRole')],
   ['/new-role', page(() => import('./pages/RoleEdit'), 'RoleEdit')],
   ['/roles/:role', page(() => import('./pages/Role'), 'Role')],
   ['/roles/:role/edit', page(() => import('./pages/RoleEdit'), 'RoleEdit')],

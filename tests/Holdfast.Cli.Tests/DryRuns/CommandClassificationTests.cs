@@ -77,7 +77,7 @@ public sealed class CommandClassificationTests
         recovery: backup resume send-keys
         report: send
         resource: add online
-        role: create maintenance start
+        role: maintenance start
         scheduler: start
         sso: link
         sync: pause resume

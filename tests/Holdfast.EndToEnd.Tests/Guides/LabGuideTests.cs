@@ -46,14 +46,15 @@ public sealed partial class LabGuideTests : IAsyncLifetime
     [DatabaseFact]
     public async Task The_highly_available_services_answer_and_keep_their_data_in_a_failover()
     {
-        const string page = "curl -fs -m 5 -o /dev/null http://10.0.0.100:8000/";
+        const string page = "curl -fs -m 5 -o /dev/null http://10.0.0.102:8000/";
         var guide = new Guide("highly-available-service.md");
         await _lab.AddSharedDiskAsync("orders", 256 << 20);
         await CreateClusterAsync();
         foreach (var host in _lab.Hosts)
             await host.ShellAsync("ln -s shared /dev/mapper");
 
-        await A.ShellAsync(guide.Take("A web server with a virtual address"));
+        guide.Take("A systemd service"); // DebianHostTests runs it.
+        await A.ShellAsync(guide.Take("A program without a unit"));
         await A.ShellAsync(guide.Take("PostgreSQL on a shared disk"));
 
         guide.AssertAllTaken();

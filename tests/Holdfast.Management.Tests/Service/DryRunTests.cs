@@ -21,6 +21,7 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
         var before = await StateAsync();
         (string Line, string Expected)[] previews =
         [
+            ("role create idle --process sleep", "Would create role idle"),
             ("role stop web", $"role web (online on {node})"),
             ("role delete web", "main (process)"),
             ($"delete -f {file}", "policy gold"),

@@ -14,6 +14,9 @@ public static class Area
     /// <summary>Resource types, shared disks, fencing and SCSI reservations.</summary>
     public const string Resources = "resources";
 
+    /// <summary>The package on Debian 12 and 13, with their own systemd, etcd and services.</summary>
+    public const string Hosts = "hosts";
+
     /// <summary>Schedules, job workers and client machines.</summary>
     public const string Jobs = "jobs";
 

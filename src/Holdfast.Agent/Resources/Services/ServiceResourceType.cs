@@ -1,9 +1,10 @@
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Resources.Services;
 
-/// <summary><c>service</c>: a service of systemd, which runs on the node that has the role and can be started on no other.</summary>
+/// <summary><c>service</c>: a systemd service that runs on the role's owner, and can start on no other node.</summary>
 internal sealed class ServiceResourceType : IResourceType
 {
     public const string TypeName = "service";
@@ -14,50 +15,103 @@ internal sealed class ServiceResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("service", PropertyShape.Text, Required: true, "The systemd service, such as nginx or postgresql@15-main. It must be disabled, because the cluster starts it. The unit's Restart= setting is overridden."),
-        new("check-interval", PropertyShape.Text, Required: false, "The interval between status checks, from 100ms to 1h. The default is 2s.", InPlace: true),
+        new(
+            "service",
+            PropertyShape.Text,
+            Required: true,
+            "The systemd service, such as nginx or postgresql@15-main. It must be disabled, because the cluster "
+                + "starts it. The unit's Restart= setting is overridden."
+        ),
+        new(
+            "check-interval",
+            PropertyShape.Text,
+            Required: false,
+            "The interval between status checks, from 100ms to 1h. The default is 2s.",
+            InPlace: true
+        ),
     ];
+
+    /// <summary>The unit that a resource names; null for other types.</summary>
+    public static string? UnitOf(ResourceSpec resource) =>
+        resource.Type == TypeName ? ServiceUnit.NameOf(resource.Text("service") ?? "") : null;
+
+    /// <summary>Reads a loaded unit on this node, or else says why there is none.</summary>
+    public static async Task<(ServiceFacts? Facts, string? Problem)> LoadAsync(
+        string name,
+        NodeName node,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!Environment.IsPrivilegedProcess)
+            return (null, $"the agent on node {node} is not root and cannot run systemd services.");
+        if (!Systemd.IsRunning)
+            return (null, $"node {node} does not run systemd; use the type process.");
+        try
+        {
+            var systemd = new Systemd(TimeProvider.System);
+            var unit = await systemd.ShowAsync(name, cancellationToken);
+            return ServiceRules.WhyNotLoaded(unit) is { } cause
+                ? (null, $"systemd on node {node} {cause}")
+                : (await ServiceFacts.ReadAsync(systemd, unit, cancellationToken), null);
+        }
+        catch (IOException error)
+        {
+            return (null, $"{name} could not be checked on node {node}: {error.Message}.");
+        }
+    }
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
         var path = ResourceProperties.PathOf(role, resource, "service");
-        foreach (var problem in ResourceProperties.CheckDuration(role, resource, "check-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1))) yield return problem;
-        if (ServiceUnit.NameOf(resource.Text("service") ?? "") is not { } name) yield return new(path, $"'{resource.Text("service")}' is not the name of a service; write it as systemctl shows it, such as nginx or nginx.service.");
-        else if (name.EndsWith("@.service", StringComparison.Ordinal)) yield return new(path, $"{name} is a template; name an instance of it.");
-        else if (IsEssential(name)) yield return new(path, $"{name} is required by the node and cannot be part of a role.");
-        else if (role.Resources.Any(other => other != resource && other.Type == Name && other.Text("service") is { } text && ServiceUnit.NameOf(text) == name)) yield return new(path, $"{name} is already run by another resource of this role.");
+        var (shortest, longest) = (TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
+        foreach (var problem in ResourceProperties.CheckDuration(role, resource, "check-interval", shortest, longest))
+            yield return problem;
+        if (ServiceRules.WhyInvalid(resource.Text("service") ?? "") is { } invalid)
+            yield return new(path, invalid);
+        else if (role.Resources.Any(other => other != resource && UnitOf(other) == UnitOf(resource)))
+            yield return new(path, $"{UnitOf(resource)} is already run by another resource of this role.");
     }
 
-    public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(
+        RoleSpec role,
+        ResourceSpec resource,
+        NodeCheckContext context,
+        CancellationToken cancellationToken
+    )
     {
-        var path = ResourceProperties.PathOf(role, resource, "service");
-        var name = ServiceUnit.NameOf(resource.RequiredText("service"))!;
-        if (!Environment.IsPrivilegedProcess) return [new(path, $"the agent on node {context.Node} is not root and cannot run systemd services.")];
-        if (!ServiceUnit.IsManagerHere) return [new(path, $"node {context.Node} does not run systemd; use the type process.")];
-
-        var unit = await ServiceUnit.FindAsync(name, TimeProvider.System, cancellationToken);
-        if (unit is not { LoadState: "loaded" }) return [new(path, $"systemd on node {context.Node} {WhyUnusable(unit, name)}.")];
-        if (IsEssential(unit.Id)) return [new(path, $"{name} is an alias of {unit.Id}, which the node itself needs.")];
-        if (unit.Id != name && role.Resources.Any(other => other.Type == Name && ServiceUnit.NameOf(other.Text("service") ?? "") == unit.Id))
-            return [new(path, $"{name} is an alias of {unit.Id}, which another resource of this role runs.")];
-        if (unit.StartsByItself) return [new(path, $"{name} is {unit.FileState} on node {context.Node} and would start at boot outside the cluster's control. Disable it there: systemctl disable --now {name}")];
-
-        var isOurs = context.HeldHere.Any(held => held.Role == role.Name.Value)
-            || (context.Present?.Resources.Any(present => present.Type == Name && present.Text("service") is { } text && ServiceUnit.NameOf(text) == name) ?? false);
-        return !isOurs && unit.ActiveState is "active" or "activating" or "reloading"
-            ? [new(path, $"{name} is already running on node {context.Node} outside any role; stop it there: systemctl stop {name}")]
-            : [];
+        var name = UnitOf(resource)!;
+        var (facts, problem) = await LoadAsync(name, context.Node, cancellationToken);
+        if (facts is not null)
+            problem = WhyRefused(name, facts, role, context);
+        return problem is null ? [] : [new(ResourceProperties.PathOf(role, resource, "service"), problem)];
     }
 
-    public IResource Create(ResourceContext context) => new ServiceResource(context, ResourceDigest.Of(this, context.Resource));
+    public IResource Create(ResourceContext context) =>
+        new ServiceResource(context, ResourceDigest.Of(this, context.Resource));
 
-    private static bool IsEssential(string name) => name is "holdfast.service" or "dbus.service" or "systemd-journald.service";
-
-    internal static string WhyUnusable(ServiceUnit? unit, string name) => unit?.LoadState switch
+    internal static string? WhyRefused(string name, ServiceFacts facts, RoleSpec role, NodeCheckContext context)
     {
-        null => "does not respond",
-        "not-found" => $"cannot find {name}; install its package",
-        "masked" => $"has {name} masked; unmask it: systemctl unmask {name}",
-        var state => $"cannot load {name} ({state}); see 'systemctl status {name}' there",
-    };
+        var (unit, node) = (facts.Unit, context.Node);
+        if (unit.Id != name && role.Resources.Any(other => UnitOf(other) == unit.Id))
+            return $"{name} is an alias of {unit.Id}, which another resource of this role runs.";
+
+        // A role that has the unit stays editable. Its problems are reported as warnings.
+        if (context.Present?.Resources.Any(present => UnitOf(present) == name) == true)
+            return null;
+        if (ServiceRules.WhyUnsuitable(facts) is { } unsuitable)
+            return unsuitable;
+
+        var disable = $"systemctl disable --now {string.Join(' ', [.. facts.Triggers, unit.Id])}";
+        if (unit.IsEnabled && unit.Id != name)
+            return $"{name} is an alias, which disabling the unit can remove. Use {unit.Id} instead.";
+        if (unit.IsEnabled)
+            return $"{name} is enabled on node {node}, but only its role may start it. Disable it there: {disable}";
+        if (facts.Triggers is [var trigger, ..])
+            return $"{trigger} activates {name} on node {node}. Disable both there: {disable}";
+        if (!unit.IsActive || context.HeldHere.Any(held => held.Role == role.Name.Value))
+            return null;
+        return facts.IsGranted
+            ? $"another role runs {name} on node {node}; remove it from that role first."
+            : $"{name} is already running on node {node} outside any role; stop it there: systemctl stop {name}";
+    }
 }

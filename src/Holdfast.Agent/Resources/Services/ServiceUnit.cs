@@ -1,28 +1,55 @@
 using System.Text.RegularExpressions;
-using Holdfast.Agent.Resources.Processes;
 
 namespace Holdfast.Agent.Resources.Services;
 
-/// <summary>A service of systemd as this machine knows it. Only looks.</summary>
-/// <param name="Id">Its real name, which its control group has: <c>mariadb.service</c> for the alias <c>mysql.service</c>.</param>
-/// <param name="LoadState"><c>loaded</c>, <c>not-found</c>, <c>masked</c> …</param>
-/// <param name="ActiveState"><c>active</c>, <c>inactive</c>, <c>failed</c>, <c>activating</c> …</param>
-/// <param name="Result">How it last ended: <c>success</c>, <c>exit-code</c>, <c>signal</c> …</param>
-/// <param name="FileState">Whether it is started at boot: <c>enabled</c>, <c>disabled</c>, <c>static</c> …</param>
-/// <param name="Slice">The slice that its control group is in.</param>
-internal sealed partial record ServiceUnit(string Id, string LoadState, string ActiveState, string Result, string FileState, string Slice)
+/// <summary>A unit as <c>systemctl show</c> describes it. The properties have systemd's names and values.</summary>
+internal sealed partial class ServiceUnit(string description)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+    public const string Properties =
+        "Id,LoadState,ActiveState,SubState,Result,UnitFileState,Slice,Type,ExecStart,ExecMainStatus,MainPID,"
+        + "InvocationID,Job,ConsistsOf,TriggeredBy,Requires,Wants,Before,After";
 
-    /// <summary>Gets whether it is started at boot without anybody asking.</summary>
-    public bool StartsByItself => FileState is "enabled" or "enabled-runtime";
+    private readonly ILookup<string, string> _values = description
+        .Split('\n')
+        .Select(line => line.Split('=', 2))
+        .Where(pair => pair.Length == 2)
+        .ToLookup(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
 
-    /// <summary>Whether systemd runs this machine.</summary>
-    public static bool IsManagerHere => Directory.Exists("/run/systemd/system");
+    /// <summary>Gets its real name: <c>mariadb.service</c> for the alias <c>mysql.service</c>.</summary>
+    public string Id => this["Id"];
 
-    /// <summary>The full name; null when it is not that of a service. No '%', '\' or '/': it stands in paths and in unit files.</summary>
+    public string LoadState => this["LoadState"];
+
+    public string ActiveState => this["ActiveState"];
+
+    public string ControlGroup => ControlGroupOf(Id, this["Slice"]);
+
+    public bool IsActive => ActiveState is "active" or "reloading" or "refreshing" or "activating";
+
+    /// <summary>
+    /// Gets whether <c>systemctl disable</c> has something to undo. It has not for <c>enabled-runtime</c>, which
+    /// generators cause, as for every PostgreSQL instance on Debian.
+    /// </summary>
+    public bool IsEnabled => this["UnitFileState"] == "enabled";
+
+    /// <summary>Gets whether it was stopped, rather than crashed. Java exits with 143 after SIGTERM.</summary>
+    public bool WasStopped =>
+        !IsActive && (this["Result"] is "success" or "timeout" || this["ExecMainStatus"] == "143");
+
+    public bool HasJob => this["Job"] is not ("" or "0");
+
+    /// <summary>Gets the words of each <c>ExecStart=</c> line. systemd does not show their quoting.</summary>
+    public IEnumerable<string[]> Commands =>
+        _values["ExecStart"].Select(line => Arguments().Match(line).Groups[1].Value.Split(' '));
+
+    public string this[string property] => _values[property].FirstOrDefault("");
+
+    /// <summary>The full name, or null if it is not a service's. It is safe in paths and unit files.</summary>
     public static string? NameOf(string text) =>
-        Form().IsMatch(text) && !text.Split('@')[0].Contains('.', StringComparison.Ordinal) ? text + ".service" : Form().IsMatch(text) && text.EndsWith(".service", StringComparison.Ordinal) ? text : null;
+        !Form().IsMatch(text) ? null
+        : text.EndsWith(".service", StringComparison.Ordinal) ? text
+        : text.Split('@')[0].Contains('.', StringComparison.Ordinal) ? null
+        : text + ".service";
 
     /// <summary>Its control group below the root: a slice <c>a-b.slice</c> lies in <c>a.slice</c>.</summary>
     public static string ControlGroupOf(string name, string slice)
@@ -32,15 +59,11 @@ internal sealed partial record ServiceUnit(string Id, string LoadState, string A
         return $"{string.Concat(folders)}/{name}";
     }
 
-    /// <summary>Asks systemd; null when it does not answer.</summary>
-    public static async Task<ServiceUnit?> FindAsync(string name, TimeProvider time, CancellationToken cancellationToken)
-    {
-        if (await Tool.RunAsync("systemctl", ["--no-ask-password", "show", "--property=Id,LoadState,ActiveState,Result,UnitFileState,Slice", name], Limit, time, cancellationToken) is not { ExitCode: 0 } answer) return null;
-        var values = answer.Output.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
-        string Of(string key) => values.GetValueOrDefault(key, "");
-        return new(values.GetValueOrDefault("Id", name), Of("LoadState"), Of("ActiveState"), Of("Result"), Of("UnitFileState"), Of("Slice"));
-    }
+    public string[] List(string property) => this[property].Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     [GeneratedRegex(@"^[A-Za-z0-9:_.@-]{1,200}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Form();
+
+    [GeneratedRegex(@"argv\[\]=(.*) ; ignore_errors=", RegexOptions.CultureInvariant)]
+    private static partial Regex Arguments();
 }

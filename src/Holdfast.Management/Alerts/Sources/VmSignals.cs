@@ -16,6 +16,7 @@ internal static class VmSignals
         [
             .. from role in roles
             from guest in role.Resources
+            where guest.Type != "service" // It pauses for a package upgrade, and fails if that takes too long.
             where guest.State is Impairments.Paused or Impairments.Unresponsive
             let isPaused = guest.State == Impairments.Paused
             select new AlertSignal

@@ -17,7 +17,10 @@ export function Roles() {
   const { data, error, isPending } = useCluster();
   const can = useCan();
   return (
-    <PageFrame title="Roles" actions={can('POST /apply') && <Button leftSection={<PlusIcon size={14} />} onClick={() => go('/new-role')}>New role</Button>}>
+    <PageFrame title="Roles" actions={can('POST /apply') && <>
+      <Button variant="default" onClick={() => go('/new-service-role')}>Add service</Button>
+      <Button leftSection={<PlusIcon size={14} />} onClick={() => go('/new-role')}>New role</Button>
+    </>}>
       <div className="panel">
         <DataTable label="Roles" rows={data?.roles ?? []} find={role => `${role.name} ${ownersOf(role).join(' ')} ${role.state}`} error={error} pending={isPending} rowKey={role => role.name} empty="No roles yet."
           choices={[{ name: 'state', label: 'State', of: role => role.state }, { name: 'kind', label: 'Kind', of: role => (isJob(role) ? 'job' : 'role'), initial: 'role' }]} columns={[

@@ -1,0 +1,12 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Holdfast.EndToEnd.Tests.Hosts;
+
+[Tier(Tier.Lab), Area(Area.Hosts)]
+public sealed class Debian13Tests(Debian13Tests.Trixie lab, ITestOutputHelper output)
+    : DebianHostTests(lab, output),
+        IClassFixture<Debian13Tests.Trixie>
+{
+    public sealed class Trixie() : DebianLab("trixie");
+}

@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Builds the root file system of a Debian host, unless it is cached, and prints its path. It uses this machine's mirror.
+#
+#   build-root.sh SUITE
+set -euo pipefail
+suite=$1
+cache=/var/cache/holdfast-tests/hosts
+services='nginx nginx-common mariadb-server redis-server postgresql postgresql-common'
+installed="$services etcd-server systemd systemd-sysv dbus libpam-systemd iproute2 nftables procps curl apt-utils"
+installed+=' ca-certificates tzdata libsqlite3-0'
+optional='haproxy ufw unattended-upgrades'
+root=$cache/$suite-$(sha256sum <<<"$installed $optional" | cut -c1-8)
+
+# Hosts have no route out. They install the optional packages, and reinstall the services, from a local repository.
+fill_repository="mkdir /usr/local/debs && cd /usr/local/debs
+  apt-get clean
+  apt-get install -qq --download-only --reinstall $optional $services libc6 postgresql-\$(ls /etc/postgresql)
+  mv /var/cache/apt/archives/*.deb .
+  apt-ftparchive packages . >Packages"
+
+build() {
+  local release mirror keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+  release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+  if grep -qx ID=debian /etc/os-release; then
+    # shellcheck disable=SC2016 # apt expands it.
+    mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $release" | sed -n 1p)
+  fi
+  apt-config dump Acquire | sed -n '/::proxy/Ip' >"$cache/apt.conf"
+  rm -rf --one-file-system "$cache/$suite"-*
+  unshare --mount --pid --fork mmdebstrap --quiet --variant=apt --aptopt="$cache/apt.conf" --dpkgopt=force-unsafe-io \
+    --include="$installed" --customize-hook="chroot \"\$1\" sh -ec '$fill_repository'" \
+    "$suite" "$root.new" "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $suite main"
+  rm -f "$root.new"/etc/{resolv.conf,apt/apt.conf.d/99mmdebstrap,apt/sources.list.d/*}
+  echo 'APT::Install-Recommends "false";' >"$root.new/etc/apt/apt.conf.d/99lab"
+  echo 'deb [trusted=yes] file:/usr/local/debs ./' >"$root.new/etc/apt/sources.list"
+  unshare --net chroot "$root.new" apt-get update -qq
+  mv "$root.new" "$root"
+}
+
+mkdir -p "$cache"
+exec 9>"$cache/$suite.lock"
+flock 9
+[[ -d $root ]] || build >&2
+echo "$root"
