@@ -10,7 +10,7 @@ using Holdfast.Hosting;
 
 namespace Holdfast.Agent.Services;
 
-/// <summary>Looks after the systemd units of roles on every possible owner, and serves <see cref="ServiceApi"/>.</summary>
+/// <summary>Gates and monitors the systemd units of roles, and serves <see cref="ServiceApi"/>.</summary>
 internal sealed class ServiceFeature(NodeContext node, OperationsFeature operations, PeerFeature peers) : IAgentFeature
 {
     private const string InspectPath = "v1/peer/services/inspect";

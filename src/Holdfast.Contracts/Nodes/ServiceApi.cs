@@ -9,7 +9,10 @@ public static class ServiceApi
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
 
     public static Contract<ServiceRequest, ServiceInspection> Inspect =>
-        new(Group, "POST /services/inspect", Inspects, [], "Checks that a role can run a systemd service.");
+        new(Group, "POST /services/inspect", Inspects, [], "Checks that a role can run a systemd service.")
+        {
+            IsAudited = false,
+        };
 
     public static Contract<ServiceRequest, Done> Disable =>
         new(

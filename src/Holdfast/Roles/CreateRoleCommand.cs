@@ -24,7 +24,7 @@ internal static class CreateRoleCommand
         var address = Arguments.Text("--address", "A virtual address that follows the role.", "ADDRESS/PREFIX");
         var @interface = Arguments.Text("--interface", "The network interface of the address. The default is the one in its subnet.", "NAME");
         var probe = Arguments.Repeated(
-            "--probe", "A health probe: tcp:HOST:PORT, an http URL or none. A running service gets a default.", "PROBE");
+            "--probe", "A health probe: tcp:HOST:PORT, an http URL or none. A service has a default.", "PROBE");
         var possible = Arguments.List("--possible-owners", "The nodes that may own it. The default is every member.", "NODES");
         var preferred = Arguments.List("--preferred-owners", "The preferred nodes, in order of preference.", "NODES");
         var failback = Arguments.Text("--failback", "When to fail back to a preferred node: never, immediate (or at-once), manual (or ask), or a daily window HH:MM-HH:MM in UTC.", "WHEN");
@@ -70,7 +70,7 @@ internal static class CreateRoleCommand
 
             run.Report.WarnAll(found?.Notes ?? []);
             if (found is not null && !run.Json)
-                run.Report.Line($"Probe: {(probes is [] ? "none, so a hang is not noticed" : string.Join(", ", probes))}");
+                run.Report.Line($"Probe: {(probes is [] ? "none; a hang goes unnoticed" : string.Join(", ", probes))}");
             if (run.IsDryRun)
             {
                 var first = inUse is null ? "" : $"stop and disable {inUse}, and ";
@@ -81,7 +81,8 @@ internal static class CreateRoleCommand
             if (inUse is not null)
             {
                 if (!Confirmation.IsPossible(run, yes))
-                    throw new UsageException("confirmation", $"This would stop and disable {inUse}.", "Add --yes.");
+                    throw new UsageException(
+                        "confirmation-required", $"This would stop and disable {inUse}.", "Add --yes.");
                 Confirmation.Ask(run, yes, $"Stop and disable {inUse}, so that role {role} can run it?");
                 var disabled = await run.Agent.CallAsync(ServiceApi.Disable, request!, cancellationToken);
                 if (!run.Json) run.Report.Line(disabled.Message);

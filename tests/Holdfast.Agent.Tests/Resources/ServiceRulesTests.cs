@@ -3,7 +3,6 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Services;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Holdfast.Agent.Tests.Resources;
 
@@ -14,7 +13,7 @@ public sealed class ServiceRulesTests
     private static readonly ServiceUnit Running = Unit("ActiveState=active", "SubState=running", "InvocationID=1");
     private static readonly ServiceUnit Stopped = Unit("ActiveState=inactive", "Result=success");
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly SkippingTime _time = new();
     private readonly ServiceHealth _health;
 
     public ServiceRulesTests() => _health = new(_time, StartTimeout);
@@ -48,11 +47,11 @@ public sealed class ServiceRulesTests
         Assert.Single(ServiceRules.FindProblems(new(Running) { IsGranted = true, MainProcessIsOutside = true }, "a"));
 
     [Fact]
-    public void A_stop_during_an_upgrade_is_excused_for_a_limited_time()
+    public async Task A_stop_during_an_upgrade_is_excused_for_a_limited_time()
     {
         Assert.NotNull(_health.Observe(Stopped, isInstalling: false));
         Assert.Null(_health.Observe(Stopped, isInstalling: true));
-        _time.Advance(ServiceHealth.UpgradeLimit);
+        await Task.Delay(ServiceHealth.UpgradeLimit, _time);
         Assert.NotNull(_health.Observe(Stopped, isInstalling: true));
     }
 
@@ -61,13 +60,13 @@ public sealed class ServiceRulesTests
         Assert.NotNull(_health.Observe(Unit("ActiveState=failed", "Result=signal"), isInstalling: true));
 
     [Fact]
-    public void Probes_may_fail_for_the_start_timeout_after_an_upgrade_has_restarted_the_unit()
+    public async Task Probes_may_fail_for_the_start_timeout_after_an_upgrade_has_restarted_the_unit()
     {
         _health.Observe(Running, isInstalling: true);
         Assert.False(_health.IsUpgrading);
         _health.Observe(Unit("ActiveState=active", "InvocationID=2"), isInstalling: true);
         Assert.True(_health.IsUpgrading);
-        _time.Advance(StartTimeout);
+        await Task.Delay(StartTimeout, _time);
         Assert.False(_health.IsUpgrading);
     }
 

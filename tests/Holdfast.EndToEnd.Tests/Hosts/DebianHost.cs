@@ -10,8 +10,11 @@ public sealed class DebianHost(string labDirectory, string name, string address)
     public string Address => address;
 
     /// <summary>Runs a script as root with <c>bash -e</c>.</summary>
-    public Task<ProcessResult> RunAsync(string script) =>
-        TestProcess.RunAsync(new ProcessStartInfo(DebianLab.Script("lab.sh"), ["enter", labDirectory, name, script]));
+    public Task<ProcessResult> RunAsync(string script, TimeSpan? limit = null) =>
+        TestProcess.RunAsync(
+            new ProcessStartInfo(DebianLab.Script("lab.sh"), ["enter", labDirectory, name, script]),
+            limit
+        );
 
     /// <summary>Returns the trimmed output of a script that must succeed.</summary>
     public async Task<string> ShellAsync(string script) => (await RunAsync(script)).Succeeded().Trim();

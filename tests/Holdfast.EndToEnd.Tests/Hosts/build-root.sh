@@ -18,18 +18,38 @@ fill_repository="mkdir /usr/local/debs && cd /usr/local/debs
   mv /var/cache/apt/archives/*.deb .
   apt-ftparchive packages . >Packages"
 
-build() {
-  local release mirror keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+source_of() { # source_of SUITE: its line for sources.list
+  local release mirror=http://deb.debian.org/debian
   release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   if grep -qx ID=debian /etc/os-release; then
     # shellcheck disable=SC2016 # apt expands it.
     mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $release" | sed -n 1p)
   fi
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $1 main"
+}
+
+# The packages of an upgrade to Debian 13, as a second local repository.
+fetch_upgrade() {
+  local new=$root.upgrade
+  mkdir -p "$new"/{lists,debs}/partial
+  source_of trixie >"$new/sources.list"
+  local apt=(apt-get -qq -o APT::Sandbox::User=root -o APT::Install-Recommends=false -o Dir::Etc::SourceParts=-
+    -o Dir::Etc::SourceList="$new/sources.list" -o Dir::State="$new" -o Dir::State::status="$root/var/lib/dpkg/status"
+    -o Dir::Cache="$new" -o Dir::Cache::Archives=debs)
+  "${apt[@]}" update
+  "${apt[@]}" --download-only full-upgrade
+  rm -rf "$root/usr/local/trixie"
+  mv "$new/debs" "$root/usr/local/trixie"
+  chroot "$root" sh -ec 'cd /usr/local/trixie; apt-ftparchive packages . >index; mv index Packages'
+  rm -r "$new"
+}
+
+build() {
   apt-config dump Acquire | sed -n '/::proxy/Ip' >"$cache/apt.conf"
   rm -rf --one-file-system "$cache/$suite"-*
   unshare --mount --pid --fork mmdebstrap --quiet --variant=apt --aptopt="$cache/apt.conf" --dpkgopt=force-unsafe-io \
     --include="$installed" --customize-hook="chroot \"\$1\" sh -ec '$fill_repository'" \
-    "$suite" "$root.new" "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $suite main"
+    "$suite" "$root.new" "$(source_of "$suite")"
   rm -f "$root.new"/etc/{resolv.conf,apt/apt.conf.d/99mmdebstrap,apt/sources.list.d/*}
   echo 'APT::Install-Recommends "false";' >"$root.new/etc/apt/apt.conf.d/99lab"
   echo 'deb [trusted=yes] file:/usr/local/debs ./' >"$root.new/etc/apt/sources.list"
@@ -41,4 +61,5 @@ mkdir -p "$cache"
 exec 9>"$cache/$suite.lock"
 flock 9
 [[ -d $root ]] || build >&2
+[[ $suite != bookworm || -f $root/usr/local/trixie/Packages ]] || fetch_upgrade >&2
 echo "$root"

@@ -28,8 +28,9 @@ internal sealed class ServiceHealth(TimeProvider time, TimeSpan startTimeout)
             return ObserveActive(unit, isInstalling);
         if (isInstalling && unit.WasStopped)
             _stoppedAt ??= time.GetTimestamp();
+        var result = unit["Result"] is "" or "success" ? "" : $" ({unit["Result"]})";
         if (_stoppedAt is not { } stopped)
-            return $"{unit.Id} is {unit.ActiveState}{(unit["Result"] is "" or "success" ? "" : $" ({unit["Result"]})")}";
+            return $"{unit.Id} is {unit.ActiveState}{result}";
         return time.GetElapsedTime(stopped) < UpgradeLimit
             ? null
             : $"{unit.Id} was stopped for a package upgrade that has not ended within {Durations.Format(UpgradeLimit)}";

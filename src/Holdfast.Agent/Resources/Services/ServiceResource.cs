@@ -102,7 +102,7 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
             .AsEffectOf("stop-failed", $"{_name} could not be stopped");
     }
 
-    /// <exception cref="IOException">systemd does not respond, which the runner does not count as a failure.</exception>
+    /// <exception cref="IOException">systemd does not respond, which does not count as a failure.</exception>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
         var unit = await _systemd.ShowAsync(_name, cancellationToken);
