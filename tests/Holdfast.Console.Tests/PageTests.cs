@@ -16,6 +16,7 @@ public sealed partial class PageTests(Browser browser)
         ("/roles/:role", ":role", "Standby nodes"),
         ("/roles/:role/edit", null, null),
         ("/new-role", "New role", null),
+        ("/new-service-role", "New role from a service", null),
         ("/databases", "Databases", null),
         ("/shared-volumes", "Shared volumes", null),
         ("/coverage", "Coverage", "Protect…"),

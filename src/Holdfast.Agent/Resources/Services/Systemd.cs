@@ -51,9 +51,15 @@ internal sealed class Systemd(TimeProvider time)
         for (var attempt = 1; ; attempt++)
         {
             var result = await Tool.RunAsync("systemctl", arguments, QueryLimit, time, cancellationToken);
-            var units = (result?.Output ?? "").Split("\n\n").Select(text => new ServiceUnit(text)).ToArray();
-            if (result?.ExitCode == 0 && units.Length == names.Length && units.All(unit => unit.ActiveState != ""))
-                return units;
+            if (result is { ExitCode: 0, Output: { Length: > 0 } output })
+            {
+                // Empty lines separate the units, but a command can also contain one.
+                var texts = names.Length == 1 ? [output] : output.Split("\n\n");
+                return texts.Length == names.Length
+                    ? [.. texts.Select(text => new ServiceUnit(text))]
+                    : await Task.WhenAll(names.Select(name => ShowAsync(name, cancellationToken)));
+            }
+
             if (result is null || attempt == Attempts)
                 throw new IOException("systemd does not respond");
             await Task.Delay(RetryPause, time, cancellationToken); // It drops its clients when it re-executes.
