@@ -7,10 +7,12 @@ namespace Holdfast.Management.Tests.Service;
 [Tier(Tier.Quick), Area(Area.Management)]
 public sealed class SecurityPageTests
 {
-    [Fact]
-    public void Each_claim_names_tests_that_exist()
+    [Theory]
+    [InlineData("docs/guides/security.md")]
+    [InlineData("docs/reference/security.md")]
+    public void Each_claim_names_tests_that_exist(string page)
     {
-        var lines = File.ReadAllLines(Path.Join(DevService.Root(), "docs/guides/security.md"));
+        var lines = File.ReadAllLines(Path.Join(DevService.Root(), page));
         var claims = lines.Where(
             (line, index) =>
                 line.StartsWith('|')
