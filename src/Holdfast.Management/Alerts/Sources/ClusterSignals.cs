@@ -19,7 +19,7 @@ public static class ClusterSignals
     public static ImmutableArray<AlertSignal> Of(ClusterStatus cluster, IReadOnlyList<FailureOutlook>? failures, Func<string, bool> isBound) =>
         [.. DataSignals.Of(cluster.Roles), // The first signal about a subject is the one that is shown.
             .. Nodes(cluster), .. Roles(cluster), .. Store(cluster), .. WriteBackSignals.Of(cluster.Roles),
-            .. ServiceSignals.Of(cluster.Roles),
+            .. UnitSignals.Of(cluster.Roles),
             .. VolumeSignals.Of(cluster.ClusterVolumes ?? []),
             .. failures is null ? [] : Redundancy(cluster, failures, isBound)];
 

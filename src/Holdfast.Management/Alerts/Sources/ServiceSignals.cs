@@ -1,20 +1,22 @@
+using System.Collections.Immutable;
 using Holdfast.Contracts.Alerts;
-using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
 
-/// <summary>Reports problems with the systemd units of roles, under a trigger that existing rules know. Pure.</summary>
-internal static class ServiceSignals
+/// <summary>What the management service has to say of itself: source <see cref="Source"/>.</summary>
+public static class ServiceSignals
 {
-    public static IEnumerable<AlertSignal> Of(IEnumerable<RoleSummary> roles) =>
-        from role in roles
-        where role.ServiceProblems is [_, ..]
-        select new AlertSignal
+    /// <summary>The name of the source.</summary>
+    public const string Source = "service";
+
+    /// <summary>Whether the repository database answers.</summary>
+    /// <param name="reason">Why it does not; null when it does.</param>
+    public static ImmutableArray<AlertSignal> OfDatabase(string? reason) => reason is null ? [] :
+    [
+        new()
         {
-            Trigger = AlertTrigger.NodeUnhealthy,
-            Subject = $"role:{role.Name}",
-            Sentence = $"A service of role {role.Name} is not fully under the cluster's control.",
-            Because = string.Join(' ', role.ServiceProblems!.Select(problem => problem.Message)),
-            Hint = role.ServiceProblems![0].Hint,
-        };
+            Trigger = AlertTrigger.DatabaseDown, Subject = "service", Sentence = "The history database is unavailable.", Because = reason,
+            Hint = "Start the database; the service reconnects automatically. Backups continue, and the nodes keep the history in their journals.",
+        },
+    ];
 }
