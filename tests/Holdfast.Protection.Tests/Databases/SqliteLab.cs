@@ -14,7 +14,8 @@ internal sealed class SqliteLab(FileBackupLab files) : IAsyncDisposable
 
     public string Folder { get; } = Directory.CreateDirectory(files.PathOf("app")).FullName;
 
-    public TestProcess Program { get; } = TestProcess.Start("sqlite3", "-bail", files.PathOf("app/app.db"));
+    public TestProcess Program { get; } =
+        TestProcess.Start(new("sqlite3", ["-bail", files.PathOf("app/app.db")]) { RedirectStandardInput = true });
 
     public string Database => $"{Folder}/app.db";
 
