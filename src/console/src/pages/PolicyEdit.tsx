@@ -12,7 +12,7 @@ import { DataTable } from '../parts/DataTable';
 import { TextDiff } from '../parts/Diff';
 import { hasDraft, useDraft } from '../parts/drafts';
 import { suggestedFleetPolicy } from '../parts/fleet/fleetItems';
-import { count, some } from '../parts/format';
+import { count, some, words } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
@@ -116,8 +116,15 @@ function usePreview(policy: Policy): PreviewState {
   return { ...state, busy: offered && policy.name !== '' && state.of !== text };
 }
 
+function describeJob({ name, purpose, thing }: PolicyPreview['jobs'][number]): string {
+  const item = thing?.replace(/^tree:/, '').replace(/@role\/([^@/]+)$/, ' with role $1')
+    .replace(/@([^@/]+)$/, ' on $1');
+  return purpose ? [words(termFor(purpose)), item].filter(Boolean).join(' of ') : name;
+}
+
 function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) => string | undefined }) {
   const { answer, error, busy } = of;
+  const onlyCreates = !!answer?.jobs.length && answer.jobs.every(job => job.action === 'create');
   if (!answer && !error && !busy) return null;
   return (
     <Panel title="Preview" actions={busy && <Loader size={14} role="status" aria-label="Loading preview" />}>
@@ -128,15 +135,14 @@ function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) =
         {answer && answer.jobs.length > 0 && (
           <div className="panel">
             <DataTable label="Policy jobs" rows={answer.jobs} rowKey={row => row.name} columns={[
-              { title: 'Job', cell: row => row.name },
+              { title: 'Job', cell: row => <span title={row.name}>{describeJob(row)}</span> },
               { title: 'Change', cell: row => <State of={row.action ?? 'same'} tone={row.action === 'remove' ? 'bad' : row.action === 'add' || row.action === 'create' ? 'ok' : 'busy'} plain />, look: 'tight' },
-              { title: 'Purpose', cell: row => [termFor(row.purpose ?? ''), row.thing].filter(Boolean).join(' of ') },
               { title: 'Vault', cell: row => row.vault ?? '–' },
             ]} />
           </div>
         )}
         {answer?.fleet?.map(({ item, machines }) => <Text key={item} size="sm">Fleet item <b>{item}</b> matches {machines ? `${count(machines.length, 'machine')}${machines.length > 0 ? `: ${some(machines, 20)}` : ''}` : 'unknown machines'}.</Text>)}
-        {answer?.diff && <TextDiff text={answer.diff} label="Differences" />}
+        {answer?.diff && !onlyCreates && <TextDiff text={answer.diff} label="Differences" />}
         {answer && answer.problems.length === 0 && answer.jobs.length === 0 && !answer.diff && !answer.fleet && <Text size="sm" c="dimmed">No changes.</Text>}
       </Stack>
     </Panel>

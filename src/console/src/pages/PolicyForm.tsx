@@ -293,6 +293,11 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
             >
               Add item
             </Button>
+            {isMinimal && (
+              <Text size="xs" c="dimmed">
+                For a database, a volume or a whole machine, select More options.
+              </Text>
+            )}
           </Group>
         </Stack>
       </Fieldset>

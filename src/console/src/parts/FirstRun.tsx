@@ -132,15 +132,17 @@ function Outcome({ snapshot }: { snapshot: SnapshotRow }) {
       <Text size="sm" fw={600}>
         {title}
       </Text>
-      The backup of {moment(snapshot.taken)} is in vault {vault.name}.{' '}
-      {vault.location.startsWith('/') && (
-        <>
-          That vault is a directory, so it can be lost with its machine. Next, keep a copy on another machine:{' '}
-          <Link to="/vaults">add a vault</Link> on a server or in S3, and select it in{' '}
-          <Link to="/policies">your policy</Link> too.{' '}
-        </>
-      )}
-      <Link to="/coverage">Coverage</Link> lists what is still at risk.
+      <Text size="sm">
+        The backup of {moment(snapshot.taken)} is in vault {vault.name}.{' '}
+        {vault.location.startsWith('/') && (
+          <>
+            That vault is a directory, so it can be lost with its machine. Next, keep a copy on another machine:{' '}
+            <Link to="/vaults">add a vault</Link> on a server or in S3, and select it in{' '}
+            <Link to="/policies">your policy</Link> too.{' '}
+          </>
+        )}
+        <Link to="/coverage">Coverage</Link> lists what is still at risk.
+      </Text>
     </Alert>
   );
 }

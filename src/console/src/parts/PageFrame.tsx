@@ -46,7 +46,7 @@ export function PageFrame({ title, trail = [], badge, lead, actions, children }:
           </Group>
           <Group gap="xs">
             {actions}
-            <Text size="sm"><a href={guideOf(path)} target="_blank" rel="help">Guide</a></Text>
+            <Text size="sm"><a className="link" href={guideOf(path)} target="_blank" rel="help">Guide</a></Text>
           </Group>
         </Group>
         {lead && <Text c="dimmed" size="sm" component="div" maw={820}>{lead}</Text>}

@@ -77,7 +77,7 @@ it('draws the lines of an axis of times at times that people say', () => {
   expect(inUnit(0, 'bytes/s')).toBe('0 B/s');
 });
 
-test.each(['seconds', 'ms', 'bytes'])('no label of an axis in %s is repeated', unit => {
+it.each(['seconds', 'ms', 'bytes'])('no label of an axis in %s is repeated', unit => {
   for (let largest = 1; largest < 1e8; largest *= 1.1) {
     const { interval = 0, max = 0 } = axisScale(largest, unit);
     const labels = Array.from({ length: Math.round(max / interval) + 1 }, (_, i) => inUnit(i * interval, unit));
