@@ -62,9 +62,9 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         _watched[spec.Name] = resource;
         var watches = spec.Probes.Where(probe => probe.Purpose != ProbePurpose.Readiness).Select(probe => ProbeUntilFailedAsync(spec, probe, round.Token)).ToList();
         watches.Add(WatchReadinessAsync(spec, round.Token));
-        if (resource.CheckInterval is { } interval) watches.Add(CheckUntilFailedAsync(spec.Name, resource, interval, round.Token));
+        if (resource.CheckInterval is { } interval) watches.Add(CheckUntilFailedAsync(run, interval, round.Token));
+        else if (run.IsSettling) watches.Add(SettleAsync(run, round.Token));
         if (spec.Idle is { } idle) watches.Add(AskWhetherIdleAsync(spec, idle, round.Token));
-        if (run.IsSettling) watches.Add(SettleAsync(run, round.Token));
         watches.Add(NeverAsync(round.Token));
         try
         {
@@ -85,19 +85,18 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         }
     }
 
-    /// <summary>Reports that the resource has stayed up. A failure is left to the other watches.</summary>
+    /// <summary>For a resource without a check: the leash reports its exit, which cancels this wait.</summary>
     private async Task<string> SettleAsync(ResourceRun run, CancellationToken cancellationToken)
     {
-        while (run.IsSettling)
-        {
-            await Task.Delay(Settling.Time, context.Time, cancellationToken);
-            var check = await LookAsync(run.Spec.Name,
-                async () => new(await run.Resource.CheckAsync(cancellationToken)));
-            run.IsSettling = check is not { Passed: true };
-        }
-
-        inputs.TryWrite(new RoleInput.Settled(run.Spec.Name));
+        await Task.Delay(Settling.Time, context.Time, cancellationToken);
+        MarkSettled(run);
         return await NeverAsync(cancellationToken);
+    }
+
+    private void MarkSettled(ResourceRun run)
+    {
+        run.IsSettling = false;
+        inputs.TryWrite(new RoleInput.Settled(run.Spec.Name));
     }
 
     private async Task<string> NeverAsync(CancellationToken cancellationToken)
@@ -153,14 +152,16 @@ internal sealed class ResourceWatch(RoleRunContext context, Warrant warrant, Cha
         }
     }
 
-    private async Task<string> CheckUntilFailedAsync(ResourceName name, IResource resource, TimeSpan interval, CancellationToken cancellationToken)
+    private async Task<string> CheckUntilFailedAsync(
+        ResourceRun run, TimeSpan interval, CancellationToken cancellationToken)
     {
-        var noticed = false;
+        var (name, resource, noticed) = (run.Spec.Name, run.Resource, false);
         while (true)
         {
-            await Task.Delay(interval, context.Time, cancellationToken);
+            await Task.Delay(run.IsSettling ? Settling.Time : interval, context.Time, cancellationToken);
             var asked = context.Time.GetTimestamp();
             if (await LookAsync(name, async () => new ProbeOutcome(await resource.CheckAsync(cancellationToken))) is not { Reason: var problem }) continue;
+            if (problem is null && run.IsSettling) MarkSettled(run);
             if (problem is not null && (OnlyWaited(asked) || WaitsForVolume())) continue;
             if (problem is not null && !machine().Observing) return problem;
             if (problem is not null != noticed) Notice(name, problem, ref noticed);

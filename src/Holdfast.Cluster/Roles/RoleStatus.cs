@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Cluster.Roles;
@@ -26,7 +27,9 @@ public enum OnlineState
 /// <param name="Name">The resource.</param>
 /// <param name="State">Its state.</param>
 /// <param name="Reason">Why it is in this state, one sentence.</param>
-public sealed record ResourceStatus(ResourceName Name, OnlineState State, string Reason);
+/// <param name="IsSettling">See <see cref="Settling"/>. It needs no record format: older builds may ignore it.</param>
+public sealed record ResourceStatus(ResourceName Name, OnlineState State, string Reason,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsSettling = false);
 
 /// <summary>What the owner of a role last said of it: key <c>status/{role}</c>.</summary>
 public sealed record RoleStatus

@@ -6,10 +6,7 @@ namespace Holdfast.Cluster.Roles;
 /// </summary>
 public static class Settling
 {
-    /// <summary>The reason of a settling resource. Like <see cref="Impairments"/>, every release can show it.</summary>
-    public const string Reason = Prefix + " it has just started, and no probe confirms that it works";
-
-    private const string Prefix = "settling:";
+    public const string Reason = "settling: it has just started, and no probe confirms that it works";
 
     public static readonly TimeSpan Time = TimeSpan.FromSeconds(1.5);
 
@@ -17,6 +14,5 @@ public static class Settling
         resource.Type is "process" or "service" && resource.Probes.All(probe => probe.Purpose == ProbePurpose.Liveness);
 
     public static bool IsUnderWay(RoleStatus? role) =>
-        role is { State: OnlineState.Online }
-        && role.Resources.Any(resource => resource.Reason.StartsWith(Prefix, StringComparison.Ordinal));
+        role is { State: OnlineState.Online } && role.Resources.Any(resource => resource.IsSettling);
 }
