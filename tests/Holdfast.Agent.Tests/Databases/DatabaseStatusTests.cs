@@ -38,8 +38,11 @@ public sealed class DatabaseStatusTests
     [Fact]
     public void Its_members_are_ready_although_the_cluster_cannot_lose_a_voter()
     {
-        var problems = ImmutableSortedDictionary<NodeName, VoterProblem>.Empty.Add(new("c"), new("is down", true));
-        var scene = Serving with { View = Serving.View with { ObservedVoters = new(3, problems, null) } };
+        var silent = new VoterProblem("does not answer", IsVoter: true);
+        var problems = ImmutableSortedDictionary<NodeName, VoterProblem>
+            .Empty.Add(new("v"), silent)
+            .Add(new("w"), silent);
+        var scene = Serving with { View = Serving.View with { ObservedVoters = new(5, problems, null) } };
 
         Assert.Equal((DatabaseHealth.Degraded, true), (StatusOf(scene).Health, StatusOf(scene).MembersReady));
         Assert.False(StatusOf(scene.Links(Link("b"))).MembersReady);
