@@ -35,7 +35,8 @@ public sealed partial class SqlServerStaging(
     {
         try
         {
-            var previous = File.Exists(RestoreScript) ? await File.ReadAllTextAsync(RestoreScript, token) : Header;
+            var isFile = new FileInfo(RestoreScript) is { Exists: true, LinkTarget: null, Length: > 0 }; // No FIFO.
+            var previous = isFile ? await File.ReadAllTextAsync(RestoreScript, token) : Header;
             if (!previous.StartsWith(Header, StringComparison.Ordinal))
                 throw Failure($"{RestoreScript} belongs to another job.", "If that job is gone, delete the file.");
 

@@ -42,6 +42,7 @@ public sealed class SqlServerItemTests
     [InlineData("paths: [", "paths: [/other, ", "exactly one staging directory")]
     [InlineData("[far]", "[far, near]", "one vault")]
     [InlineData("database: shop,", "", "name of one database")]
+    [InlineData("instance: '.", "instance: 'other", "must be local")]
     [InlineData("2d", "weekly", "duration")]
     [InlineData("1KiB", "big", "size")]
     public void A_setting_that_could_lose_a_backup_is_refused(string valid, string invalid, string message)

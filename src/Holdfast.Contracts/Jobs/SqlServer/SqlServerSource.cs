@@ -49,7 +49,7 @@ public sealed partial record SqlServerSource(
         if (!IsAscii(source.Database, 128))
             report($"{Key}.database", "must be the name of one database, in at most 128 ASCII characters.");
         if (!InstanceName().IsMatch(source.Instance))
-            report($"{Key}.instance", @"must be a server such as localhost, 'localhost,1433' or '.\SQLEXPRESS'.");
+            report($"{Key}.instance", @"must be local, such as localhost, 'localhost,1433' or '.\SQLEXPRESS'.");
         if (source.LoginFile is { } file && (file is not (['/', ..] or [_, ':', ..]) || file.Any(char.IsControl)))
             report($"{Key}.login-file", "must be an absolute path.");
         return source;
@@ -67,6 +67,7 @@ public sealed partial record SqlServerSource(
     private static bool IsAscii(string text, int limit) =>
         text.Length > 0 && text.Length <= limit && text.All(letter => letter is >= ' ' and <= '~');
 
-    [GeneratedRegex(@"^[A-Za-z0-9.(][A-Za-z0-9._,:$()\\-]*\z")]
+    // A remote server would truncate its log into files that no snapshot gets.
+    [GeneratedRegex(@"^(localhost|127\.0\.0\.1|\.)(\\[A-Za-z0-9_$]+|,[0-9]+)?\z")]
     private static partial Regex InstanceName();
 }
