@@ -10,17 +10,17 @@ public sealed class ContainerDatabaseTests
         RunAsync(
             """
             bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | tail -1)
-            cp "$bin/psql" root/psql
+            cp "$bin/psql" root/opt/psql
             cat >psql <<'END'
             #!/bin/sh
             { id -G; id -u; env; setpriv --dump; } >/volume/seen 2>&1
-            exec /psql "$@"
+            exec /opt/psql "$@"
             END
             chmod +x psql
             serve="exec $bin/postgres -D /volume/data -k /tmp -c archive_mode=on \
               -c archive_command='cp %p /volume/spool/.new && sync /volume/spool/.new \
                 && mv /volume/spool/.new /volume/spool/%f && sync /volume/spool'"
-            sql() { pod exec shop /psql -h /tmp -Atc "$1"; }
+            sql() { pod exec shop /opt/psql -h /tmp -Atc "$1"; }
             start "$bin/initdb -N -A peer /volume/data; $serve" --volume "$PWD/psql:$bin/psql:ro"
             eventually sql 'create table t as select 1'
 

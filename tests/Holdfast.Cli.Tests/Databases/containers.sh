@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Podman containers whose root file system has this machine's /usr. All of Podman's state is in the working directory.
-mkdir -p root/{usr,etc,tmp} volume/{data,spool}
+mkdir -p root/{usr,etc,opt,tmp} volume/{data,spool}
 chmod 1777 root/tmp
 chmod 755 .
 for name in bin sbin lib lib64; do ln -s "usr/$name" "root/$name"; done
