@@ -45,7 +45,7 @@ public static class JobSignals
             // It has its own subject, because it stays open for long and must not hide a new failure of the job.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed) is { } archived && archived.Figures.ContainsKey(DatabaseJob.ClosedGapsFigure))
             {
-                var gap = Signal(job, AlertTrigger.JobFailed, $"Job {name} found a gap in the WAL before the newest base backup.", archived.Reason,
+                var gap = Signal(job, AlertTrigger.JobFailed, $"Job {name} found a gap in the log before the newest base backup.", archived.Reason,
                     "New commits are protected. 'holdfast database list' names the gap. This alert closes when retention removes the base backups before it.");
                 signals.Add(gap with { Subject = $"wal-gap:{job.Name}", Related = [gap.Subject, .. gap.Related] });
             }

@@ -29,6 +29,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         // The files move into place last, so that no server starts on a restore that ended before its target.
         var work = Path.Combine(target, "holdfast-unfinished");
         StoredFiles.MakeFolderWithin(work, owner);
+        string reached;
         try
         {
             using var scratch = await ContainerOrigin.ScratchIfUnreachableAsync(plan.Base, work, owner, token);
@@ -37,28 +38,25 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             var data = Path.Combine(reachable, "data");
             await UnpackAsync(plan.Base.Facts, entry, data, owner, token);
             await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, reachable, owner, token);
-            var reached = await RecoverAsync(plan.Base, data, token);
+            reached = await RecoverAsync(plan.Base, data, token);
             if (scratch is not null)
                 await DatabaseProgram.RunAsync(FileOwner.Self, "mv", [data, work], "database.write-failed", token);
-            foreach (var path in Directory.GetFileSystemEntries(Path.Combine(work, "data")))
-                Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
-            await DatabaseProgram.RunAsync(
-                FileOwner.Self,
-                "sync",
-                ["--file-system", target],
-                "database.write-failed",
-                token
-            );
-            return restored with
-            {
-                ReachedPoint = reached,
-                Notes = [$"It was recovered up to {reached}.", .. restored.Notes],
-            };
         }
-        finally
+        catch
         {
             Directory.Delete(work, recursive: true);
+            throw;
         }
+
+        foreach (var path in Directory.GetFileSystemEntries(Path.Combine(work, "data")))
+            Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
+        Directory.Delete(work, recursive: true);
+        await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["-f", target], "database.write-failed", token);
+        return restored with
+        {
+            ReachedPoint = reached,
+            Notes = [$"It was recovered up to {reached}.", .. restored.Notes],
+        };
     }
 
     private static FileOwner OwnerOf(DatabaseSnapshot backup) =>

@@ -149,6 +149,19 @@ internal sealed class LiveServer
                 $"The server at '{this["socket"]}' has the data directory '{this["datadir"]}', not '{Data}'.",
                 "Start the server of that directory, or set its socket with --socket or the key socket."
             );
+        // A server in a container may report the same paths as one on the host, and mean other files.
+        if (
+            Client.Site.Container is null
+            && _engine.Options.Socket is { } named
+            && this["socket"] is ['/', ..] own
+            && IdentityOf(named) != IdentityOf(own)
+        )
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.wrong-server",
+                $"'{named}' is not the socket of the server of '{Data}'. It leads to a container or a proxy.",
+                "Omit the socket, and name the data directory by its path on the host."
+            );
         // The variable version can be overridden, but only MySQL has a server UUID.
         var found = this["server_uuid"] == "" ? MariaDb.MariaDbEngine.EngineName : MySql.MySqlEngine.EngineName;
         if (found != _engine.Name)

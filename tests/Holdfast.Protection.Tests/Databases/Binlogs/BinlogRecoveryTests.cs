@@ -28,6 +28,11 @@ public sealed class BinlogRecoveryTests
             await BinlogLab.CodeOfAsync(DatabaseEngines.Create("mysql", lab.OptionsOf(server)).IdentifyAsync(default))
         );
         Assert.Equal(server.Socket, ServerSocket.Find(server.Data));
+
+        // As with a container, the path that the server reports for its socket means something else here.
+        var moved = lab.OptionsOf(server) with { Socket = server.Socket + "2" };
+        File.Move(server.Socket, moved.Socket);
+        Assert.Equal("database.wrong-server", await BinlogLab.CodeOfAsync(lab.BackUpAsync(moved)));
     }
 
     [Fact, Slow]
