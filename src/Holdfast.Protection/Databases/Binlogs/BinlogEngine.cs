@@ -32,6 +32,9 @@ public abstract class BinlogEngine : IDatabaseEngine
 
     internal abstract string[] BinlogOptions { get; }
 
+    /// <summary>Gets the client option that keeps or strips comments during a replay.</summary>
+    internal abstract string CommentsOption { get; }
+
     internal abstract string[] DumpOptions { get; }
 
     /// <summary>Gets a query that returns rows only on a replica.</summary>

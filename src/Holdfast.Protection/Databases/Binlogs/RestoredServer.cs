@@ -114,7 +114,14 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
         var (exit, error) = await DatabaseProgram.FeedAsync(
             client.Site,
             client.Program,
-            [.. client.Login, "--binary-mode", "--comments", "--local-infile=1", "--skip-reconnect", LargestPacket],
+            [
+                .. client.Login,
+                "--binary-mode",
+                engine.CommentsOption,
+                "--local-infile=1",
+                "--skip-reconnect",
+                LargestPacket,
+            ],
             input => decoder.StandardOutput.BaseStream.CopyToAsync(input, token),
             token
         );

@@ -43,6 +43,8 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
 
     internal override string[] BinlogOptions => ["--loose-skip-gtid-strict-mode", "--skip-annotate-row-events"];
 
+    internal override string CommentsOption => "--comments";
+
     internal override string[] DumpOptions => [];
 
     internal override string ReplicaQuery => "show global status where variable_name = 'Slaves_running' and value > 0";

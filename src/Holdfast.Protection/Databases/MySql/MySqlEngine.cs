@@ -43,6 +43,9 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
 
     internal override string[] BinlogOptions => [];
 
+    // The client would send mysqlbinlog's comments as statements, which MySQL refuses within CREATE TABLE ... SELECT.
+    internal override string CommentsOption => "--skip-comments";
+
     // Otherwise the dump could not be loaded into a server that has executed any of its GTIDs.
     internal override string[] DumpOptions => ["--set-gtid-purged=OFF"];
 
