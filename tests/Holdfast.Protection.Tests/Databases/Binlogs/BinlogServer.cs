@@ -36,7 +36,7 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
 
     public BinlogServer Start(params string[] options)
     {
-        string[] dialect = IsMySql ? ["--mysqlx=off"] : [];
+        string[] dialect = IsMySql ? ["--mysqlx=off", "--gtid-mode=off"] : [];
         string[] arguments =
         [
             .. Settings,
