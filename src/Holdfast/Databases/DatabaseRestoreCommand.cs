@@ -94,7 +94,7 @@ internal static class DatabaseRestoreCommand
             return;
         }
 
-        report.Line($"Start the server:\n  {done.StartCommand}");
+        if (done.StartCommand is not null) report.Line($"Start the server:\n  {done.StartCommand}");
         if (done.ConnectCommand is { } connect) report.Line($"Connect to it:\n  {connect}");
         if (!isJob) return;
 

@@ -61,7 +61,8 @@ internal sealed class DatabaseRestoreRun(
     {
         foreach (var note in restored.Notes)
             talk.Log(note);
-        talk.Log($"Start the server: {restored.StartCommand}");
+        if (restored.StartCommand is not null)
+            talk.Log($"Start the server: {restored.StartCommand}");
         if (restored.ConnectCommand is { } connect)
             talk.Log($"Connect to it: {connect}");
         var role = database.ReplaceSource ? "the source's replacement" : "an isolated copy";
