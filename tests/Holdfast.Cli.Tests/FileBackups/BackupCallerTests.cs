@@ -53,7 +53,8 @@ public sealed class BackupCallerTests(FleetSite site, WorkerFolder folder)
         var report = await caller.BackUpAsync(new(caller.Data));
 
         Assert.False(report.IsAlarming, report.Result);
-        Assert.InRange(report.BytesRead!.Value, 1, 280 << 20);
+        // How much the first checkpoint holds depends on the speed of the machine.
+        Assert.InRange(report.BytesRead!.Value, 1, (300 << 20) - 1);
         Assert.Equal(300 << 20, Assert.Single(await caller.SnapshotsAsync()).GetProperty("usedBytes").GetInt64());
     }
 
