@@ -53,7 +53,7 @@ public sealed class BackupCallerTests(FleetSite site, WorkerFolder folder)
         var report = await caller.BackUpAsync(new(caller.Data));
 
         Assert.False(report.IsAlarming, report.Result);
-        // How much the first checkpoint holds depends on the speed of the machine.
+        // The first checkpoint comes early if reading outruns saving.
         Assert.InRange(report.BytesRead!.Value, 1, (300 << 20) - 1);
         Assert.Equal(300 << 20, Assert.Single(await caller.SnapshotsAsync()).GetProperty("usedBytes").GetInt64());
     }

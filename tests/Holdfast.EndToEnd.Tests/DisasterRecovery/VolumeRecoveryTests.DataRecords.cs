@@ -28,9 +28,10 @@ public sealed partial class VolumeRecoveryTests
         var a = lab["a"];
         await CreateDiskRoleAsync();
         await a.ShellAsync($"holdfast role stop {Role} --wait; mkfs.ext4 -q -F {Device}");
-        Assert.Contains("--overwrite", await Cluster.RefusedAsync(a, 4, "recover.blocked", [.. Recover, "--yes"]));
+        string[] recover = [.. Recover, "--filesystem", "ext4", "--yes"];
+        Assert.Contains("--overwrite", await Cluster.RefusedAsync(a, 4, "recover.blocked", recover));
 
-        var undo = UndoOf(await Cluster.CommandAsync(a, [.. Recover, "--overwrite", "--yes"]));
+        var undo = UndoOf(await Cluster.CommandAsync(a, [.. recover, "--overwrite"]));
         await a.ShellAsync($"{undo} --yes; holdfast role start {Role}");
 
         await lab.UntilAsync(
