@@ -4,7 +4,7 @@
 . "${BASH_SOURCE[0]%/*}/site.sh"
 service=db
 
-await_service() { eventually sql 'select 1'; }
+await_service() { eventually sql 'select 1' || { cli a cluster status; return 1; }; }
 try_move() { cli a role list | grep -E "^$service +online +$1 " || cli a role move "$service" --to "$1" --wait --timeout 15m; }
 move_service() { eventually try_move "$1"; }
 count_lost_rows() { figure rowsLost "$(sql "select 1 - count(*) from rows where id = 'backed-up'")"; }
@@ -216,5 +216,6 @@ fail_back_storage() {
 # renew_storage MIB: a new database on a new storage server, after a failback.
 renew_storage() {
   eventually cli a role stop db --wait
+  eventually cli a role delete db --yes # The old role would refuse the new file system.
   create_database "$1"
 }
