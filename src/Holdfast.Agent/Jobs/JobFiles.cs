@@ -15,6 +15,9 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const string States = "/var/lib/";
 
+    /// <summary>Gets the directory of the agent's socket. A development node keeps its pipes elsewhere.</summary>
+    public string SocketDirectory { get; init; } = RunDirectory;
+
     /// <summary>Gets the folder of results on their way.</summary>
     public string Spool => Path.Combine(StateDirectory, "jobs", "spool");
 

@@ -269,7 +269,9 @@ internal sealed partial class JobLoop
     {
         Unit = _resource.Unit, Warrant = _resource.Warrant, User = runAs.User, Directory = runAs.Directory, Tag = attempt.Nonce,
         Environment = job.Kind == SyncJob.Kind.Name ? [.. runAs.Environment, .. JobFiles.SyncEnvironment(_desk.Files.SyncSocket(Job.Value))]
-            : JobKinds.Find(job.Kind) is { CallsAgent: true } ? [.. runAs.Environment, $"HOLDFAST_RUN={_desk.Files.RunDirectory}", $"HOLDFAST_STATE={_desk.Files.StateDirectory}"]
+            : JobKinds.Find(job.Kind) is { CallsAgent: true }
+                ? [.. runAs.Environment, $"HOLDFAST_RUN={_desk.Files.SocketDirectory}",
+                    $"HOLDFAST_STATE={_desk.Files.StateDirectory}"]
             : runAs.Environment,
         // For both directions: opening does not wait for a writer, and there is no end of file while agents come and go.
         Command = ["sh", "-c", "exec \"$@\" <>\"$0\"", _desk.Files.Input(Job, attempt.Nonce), _desk.Worker, "worker", job.Kind],
