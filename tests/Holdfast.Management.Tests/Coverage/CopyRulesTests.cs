@@ -70,6 +70,19 @@ public sealed class CopyRulesTests
     }
 
     [Fact]
+    public void A_missed_rpo_names_the_suspended_policy()
+    {
+        _world.Policy("gold", TimeSpan.FromHours(2));
+        Backup("hourly", Far, "policy=gold");
+        _world.Snapshot(hoursAgo: 3);
+        Assert.DoesNotContain("suspended", Assert.Single(_world[Disk].Gaps).Reason);
+
+        _world.Policies[0] = _world.Policies[0] with { Suspended = true };
+
+        Assert.Contains("Policy gold is suspended.", Assert.Single(_world[Disk].Gaps).Reason);
+    }
+
+    [Fact]
     public void A_wal_run_that_was_behind_counts_from_the_time_of_its_data()
     {
         var data = Now.AddHours(-5);
