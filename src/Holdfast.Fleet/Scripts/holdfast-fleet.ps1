@@ -599,7 +599,7 @@ function Uninstall-Client {
         $name, "$name.new" | ForEach-Object { [IO.File]::Delete((Get-Path $_)) }
     }
     try { [IO.Directory]::Delete($Directory) } catch [IO.IOException] { Write-Warning "$Directory was kept: $_" }
-    'Uninstalled. The backups stay on the server. Revoke this machine there: holdfast fleet revoke NAME'
+    'Uninstalled. The backups stay on the server. Unless this is a clone, run there: holdfast fleet revoke NAME'
 }
 
 try {

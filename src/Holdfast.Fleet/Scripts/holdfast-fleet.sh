@@ -448,7 +448,7 @@ uninstall() {
   (cd "$dir" && rm -rf cache && rm -f config config.new credential ca.pem restic download holdfast-fleet.sh \
     request response job output result result.new errors.log lock)
   rmdir "$dir" || echo "warning: $dir has other files and was kept." >&2
-  echo "Uninstalled. The backups stay on the server. Revoke this machine there: holdfast fleet revoke NAME"
+  echo "Uninstalled. The backups stay on the server. Unless this is a clone, run there: holdfast fleet revoke NAME"
 }
 
 action=${1:-}

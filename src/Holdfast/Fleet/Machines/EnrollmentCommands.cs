@@ -141,7 +141,7 @@ internal static class EnrollmentCommands
                         );
                     directory.Delete();
                     run.Report.Done(
-                        new("Left the fleet. Revoke this machine on a cluster node: holdfast fleet revoke NAME")
+                        new("Left the fleet. Unless this is a clone, run on a cluster node: holdfast fleet revoke NAME")
                     );
                 }
             );
