@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Restores;
 
@@ -14,8 +15,8 @@ internal sealed class SqliteLab(FileBackupLab files) : IAsyncDisposable
 
     public string Folder { get; } = Directory.CreateDirectory(files.PathOf("app")).FullName;
 
-    public TestProcess Program { get; } =
-        TestProcess.Start(new("sqlite3", ["-bail", files.PathOf("app/app.db")]) { RedirectStandardInput = true });
+    public TestProcess Program { get; } = TestProcess.Start(
+        new ProcessStartInfo("sqlite3", ["-bail", files.PathOf("app/app.db")]) { RedirectStandardInput = true });
 
     public string Database => $"{Folder}/app.db";
 
