@@ -73,7 +73,8 @@ public sealed class PolicyTests : IDisposable
 
         var ran = await agent.RunAsync("policy", "preview", "-f", await FileAsync(Mixed));
 
-        Assert.Equal(["Policy gold:", "  note: retention.keep is not given.", "  create gold-srv-1 (backup of /srv to office)", "    + roles.gold-srv-1"], ran.Lines);
+        Assert.Equal(["Policy gold:", "  note: retention.keep is not given.",
+            "  create backup of /srv in vault office (job gold-srv-1)", "    + roles.gold-srv-1"], ran.Lines);
     }
 
     [Fact]

@@ -58,6 +58,7 @@ internal static partial class WebhookPayloads
     {
         var card = new JsonObject
         {
+            ["$schema"] = "http://adaptivecards.io/schemas/adaptive-card.json",
             ["type"] = "AdaptiveCard",
             ["version"] = "1.2",
             ["body"] = new JsonArray(

@@ -75,7 +75,14 @@ internal static class PolicyTables
         report.Line($"Policy {policy}:");
         foreach (var problem in preview.Problems) report.Line($"  {report.Palette.Removed("error")}: {PolicyText.AsWritten(problem)}");
         foreach (var warning in preview.Warnings) report.Line($"  note: {PolicyText.AsWritten(warning)}");
-        foreach (var job in preview.Jobs) report.Line($"  {job.Action} {job.Name}{(job.Purpose is { } purpose ? $" ({(purpose == "proof" ? "verification" : purpose)}{(job.Thing is { } thing ? $" of {DisplayNames.OfItem(thing)}" : "")} to {job.Vault})" : "")}");
+        foreach (var job in preview.Jobs)
+        {
+            var purpose = job.Purpose == "proof" ? "verification" : job.Purpose;
+            var item = job.Thing is { } thing ? $"{DisplayNames.OfItem(thing)} in " : "";
+            var work = purpose is null ? job.Name : $"{purpose} of {item}vault {job.Vault} (job {job.Name})";
+            report.Line($"  {job.Action} {work}");
+        }
+
         foreach (var match in preview.Fleet ?? []) report.Line($"  {Describe(match)}");
         foreach (var line in preview.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries)) report.Line($"    {line}");
     }

@@ -26,7 +26,13 @@ export const sections: Section[] = [
     title: 'Run services',
     icon: icons.RolesIcon,
     pages: [
-      { to: '/roles', text: 'Roles', guide: 'highly-available-service', needs: 'GET /cluster', also: ['/new-role', '/new-service-role'] },
+      {
+        to: '/roles',
+        text: 'Roles',
+        guide: 'highly-available-service',
+        needs: 'GET /cluster',
+        also: ['/new-role', '/new-service-role'],
+      },
       { to: '/databases', text: 'Databases', guide: 'replicated-postgresql', needs: 'GET /replicated-databases' },
       { to: '/shared-volumes', text: 'Shared volumes', guide: 'shared-volumes', needs: 'GET /shared-volumes' },
     ],

@@ -370,7 +370,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
   const hasFiles = thing.kind !== 'database' && thing.kind !== 'image' && thing.kind !== 'cluster';
   const where = thing.with ? `role ${thing.with}` : (thing.node ?? null);
   const choose = (value: string | null) => {
-    const { node: _, with: __, ...rest } = thing;
+    const rest = { ...thing, node: undefined, with: undefined };
     onChange(
       value === null ? rest : value.startsWith('role ') ? { ...rest, with: value.slice(5) } : { ...rest, node: value },
     );
