@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Agent.Local;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Linux.Accounts;
@@ -20,6 +21,9 @@ internal sealed record JobFiles(string StateDirectory, string RunDirectory)
 
     /// <summary>Gets the folder of results on their way.</summary>
     public string Spool => Path.Combine(StateDirectory, "jobs", "spool");
+
+    public static JobFiles Of(AgentOptions options) =>
+        new(options.StateDirectory, DevWorkerDirectory.Of(options)) { SocketDirectory = options.RunDirectory };
 
     /// <summary>The variables of a sync worker.</summary>
     /// <remarks>It trusts only pinned keys, but .NET would still spend 0.1 s on loading the system's CAs.</remarks>

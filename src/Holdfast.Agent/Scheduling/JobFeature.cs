@@ -35,10 +35,7 @@ internal sealed class JobFeature : IAgentFeature
     {
         (_node, _operations, _failures) = (node, operations.Cluster, logs.Failures);
         var ledgers = new JobRegistry(node.Registry);
-        var files = new JobFiles(node.Options.StateDirectory, Local.DevWorkerDirectory.Of(node.Options))
-        {
-            SocketDirectory = node.Options.RunDirectory,
-        };
+        var files = JobFiles.Of(node.Options);
         _spool = new JobSpool(files.Spool, ledgers, node.Journal, node.Time);
         Desk = new JobDesk(
             new JobDeskContext(

@@ -44,7 +44,7 @@ internal sealed class SyncFeature : IAgentFeature
             node.Feed,
             node.Leash,
             () => leases.Keeper.Standing,
-            new(node.Options.StateDirectory, Local.DevWorkerDirectory.Of(node.Options)),
+            Jobs.JobFiles.Of(node.Options),
             jobs.Desk.Leaving,
             node.LogDirectory,
             node.Journal,

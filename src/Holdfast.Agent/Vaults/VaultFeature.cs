@@ -31,7 +31,7 @@ internal sealed class VaultFeature(
     private LocalHelpers Helpers =>
         new([Environment.ProcessPath!], node.Options.RunDirectory, Logins.FindAsync, node.Time)
         {
-            Cache = new JobFiles(node.Options.StateDirectory, node.Options.RunDirectory).OwnCache(),
+            Cache = JobFiles.Of(node.Options).OwnCache(),
         };
 
     /// <summary>Runs a query on the node in the request's path.</summary>

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Jobs;
-using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.VirtualMachines.Backups;
@@ -55,7 +54,7 @@ internal sealed class VmBackupFeature(NodeContext node, RoleFeature roles, PeerF
     {
         _stopping = stop;
         await WaitForGuestsAsync(stop);
-        var files = new JobFiles(node.Options.StateDirectory, DevWorkerDirectory.Of(node.Options));
+        var files = JobFiles.Of(node.Options);
         var path = AssignedVms.SocketOf(files);
         files.PreparePipes();
         File.Delete(path);
