@@ -17,12 +17,21 @@ internal static class CopyRules
     }
 
     /// <param name="item">It has at least one copy.</param>
-    public static IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem item, DateTimeOffset now)
+    public static IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem item, CoverageInput input)
     {
         if (item.Copies.All(copy => copy.Stale))
-            yield return (CoverageGap.RpoMissed, $"The newest usable restore point is {Age(item.Copies[0])}.");
+            yield return (CoverageGap.RpoMissed, WhyRpoMissed());
         if (item.OffNode != true)
             yield return (CoverageGap.NoOffNodeCopy, WhyNotOffNode());
+
+        string WhyRpoMissed() =>
+            $"The newest usable restore point is {Age(item.Copies[0])}."
+            + string.Concat(
+                from policy in input.Policies
+                where policy.Suspended && item.Policies.Contains(policy.Name)
+                select $" Policy {policy.Name} is suspended. Apply it without 'suspended', "
+                    + "or delete it before you protect the item in another way."
+            );
 
         string WhyNotOffNode()
         {
@@ -34,7 +43,7 @@ internal static class CopyRules
                 : $"Every copy is on the same node or disk as the data (vault {vaults}).";
         }
 
-        string Age(CoverageCopy copy) => AgeOf(item, copy, now);
+        string Age(CoverageCopy copy) => AgeOf(item, copy, input.Now);
     }
 
     public static string AgeOf(CoverageItem item, CoverageCopy copy, DateTimeOffset now) =>

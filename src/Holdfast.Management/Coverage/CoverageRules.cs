@@ -234,17 +234,9 @@ internal sealed class CoverageRules
             select (source.Series.Content, snapshot);
         if (item.Kind == ItemKinds.Machine && MissingVolumeGap.Find(backups) is { } missing)
             yield return (CoverageGap.VolumeMissing, missing);
-        foreach (var (kind, reason) in CopyRules.GapsOf(result, _input.Now))
-            yield return (kind, kind == CoverageGap.RpoMissed ? reason + DescribeSuspensions(result) : reason);
+        foreach (var gap in CopyRules.GapsOf(result, _input))
+            yield return gap;
     }
-
-    private string DescribeSuspensions(CoverageItem item) =>
-        string.Concat(
-            from policy in _input.Policies
-            where policy.Suspended && item.Policies.Contains(policy.Name)
-            select $" Policy {policy.Name} is suspended. Apply it without 'suspended', "
-                + "or delete it before you protect the item in another way."
-        );
 
     private string WhyNoRestorePoint(DataItem item, List<Source> sources)
     {

@@ -117,10 +117,10 @@ internal static class FleetCoverage
                 ?.TotalSeconds,
             Copies = copies.Of(machine),
         };
-        return item with { Gaps = [.. GapsOf(machine, item, input.Now)] };
+        return item with { Gaps = [.. GapsOf(machine, item, input)] };
     }
 
-    private static IEnumerable<CoverageGap> GapsOf(FleetMachine machine, CoverageItem item, DateTimeOffset now)
+    private static IEnumerable<CoverageGap> GapsOf(FleetMachine machine, CoverageItem item, CoverageInput input)
     {
         if (machine.State == FleetMachineState.Damaged || item.Copies.Count == 0)
         {
@@ -128,7 +128,7 @@ internal static class FleetCoverage
             yield break;
         }
 
-        foreach (var (kind, reason) in CopyRules.GapsOf(item, now))
+        foreach (var (kind, reason) in CopyRules.GapsOf(item, input))
             yield return new(kind, reason, $"holdfast fleet backup {machine.Name}");
         if (machine.CheckFailed || machine.Jobs.Any(job => job.Copies?.Any(copy => copy.CheckFailed) == true))
             yield return new(
