@@ -45,7 +45,7 @@ internal static class MachineCommands
                 }
 
                 run.Report.Done(
-                    new(exits.Count == 0 ? "No job is due." : $"{Plural.Of(exits.Count, "job")} completed.")
+                    new(exits.Count == 0 ? "The server sent no job." : $"{Plural.Of(exits.Count, "job")} completed.")
                 );
             }
         );
