@@ -139,7 +139,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
             details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));
             facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs,
-                job.DisplayName));
+                job.DisplayName, IsStopped: spec?.Desired == DesiredState.Offline));
         }
 
         Jobs = details;

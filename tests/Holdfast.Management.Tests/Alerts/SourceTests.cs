@@ -15,6 +15,17 @@ public sealed class SourceTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
 
+    [Theory]
+    [InlineData(JobState.Missed, 0)]
+    [InlineData(JobState.Failed, 1)]
+    public void A_stopped_job_reports_a_failed_run_but_no_missed_one(JobState state, int alerts)
+    {
+        var figures = ImmutableDictionary<string, long>.Empty;
+        var run = new RunInfo("1", Now, state, "", "a", 1, 0, 0, Now, Now, null, figures);
+
+        Assert.Equal(alerts, JobSignals.Of([new("j", "gold", null, [], [run], IsStopped: true)]).Length);
+    }
+
     [Fact]
     public void A_failure_is_over_with_the_next_run_that_completes_and_not_with_one_that_was_skipped()
     {

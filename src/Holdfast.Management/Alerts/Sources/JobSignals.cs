@@ -70,6 +70,9 @@ public static class JobSignals
                 signals.Add(healed with { Subject = subject, Related = [healed.Subject, .. healed.Related] });
             }
 
+            if (job.IsStopped)
+                continue; // No run is expected, and none could close the alert. Coverage reports the backup's age.
+
             // A run that somebody did later makes up for one that nobody could start.
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed or JobState.Missed) is { State: JobState.Missed } missed)
             {
@@ -97,4 +100,4 @@ public static class JobSignals
 /// <param name="Channels">The channels that its policy names.</param>
 /// <param name="Runs">Its runs, newest first.</param>
 public sealed record JobFacts(string Name, string? Policy, string? Thing, ImmutableArray<string> Channels, IReadOnlyList<RunInfo> Runs,
-    string? DisplayName = null);
+    string? DisplayName = null, bool IsStopped = false);
