@@ -62,7 +62,6 @@ internal static class ResticHints
             ("mount", "--owner-root" or "--no-default-permissions" or "--path-template" or "--time-template") =>
                 UseRestic,
             ("add" or "passwd", "--host" or "--user") => "Remove it: a key records the current user and host.",
-            ("dump", "--archive" or "-a") => "Remove it: a directory is always written as a tar archive.",
             _ => null,
         };
 }

@@ -11,7 +11,7 @@ internal static class RsyncSyntax
     public static ParseResult Review(ParseResult parsed, string[] arguments)
     {
         var (root, command) = ((RootCommand)parsed.RootCommandResult.Command, parsed.CommandResult.Command);
-        if (ArgumentOrder.Find(command, RsyncFlags.Archive) is null)
+        if (ArgumentOrder.Find(command, RsyncFlags.Archive) is not Option<bool>)
             return parsed;
         var words = arguments.Where((_, i) => i == 0 || !TakesValue(arguments[i - 1])).TakeWhile(word => word != "--");
 

@@ -24,6 +24,7 @@ internal static class DumpCommand
         var target = Arguments.Text("--target", "Write to this file instead of standard output.", "FILE");
         target.Aliases.Add("-t");
         var archive = Arguments.Text("--archive", "The format for a directory: tar (the default) or zip.", "FORMAT");
+        archive.Aliases.Add("-a");
         archive.AcceptOnlyFromAmong("tar", "zip");
         var inside = new InsideImageOptions();
         return filter.AddTo(access.AddTo(inside.AddTo(new Verb("dump", "Print a file from a snapshot, or a directory as a tar archive.", "holdfast dump latest /etc/hosts --vault /srv/vault", "holdfast dump latest /srv/www --target www.tar --vault /srv/vault") { name, file, target, archive })))
