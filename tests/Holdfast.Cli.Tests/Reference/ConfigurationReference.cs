@@ -151,7 +151,7 @@ internal static class ConfigurationReference
             | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
-            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`, and [more for MariaDB and MySQL](mariadb-and-mysql.md#settings). | none |
+            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`. [MariaDB and MySQL](mariadb-and-mysql.md#settings) also take `socket`, `binary-log`, `option-file`, `password-secret` and `clone-directory`. | none |
 
             ### Fleet item
 
