@@ -16,7 +16,7 @@ public sealed class NavigationTests(Browser browser)
         foreach (var key in (string[])["Tab", "Enter", "Tab"])
             await window.Page.Keyboard.PressAsync(key);
 
-        await Expect(window.Page.Locator(":focus")).ToHaveTextAsync("New role");
+        await Expect(window.Page.Locator(":focus")).ToHaveTextAsync("Add service");
     }
 
     [ConsoleTheory]
