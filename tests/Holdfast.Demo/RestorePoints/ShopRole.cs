@@ -8,8 +8,8 @@ namespace Holdfast.Demo.RestorePoints;
 /// <summary>A role whose ext4 disk has a MariaDB and a SQLite database in WAL mode, each with a writer.</summary>
 internal static class ShopRole
 {
-    public const string Name = "shop";
-    public const string Mount = "/srv/shop";
+    public const string Name = "sales";
+    public const string Mount = "/srv/sales";
     public const string MariaDbData = $"{Mount}/mariadb";
     public const string SqliteFile = "carts.db";
     public const string Server = "/usr/sbin/mariadbd";
@@ -59,7 +59,7 @@ internal static class ShopRole
                     user: root
                     command: [{{Server}}, {{string.Join(", ", ServerOptions.Split(' '))}}, --skip-networking,
                       --datadir={{MariaDbData}}, --socket={{Socket}}]
-                  sales:
+                  checkout:
                     type: process
                     depends-on: [server]
                     user: root
