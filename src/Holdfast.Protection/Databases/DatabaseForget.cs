@@ -1,4 +1,3 @@
-using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 

@@ -1,4 +1,3 @@
-using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Databases;
@@ -11,7 +10,7 @@ public sealed record DatabaseSnapshot(Snapshot Snapshot, DatabaseFacts Facts)
 
     /// <summary>Gets the time up to which it holds commits; null if its facts do not say.</summary>
     public DateTimeOffset? DataTime =>
-        PostgresBase.TryTime(Facts.Detail(TimeFact(IsBase)), out var time) ? time : null;
+        FactTime.TryParse(Facts.Detail(TimeFact(IsBase)), out var time) ? time : null;
 
     /// <summary>Gets the last part of a merged snapshot that a restore may use; null for all of it.</summary>
     public MergedPart? EndsWith { get; init; }
@@ -21,7 +20,7 @@ public sealed record DatabaseSnapshot(Snapshot Snapshot, DatabaseFacts Facts)
 
     /// <summary>The fact that <see cref="DataTime"/> reads.</summary>
     internal static KeyValuePair<string, string> FormatDataTime(bool isBase, DateTimeOffset time) =>
-        new(TimeFact(isBase), PostgresBase.TimeText(time));
+        new(TimeFact(isBase), FactTime.Format(time));
 
     private static string TimeFact(bool isBase) => isBase ? "stop-time" : "until";
 }

@@ -18,6 +18,12 @@ public interface ILogRules
     /// <param name="chain">One database's log snapshots, and those base backups that are retained.</param>
     Func<DatabaseSnapshot, string?> PlanRetention(IReadOnlyList<DatabaseSnapshot> chain);
 
+    /// <summary>Whether later log branched off before a base backup's end, and so needs an older one.</summary>
+    bool Bypasses(DatabaseSnapshot log, DatabaseSnapshot backup) => false;
+
+    /// <summary>Whether either of two copies of a log file can stand for the other.</summary>
+    bool AreEquivalent(string name, byte[] first, byte[] second) => first.AsSpan().SequenceEqual(second);
+
     /// <summary>Splits one name's snapshots into runs that <see cref="Combine"/> accepts, or single ones.</summary>
     /// <param name="groupOf">What else the snapshots of a run must share.</param>
     List<List<DatabaseSnapshot>> Split(IEnumerable<DatabaseSnapshot> entries, Func<DatabaseSnapshot, string> groupOf);
@@ -28,7 +34,10 @@ public interface ILogRules
     /// <summary>Where a log snapshot ends, as one ASCII word for a merged snapshot's list of parts.</summary>
     string EndOf(DatabaseSnapshot log);
 
+    /// <summary>Whether <see cref="EndOf"/> could have returned a text.</summary>
+    bool IsEnd(string text);
+
     /// <summary>A merged snapshot without the log that came after one of its parts.</summary>
     /// <exception cref="HoldfastException"><c>database.backup-damaged</c></exception>
-    DatabaseSnapshot Truncate(DatabaseSnapshot merged, Postgres.MergedPart part);
+    DatabaseSnapshot Truncate(DatabaseSnapshot merged, MergedPart part);
 }

@@ -37,6 +37,11 @@ internal sealed class StoredFiles(
             ? await Tree.LoadAsync(source, tree, cancellationToken)
             : null;
 
+    /// <summary>Compares content. Snapshots copied from another vault may be chunked differently.</summary>
+    public async Task<bool> AreSameLogAsync(ILogRules rules, Node one, Node other, CancellationToken token) =>
+        (one.Content ?? []).SequenceEqual(other.Content ?? [])
+        || rules.AreEquivalent(one.Name, await ReadAsync(one, token), await ReadAsync(other, token));
+
     /// <summary>A file's content, for small ones.</summary>
     public async Task<byte[]> ReadAsync(Node file, CancellationToken cancellationToken)
     {

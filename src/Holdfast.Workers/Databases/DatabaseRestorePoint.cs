@@ -32,7 +32,7 @@ internal static class DatabaseRestorePoint
         // A WAL backup may have finished since the index was read, and its files would look like a gap.
         if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
             await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
-        chain = await new MergedWal(vault, warn).UntilAsync(chain, database.UntilSnapshot, cancellationToken);
+        chain = await new MergedLogs(vault, warn).UntilAsync(chain, database.UntilSnapshot, cancellationToken);
         return (DatabaseBaseFilter.Apply(chain, database, new(TimeProvider.System.GetUtcNow()), warn), [.. unreadable]);
     }
 

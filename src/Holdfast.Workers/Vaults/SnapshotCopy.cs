@@ -1,6 +1,6 @@
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Locks;
@@ -92,7 +92,7 @@ internal sealed class SnapshotCopy(
 
         await source.LoadIndexAsync(cancellationToken);
         await target.LoadIndexAsync(cancellationToken);
-        var merged = await new MergedWal(target, report.Warn).FindCopiesAsync(snapshots, cancellationToken);
+        var merged = await new MergedLogs(target, report.Warn).FindCopiesAsync(snapshots, cancellationToken);
         foreach (var part in snapshots.Where(snapshot => merged.ContainsKey(snapshot.Id)))
             onSnapshot(new(part, merged[part.Id], WasThere: true, 0, 0));
         snapshots = [.. snapshots.Where(snapshot => !merged.ContainsKey(snapshot.Id))];

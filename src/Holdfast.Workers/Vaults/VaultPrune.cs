@@ -1,4 +1,4 @@
-using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -13,21 +13,21 @@ internal sealed class VaultPrune(VaultRepository vault, Action<string> report, A
     public async Task<PruneStatistics> PreviewAsync(PruneOptions options, Snapshot[] gone, CancellationToken token)
     {
         var statistics = await new Pruner(vault, time) { Warn = warn }.PreviewAsync(options, gone, token);
-        return statistics with { WalSnapshotsMerged = await new WalMerge(vault, warn, time).PreviewAsync(gone, token) };
+        return statistics with { WalSnapshotsMerged = await new LogMerge(vault, warn, time).PreviewAsync(gone, token) };
     }
 
     /// <summary>Describes a merge that has run.</summary>
     public static string DescribeMerge(int parts) =>
         $"Replaced {Plural.Of(parts, "WAL snapshot")} with merged snapshots that have the same WAL.";
 
-    /// <summary>Merges older WAL snapshots, and prunes the vault. The caller holds no lock.</summary>
+    /// <summary>Merges older log snapshots, and prunes the vault. The caller holds no lock.</summary>
     public async Task<PruneStatistics> RunAsync(
         PruneOptions options,
         IProgress<PruneProgress> progress,
         CancellationToken token
     )
     {
-        var merge = await new WalMerge(vault, warn, time).RunAsync(token);
+        var merge = await new LogMerge(vault, warn, time).RunAsync(token);
         if (merge.Removed is > 0 and var parts)
             report(DescribeMerge(parts));
         return merge.AddTo(await new Pruner(vault, time, progress) { Warn = warn }.PruneAsync(options, token));

@@ -106,7 +106,7 @@ public sealed class DatabaseForgetTests
     [InlineData("abandoned", "")]
     public void A_window_keeps_the_newest_base_that_leads_to_its_start(string state, string forgotten)
     {
-        var end = PostgresBase.TimeText(Noon.AddHours(state == "ends in the window" ? 12 : 8));
+        var end = FactTime.Format(Noon.AddHours(state == "ends in the window" ? 12 : 8));
         var before = Of("before", "/data", 7, "orders", DatabaseBackupType.Full,
             new("timeline", "1"), new("start", "0/500028"), new("stop", "0/500100"), new("stop-time", end));
         var timeline = state is "abandoned" or "before a failover" ? 2u : 1u;

@@ -146,7 +146,7 @@ internal sealed class WalLab : IAsyncDisposable
     public async Task<IEnumerable<string>> PlanAsync(RecoveryTarget target, string? until = null)
     {
         await Vault.LoadIndexAsync(default);
-        var chain = await new MergedWal(Vault, Assert.Fail).UntilAsync(await ChainAsync(), until, default);
+        var chain = await new MergedLogs(Vault, Assert.Fail).UntilAsync(await ChainAsync(), until, default);
         var reader = new PostgresChainReader(Vault, chain);
         Calls.Clear();
         return (await reader.PlanAsync(target, null, default)).Plan.Log.Select(file => file.Node.Name);

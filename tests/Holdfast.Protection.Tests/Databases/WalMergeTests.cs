@@ -18,7 +18,7 @@ public sealed class WalMergeTests : IAsyncLifetime
     private WalLab _lab = null!;
     private IReadOnlyList<DatabaseSnapshot> _before = [];
 
-    private WalMerge Merge => new(_lab.Vault, _warnings.Add, _lab.Clock);
+    private LogMerge Merge => new(_lab.Vault, _warnings.Add, _lab.Clock);
 
     public async Task InitializeAsync()
     {
@@ -99,7 +99,7 @@ public sealed class WalMergeTests : IAsyncLifetime
             await SnapshotFiles.ReplaceAsync(_lab.Vault, original, CopiedSnapshot.Of(original), default);
         await Merge.RunAsync(default);
         await _lab.Vault.LoadIndexAsync(default);
-        var (wal, whole) = (new MergedWal(_lab.Vault, Assert.Fail), (await _lab.ChainAsync())[1].Snapshot);
+        var (wal, whole) = (new MergedLogs(_lab.Vault, Assert.Fail), (await _lab.ChainAsync())[1].Snapshot);
 
         Assert.Equal(4, (await wal.FindCopiesAsync(originals, default)).Count(copy => copy.Value.Id == whole.Id));
         Assert.Empty(await wal.FindCopiesAsync([originals[0] with { Id = "never copied" }], default));
@@ -130,7 +130,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         _lab.Clock.Now += TimeSpan.FromHours(3);
         await _lab.StoreAsync([6, 7]);
         _lab.Clock.Now += TimeSpan.FromHours(1);
-        WalMerge merge = new(_lab.Vault, Assert.Fail, _lab.Clock)
+        LogMerge merge = new(_lab.Vault, Assert.Fail, _lab.Clock)
         {
             Database = database,
             MinimumParts = minimum,
@@ -152,7 +152,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         var facts = last.Facts.Unknown.Select(one => one.Replace(fact, replacement, StringComparison.Ordinal));
         last = last with { Facts = last.Facts with { Unknown = [.. facts] } };
 
-        Assert.Empty(WalMergePlanner.Plan([_before[^2].Snapshot, last], _lab.Clock.Now));
+        Assert.Empty(LogMergePlanner.Plan([_before[^2].Snapshot, last], _lab.Clock.Now));
     }
 
     [Fact]
@@ -329,7 +329,7 @@ public sealed class WalMergeTests : IAsyncLifetime
         var first = _before[1].Snapshot;
         var month = Enumerable.Range(0, 30 * 24).Select(hour => first with { Time = first.Time.AddHours(hour) });
 
-        Assert.Equal(240, WalMergePlanner.Plan(month, first.Time.AddDays(31)).Count);
+        Assert.Equal(240, LogMergePlanner.Plan(month, first.Time.AddDays(31)).Count);
     }
 
     private static bool IsPackWrite(BackendCall call) =>

@@ -1,5 +1,3 @@
-using Holdfast.Protection.Databases.Postgres;
-
 namespace Holdfast.Protection.Databases.Binlogs;
 
 /// <summary>The rules of MariaDB's and MySQL's binary log.</summary>
@@ -105,9 +103,11 @@ internal sealed class BinlogRules : ILogRules
 
     public string EndOf(DatabaseSnapshot log) => Uri.EscapeDataString(BinlogFacts.RangesOf(log).Last().End.Format());
 
+    public bool IsEnd(string text) => BinlogPosition.TryParse(Uri.UnescapeDataString(text)) is not null;
+
     public DatabaseSnapshot Truncate(DatabaseSnapshot merged, MergedPart part)
     {
-        var end = BinlogPosition.TryParse(Uri.UnescapeDataString(part.LastSegment))
+        var end = BinlogPosition.TryParse(Uri.UnescapeDataString(part.End))
             ?? throw DatabaseErrors.Damaged(merged, "its list of merged snapshots is unreadable");
         var ranges = BinlogFacts
             .RangesOf(merged)

@@ -56,7 +56,7 @@ internal sealed class PostgresChainBuilder(StoredFiles files, IReadOnlyDictionar
     private void AddUnread(DatabaseSnapshot entry)
     {
         var fact = entry.Facts.Detail(entry.IsBase ? "stop-time" : "until");
-        var until = PostgresBase.TryTime(fact, out var time) ? time : entry.Snapshot.Time;
+        var until = FactTime.TryParse(fact, out var time) ? time : entry.Snapshot.Time;
         var node = new Node
         {
             Name = "",
@@ -96,7 +96,7 @@ internal sealed class PostgresChainBuilder(StoredFiles files, IReadOnlyDictionar
         {
             if (known is null or { Node.Name: "" })
                 return true;
-            if (await WalConflicts.AreSameAsync(files, known.Node, node, cancellationToken))
+            if (await files.AreSameLogAsync(new WalRules(), known.Node, node, cancellationToken))
                 return false;
             DropEarlierServer(from, entry);
             return true;

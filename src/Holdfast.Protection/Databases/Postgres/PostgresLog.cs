@@ -27,7 +27,7 @@ public sealed record PostgresLog
             SegmentBytes = segmentBytes,
             Segments = [.. SegmentsOf(snapshot)],
             Others = [.. snapshot.Facts.AllDetails("file")],
-            Until = PostgresBase.TryTime(snapshot.Facts.Detail("until"), out var until) ? until : null,
+            Until = FactTime.TryParse(snapshot.Facts.Detail("until"), out var until) ? until : null,
         };
     }
 
@@ -43,7 +43,7 @@ public sealed record PostgresLog
         foreach (var range in WalRange.Join(Segments.Select(WalRange.Of)))
             details.Add(new("wal", range.Format(SegmentBytes)));
         details.AddRange(Others.Select(name => new KeyValuePair<string, string>("file", name)));
-        if (Until is { } until) details.Add(new("until", PostgresBase.TimeText(until)));
+        if (Until is { } until) details.Add(new("until", FactTime.Format(until)));
         return details;
     }
 

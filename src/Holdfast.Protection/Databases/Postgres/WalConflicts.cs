@@ -31,7 +31,7 @@ internal static class WalConflicts
                     tree ??= await WalFiles.ListAsync(files, entry, cancellationToken);
                     if (tree.Find(name) is not { } stored)
                         continue;
-                    if (await AreSameAsync(files, stored, unmatched[name], cancellationToken))
+                    if (await files.AreSameLogAsync(new WalRules(), stored, unmatched[name], cancellationToken))
                         unmatched.Remove(name);
                     else
                         different[name] = entry;
@@ -53,29 +53,6 @@ internal static class WalConflicts
                 + "two servers write the same timeline, or this server was rolled back.",
             "Nothing was stored or removed. Back up this server under a new name, with its own spool."
         );
-    }
-
-    /// <summary>Compares content. Snapshots copied from another vault may be chunked differently.</summary>
-    public static async Task<bool> AreSameAsync(
-        StoredFiles files,
-        Node one,
-        Node other,
-        CancellationToken cancellationToken
-    )
-    {
-        if ((one.Content ?? []).SequenceEqual(other.Content ?? []))
-            return true;
-        var (first, second) = (
-            await files.ReadAsync(one, cancellationToken),
-            await files.ReadAsync(other, cancellationToken)
-        );
-        // A member may have rebuilt an ancestor's history file, without the original reasons.
-        return WalFiles.HistoryOf(one.Name) is { } timeline
-            ? SwitchesOf(first).SequenceEqual(SwitchesOf(second))
-            : first.AsSpan().SequenceEqual(second);
-
-        IEnumerable<(uint, Lsn)> SwitchesOf(byte[] text) =>
-            TimelineHistory.Parse(timeline, ByteText.Decode(text)).Switches;
     }
 
     /// <summary>Those of the names that a snapshot has according to its facts.</summary>

@@ -19,11 +19,15 @@ public static partial class WalFiles
     /// <summary>Reads the directory in which a snapshot has its WAL.</summary>
     internal static async Task<Tree> ListAsync(StoredFiles files, DatabaseSnapshot entry, CancellationToken token)
     {
-        var directory = entry.IsBase ? "data/pg_wal" : entry.LogRules?.Directory ?? "wal";
+        var directory = entry.IsBase ? "data/pg_wal" : "wal";
         var tree = await files.ListAsync(entry.Snapshot.Tree, directory, token)
             ?? throw DatabaseErrors.Damaged(entry, "its WAL is missing");
         return entry.EndsWith is { } last ? new([.. tree.Nodes.Where(node => last.Reaches(node.Name))]) : tree;
     }
+
+    /// <summary>Whether a WAL file comes no later than a part's last segment.</summary>
+    internal static bool Reaches(this MergedPart part, string name) =>
+        string.CompareOrdinal(name, 0, part.End, 0, part.End.Length) <= 0;
 
     [GeneratedRegex(@"^(?:[0-9A-F]{24}(?:\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history)$", RegexOptions.CultureInvariant)]
     private static partial Regex Archived();

@@ -1,3 +1,6 @@
+using System.Globalization;
+using Holdfast.Vault.Trees;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>The rules of PostgreSQL's log.</summary>
@@ -43,6 +46,30 @@ internal sealed class WalRules : ILogRules
         return log => oldest is { } from ? WhyNeeded(log, from) : "WAL of a database without a base backup";
     }
 
+    // After a failover or a recovery, a later timeline may have branched off before the backup's end.
+    public bool Bypasses(DatabaseSnapshot log, DatabaseSnapshot backup) =>
+        log.Snapshot.Time > backup.Snapshot.Time
+        && uint.TryParse(backup.Facts.Detail("timeline"), CultureInfo.InvariantCulture, out var timeline)
+        && Lsn.TryParse(backup.Facts.Detail("stop")) is { } stop
+        && PostgresLog.TrySegmentBytes(log.Facts, out var length)
+        && log.Facts.AllDetails("wal")
+            .Any(range =>
+                WalSegment.TryParse(range.Split('-')[0], length) is { } first
+                && first.Timeline > timeline
+                && new Lsn(first.Number * (ulong)length) < stop
+            );
+
+    // A member may have rebuilt an ancestor's history file, without the original reasons.
+    public bool AreEquivalent(string name, byte[] first, byte[] second)
+    {
+        return WalFiles.HistoryOf(name) is { } timeline
+            ? SwitchesOf(first).SequenceEqual(SwitchesOf(second))
+            : first.AsSpan().SequenceEqual(second);
+
+        IEnumerable<(uint, Lsn)> SwitchesOf(byte[] text) =>
+            TimelineHistory.Parse(timeline, ByteText.Decode(text)).Switches;
+    }
+
     public List<List<DatabaseSnapshot>> Split(
         IEnumerable<DatabaseSnapshot> entries,
         Func<DatabaseSnapshot, string> groupOf
@@ -55,6 +82,8 @@ internal sealed class WalRules : ILogRules
         var wal = PostgresLog.Of(log);
         return wal.Segments[^1].Name(wal.SegmentBytes);
     }
+
+    public bool IsEnd(string text) => WalSegment.IsName(text);
 
     public DatabaseSnapshot Truncate(DatabaseSnapshot merged, MergedPart part)
     {

@@ -45,7 +45,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         if (job.Settings.Type != "log" || !result.Completed)
             return result;
         if (wal is { HasListed: true })
-            await WalJobMerge.RunAsync(job, assignment, talk, time, stop);
+            await LogJobMerge.RunAsync(job, assignment, talk, time, stop);
         return WithSecuredTime(result, wal);
 
         Task<WorkerMessage.Result> SaveAsync(WorkerVault opened, IReadOnlyList<Snapshot> all, BackupHooks hooks) =>

@@ -119,13 +119,13 @@ public sealed class BinlogRecoveryTests
             parts.Add((await lab.SaveLogAsync(server)).Stored!.Saved.Snapshot.Id);
         }
 
-        var merged = await new WalMerge(lab.Vault, Assert.Fail, new Tomorrow()).RunAsync(default);
+        var merged = await new LogMerge(lab.Vault, Assert.Fail, new Tomorrow()).RunAsync(default);
         server.Ask(Insert(5));
         Assert.Null((await lab.SaveLogAsync(server)).Stored!.Gap);
 
         Assert.InRange(merged.Removed, 3, 4);
         Assert.Equal("1,2,3,4,5", (await lab.RestoreAsync(RecoveryTarget.Latest)).Start().Ask(Orders));
-        var until = await new MergedWal(lab.Vault, Assert.Fail).UntilAsync(await lab.ChainAsync(), parts[2], default);
+        var until = await new MergedLogs(lab.Vault, Assert.Fail).UntilAsync(await lab.ChainAsync(), parts[2], default);
         Assert.Equal("1,2,3", (await lab.RestoreAsync(RecoveryTarget.Latest, chain: until)).Start().Ask(Orders));
     }
 

@@ -5,13 +5,13 @@ using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
 /// <summary>
 /// Replaces any engine's older log snapshots with a few that have the same files (ADR 138). It can be killed anywhere:
 /// no part is removed before its merged snapshot was read back, and the next merge removes the parts that are left.
 /// </summary>
-public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimeProvider time)
+public sealed class LogMerge(VaultRepository vault, Action<string> warn, TimeProvider time)
 {
     private const int TreesAhead = 16;
 
@@ -29,7 +29,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
     public async Task<int> PreviewAsync(IEnumerable<Snapshot> gone, CancellationToken token) =>
         (await PlanAsync(gone, token)).Sum(parts => parts.Count);
 
-    /// <summary>Merges the WAL. The caller holds no lock.</summary>
+    /// <summary>Merges the log. The caller holds no lock.</summary>
     public async Task<MergeStatistics> RunAsync(CancellationToken cancellationToken)
     {
         vault.Locking.RequireEnabled();
@@ -41,7 +41,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
         catch (HoldfastException error) when (error.Code == "vault.full")
         {
             // The prune that follows is what frees space.
-            warn($"WAL snapshots were not merged: {error.Message}");
+            warn($"Log snapshots were not merged: {error.Message}");
             return default;
         }
     }
@@ -63,7 +63,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
             .ToList();
         return databases.Count == 0
             ? []
-            : WalMergePlanner.Plan(await SnapshotPins.MarkAsync(vault, databases, token), time.GetUtcNow());
+            : LogMergePlanner.Plan(await SnapshotPins.MarkAsync(vault, databases, token), time.GetUtcNow());
     }
 
     private async Task<List<MergedSnapshot>> WriteAsync(VaultLock held, CancellationToken token)
@@ -86,7 +86,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
                 var stored = new StoredFiles(writer);
                 await stored.ListAsync(root, directory, token);
                 await stored.ReadAsync(list, token);
-                var snapshot = WalMergePlanner.Describe(parts, replaced.Min(part => part.Time), root, files);
+                var snapshot = LogMergePlanner.Describe(parts, replaced.Min(part => part.Time), root, files);
                 whole = await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token);
             }
 
@@ -105,7 +105,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
         CancellationToken token
     )
     {
-        var stored = new StoredFiles(vault);
+        var (stored, rules) = (new StoredFiles(vault), parts[0].LogRules!);
         SortedDictionary<string, Node> files = new(StringComparer.Ordinal);
         List<MergedPart> replaced = [];
         (int Files, Snapshot? Snapshot) whole = default;
@@ -118,7 +118,7 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
                     // Copies with different blobs are both read, so the one that stays is not damaged.
                     if (
                         !files.TryAdd(node.Name, node)
-                        && !await WalConflicts.AreSameAsync(stored, node, files[node.Name], token)
+                        && !await stored.AreSameLogAsync(rules, node, files[node.Name], token)
                     )
                         return Skip($"They have two versions of {node.Name}.");
                 }
@@ -141,12 +141,17 @@ public sealed class WalMerge(VaultRepository vault, Action<string> warn, TimePro
         async Task<(DatabaseSnapshot, Tree, List<MergedPart>)> ReadAsync(
             DatabaseSnapshot part,
             CancellationToken stop
-        ) => (part, await WalFiles.ListAsync(stored, part, stop), await MergedPart.ListAsync(stored, part, stop));
+        )
+        {
+            var tree = await stored.ListAsync(part.Snapshot.Tree, rules.Directory, stop)
+                ?? throw DatabaseErrors.Damaged(part, "its log is missing");
+            return (part, tree, await MergedPart.ListAsync(stored, part, stop));
+        }
 
         (Tree, List<MergedPart>, Snapshot?)? Skip(string cause)
         {
             var range = $"{parts[0].Snapshot.ShortId} to {parts[^1].Snapshot.ShortId}";
-            warn($"The WAL snapshots {range} of '{parts[0].Facts.Name}' were not merged. {cause}");
+            warn($"The log snapshots {range} of '{parts[0].Facts.Name}' were not merged. {cause}");
             return null;
         }
     }

@@ -1,15 +1,15 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Protection.Databases;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Workers.Jobs;
 
 /// <summary>
-/// Merges a database's older WAL snapshots after a run has stored its WAL and released its lock (ADR 138). It never
+/// Merges a database's older log snapshots after a run has stored its log and released its lock (ADR 138). It never
 /// fails that run, and a later merge or prune continues where it stopped.
 /// </summary>
-internal static class WalJobMerge
+internal static class LogJobMerge
 {
     // Fewer are not worth an exclusive lock.
     private const int MinimumParts = 100;
@@ -41,7 +41,7 @@ internal static class WalJobMerge
                 time,
                 token
             );
-            var merge = new WalMerge(opened.Repository, Warn, time)
+            var merge = new LogMerge(opened.Repository, Warn, time)
             {
                 Database = job.Name,
                 MinimumParts = MinimumParts,
@@ -52,11 +52,11 @@ internal static class WalJobMerge
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested)
         {
-            talk.Log("The merge of older WAL snapshots did not finish. A later run or a prune continues it.");
+            talk.Log("The merge of older log snapshots did not finish. A later run or a prune continues it.");
         }
         catch (Exception error) when (error is HoldfastException or IOException)
         {
-            Warn($"The WAL is stored, but older WAL snapshots were not merged: {error.Message}");
+            Warn($"The log is stored, but older log snapshots were not merged: {error.Message}");
         }
 
         void Warn(string warning) => talk.Log($"warning: {warning}");

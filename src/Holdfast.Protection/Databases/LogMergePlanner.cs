@@ -2,10 +2,10 @@ using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
-/// <summary>Chooses the WAL snapshots that are merged, and describes the result. Pure.</summary>
-internal static class WalMergePlanner
+/// <summary>Chooses the log snapshots that are merged, and describes the result. Pure.</summary>
+internal static class LogMergePlanner
 {
     private const string RunTag = "hf:run=";
 
@@ -26,13 +26,13 @@ internal static class WalMergePlanner
                 .Where(run => run.Count > 1),
         ];
 
-    /// <summary>The merged snapshot. It has the time of its last part, when all of its WAL had arrived.</summary>
+    /// <summary>The merged snapshot. It has the time of its last part, when all of its log had arrived.</summary>
     public static Snapshot Describe(List<DatabaseSnapshot> parts, DateTimeOffset since, BlobId root, Tree files)
     {
         var (snapshot, database) = parts[0].LogRules!.Combine(parts);
         database = database with
         {
-            Details = [.. database.Details, new(MergedPart.SinceFact, PostgresBase.TimeText(since))],
+            Details = [.. database.Details, new(MergedPart.SinceFact, FactTime.Format(since))],
         };
         var summaries = parts.Select(part => part.Snapshot.Summary).OfType<SnapshotSummary>().ToList();
         var summary = new SnapshotSummary

@@ -1,9 +1,8 @@
-using System.Globalization;
 using Holdfast.Vault.Keeping;
 
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
-/// <summary>For a database with WAL, the rule <c>within</c> is a period in which any time can be recovered.</summary>
+/// <summary>For a database with a log, the rule <c>within</c> is a period in which any time can be recovered.</summary>
 internal static class RecoveryWindow
 {
     /// <summary>The IDs of a group's base backups, back to the newest that leads to the window's start.</summary>
@@ -31,7 +30,7 @@ internal static class RecoveryWindow
                 if (
                     EndOf(entry) <= start
                     && KeepPlanner.IsComplete(entry.Snapshot)
-                    && !logs.Exists(log => Bypasses(log, entry))
+                    && !logs.Exists(log => entry.LogRules?.Bypasses(log, entry) == true)
                 )
                     break;
             }
@@ -39,20 +38,7 @@ internal static class RecoveryWindow
     }
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) =>
-        PostgresBase.TryTime(backup.Facts.Detail("stop-time"), out var stop) && stop > backup.Snapshot.Time
+        backup.DataTime is { } stop && stop > backup.Snapshot.Time
             ? stop
             : backup.Snapshot.Time;
-
-    // After a failover or a recovery, a later timeline may have branched off before the backup's end.
-    private static bool Bypasses(DatabaseSnapshot log, DatabaseSnapshot backup) =>
-        log.Snapshot.Time > backup.Snapshot.Time
-        && uint.TryParse(backup.Facts.Detail("timeline"), CultureInfo.InvariantCulture, out var timeline)
-        && Lsn.TryParse(backup.Facts.Detail("stop")) is { } stop
-        && PostgresLog.TrySegmentBytes(log.Facts, out var length)
-        && log.Facts.AllDetails("wal")
-            .Any(range =>
-                WalSegment.TryParse(range.Split('-')[0], length) is { } first
-                && first.Timeline > timeline
-                && new Lsn(first.Number * (ulong)length) < stop
-            );
 }

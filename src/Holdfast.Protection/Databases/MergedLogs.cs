@@ -1,10 +1,10 @@
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
-/// <summary>Finds the WAL snapshots that a merge has replaced. The vault's index is loaded.</summary>
-public sealed class MergedWal(VaultRepository vault, Action<string> warn)
+/// <summary>Finds the log snapshots that a merge has replaced. The vault's index is loaded.</summary>
+public sealed class MergedLogs(VaultRepository vault, Action<string> warn)
 {
     private const int ListsAhead = 16;
 
@@ -67,7 +67,7 @@ public sealed class MergedWal(VaultRepository vault, Action<string> warn)
             // As for any snapshot, a new tag such as a legal hold makes another copy.
             foreach (var original in absent[part.LastingId])
             {
-                if (WalMergePlanner.SharedTagsOf(original).All(merged.Snapshot.HasTag))
+                if (LogMergePlanner.SharedTagsOf(original).All(merged.Snapshot.HasTag))
                     copies[original.Id] = merged.Snapshot;
             }
         }
@@ -76,7 +76,7 @@ public sealed class MergedWal(VaultRepository vault, Action<string> warn)
     }
 
     private static DateTimeOffset? SinceOf(DatabaseSnapshot entry) =>
-        PostgresBase.TryTime(entry.Facts.Detail(MergedPart.SinceFact), out var since) && since <= entry.Snapshot.Time
+        FactTime.TryParse(entry.Facts.Detail(MergedPart.SinceFact), out var since) && since <= entry.Snapshot.Time
             ? since
             : null;
 
@@ -96,7 +96,7 @@ public sealed class MergedWal(VaultRepository vault, Action<string> warn)
         }
         catch (HoldfastException error) when (VaultErrors.IsLoss(error))
         {
-            warn($"The parts of the merged WAL snapshot {merged.Snapshot.ShortId} are unknown. {error.Message}");
+            warn($"The parts of the merged log snapshot {merged.Snapshot.ShortId} are unknown. {error.Message}");
             return [];
         }
     }

@@ -2,19 +2,19 @@ using System.Text;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
-namespace Holdfast.Protection.Databases.Postgres;
+namespace Holdfast.Protection.Databases;
 
 /// <summary>
 /// A log snapshot that a merge has replaced. The merged snapshot lists its parts in a file and not in its facts, which
 /// every listing would have to read.
 /// </summary>
-/// <param name="LastSegment">Where it ends; see <see cref="ILogRules.EndOf"/>.</param>
-/// <param name="Until">When its newest segment was written.</param>
+/// <param name="End">Where it ends; see <see cref="ILogRules.EndOf"/>.</param>
+/// <param name="Until">The time up to which it holds commits.</param>
 public sealed record MergedPart(
     string Id,
     string LastingId,
     DateTimeOffset Time,
-    string LastSegment,
+    string End,
     DateTimeOffset Until
 )
 {
@@ -52,19 +52,16 @@ public sealed record MergedPart(
         return lines[0] == Header ? [.. lines.Skip(1).Select(Parse)] : throw Unreadable();
 
         MergedPart Parse(string line) =>
-            line.Split(' ') is [var id, var lastingId, var timeText, var segment, var untilText]
-            && PostgresBase.TryTime(timeText, out var time)
-            && PostgresBase.TryTime(untilText, out var until)
-            && (entry.Facts.Engine != PostgresEngine.EngineName || WalSegment.IsName(segment))
-                ? new(id, lastingId, time, segment, until)
+            line.Split(' ') is [var id, var lastingId, var timeText, var end, var untilText]
+            && FactTime.TryParse(timeText, out var time)
+            && FactTime.TryParse(untilText, out var until)
+            && entry.LogRules?.IsEnd(end) != false
+                ? new(id, lastingId, time, end, until)
                 : throw Unreadable();
 
         HoldfastException Unreadable() => DatabaseErrors.Damaged(entry, "its list of merged snapshots is unreadable");
     }
 
-    /// <summary>Whether a WAL file comes no later than this part's last segment.</summary>
-    internal bool Reaches(string name) => string.CompareOrdinal(name, 0, LastSegment, 0, LastSegment.Length) <= 0;
-
     private string Format() =>
-        $"{Id} {LastingId} {PostgresBase.TimeText(Time)} {LastSegment} {PostgresBase.TimeText(Until)}";
+        $"{Id} {LastingId} {FactTime.Format(Time)} {End} {FactTime.Format(Until)}";
 }
