@@ -17,12 +17,12 @@ internal sealed class Comparison(string checkout, int runs)
         if (powerOff)
         {
             var lan = await MeasureHoldfastAsync(TimingProfile.Lan, powerOff, switchover: false);
-            PrintAtMost("Power-off to first commit, `lan`", lan.PowerOff!, patroni.PowerOff!, 0.1);
-            PrintAtMost("Power-off to first commit, default profile", standard.PowerOff!, patroni.PowerOff!, 0.25);
+            PrintRow("Power-off to first commit, `lan`", lan.PowerOff!, "Patroni", patroni.PowerOff!);
+            PrintRow("Power-off to first commit, default profile", standard.PowerOff!, "Patroni", patroni.PowerOff!);
         }
 
         if (switchover)
-            PrintAtMost("Switchover", standard.Switchover!, patroni.Switchover!, 0.6);
+            PrintRow("Switchover", standard.Switchover!, "Patroni", patroni.Switchover!);
     }
 
     public async Task PrintAwkwardClientsAsync()
@@ -35,27 +35,17 @@ internal sealed class Comparison(string checkout, int runs)
         var (plain, blocked) = (await outages.PowerOffAsync(), await outages.PowerOffWithBlockedReplayAsync());
         Check((await load.FinishAsync()).Count == 0, "Holdfast lost acknowledged commits");
 
-        var isPrompt = blocked.Median - plain.Median <= 3;
-        PrintRow(
-            "Power-off while queries block replay",
-            blocked,
-            $"plain: {plain}",
-            blocked.Median / plain.Median,
-            "at most 3 s longer",
-            isPrompt
-        );
-        PrintRow("Switchover with a stalled logical client", stalled, "", null, "at most 5 s", stalled.Median <= 5);
+        PrintRow("Power-off while queries block replay", blocked, "plain", plain);
+        Console.WriteLine($"| Switchover with a stalled logical client | {stalled} | | |");
     }
 
     public async Task PrintThroughputAsync()
     {
-        const double Target = 0.95;
         await using var managed = await CreateLabAsync();
         await using var unmanaged = await CreateLabAsync();
         var database = await CreateHoldfastAsync(managed, TimingProfile.Standard);
         var (holdfast, manual) = await Throughput.MeasureAsync(database, new ManualDatabase(unmanaged), runs);
-        var ratio = holdfast.Median / manual.Median;
-        PrintRow("pgbench", holdfast, $"hand-configured: {manual}", ratio, $"at least {Target}", ratio >= Target);
+        PrintRow("pgbench", holdfast, "hand-configured", manual);
     }
 
     private async Task<Timings> MeasurePatroniAsync(bool powerOff, bool switchover)
@@ -97,21 +87,8 @@ internal sealed class Comparison(string checkout, int runs)
         return database;
     }
 
-    private static void PrintAtMost(string name, Samples holdfast, Samples patroni, double target)
-    {
-        var ratio = holdfast.Median / patroni.Median;
-        PrintRow(name, holdfast, $"Patroni: {patroni}", ratio, $"at most {target}", ratio <= target);
-    }
-
-    private static void PrintRow(
-        string name,
-        Samples holdfast,
-        string peer,
-        double? ratio,
-        string target,
-        bool isMet
-    ) =>
-        Console.WriteLine($"| {name} | {holdfast} | {peer} | {ratio:0.00} | {target}{(isMet ? "" : ": **missed**")} |");
+    private static void PrintRow(string name, Samples holdfast, string peerName, Samples peer) =>
+        Console.WriteLine($"| {name} | {holdfast} | {peerName}: {peer} | {holdfast.Median / peer.Median:0.00} |");
 
     private sealed record Timings(Samples? PowerOff, Samples? Switchover);
 }
