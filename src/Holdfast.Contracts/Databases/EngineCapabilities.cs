@@ -1,6 +1,6 @@
 namespace Holdfast.Contracts.Databases;
 
-/// <summary>What a database engine supports. Policies, jobs, the CLI and the console read this table.</summary>
+/// <summary>What a database engine supports. Policies, jobs, coverage, the CLI and the console read it.</summary>
 /// <param name="Name">Its name in configuration and in snapshots.</param>
 /// <param name="LogName">What its transaction log is called in a sentence.</param>
 public sealed record EngineCapabilities(string Name, string Title, string LogName)
@@ -10,8 +10,9 @@ public sealed record EngineCapabilities(string Name, string Title, string LogNam
 
     public static IReadOnlyList<EngineCapabilities> All { get; } =
     [
-        new("postgresql", "PostgreSQL", "WAL") { UsesSpool = true, HasInstantRestore = true },
-        new("mariadb", "MariaDB", "binary log") { UsesBinaryLog = true },
+        new("postgresql", "PostgreSQL", "WAL") { UsesSpool = true, HasInstantRestore = true, Signature = new(Programs: ["postgres", "postmaster", "pg_ctl"], DataOptions: ["-D", "--pgdata"], Services: ["postgresql"], OcfAgent: "pgsql", OcfDataParameter: "pgdata") { DataVariable = "PGDATA", RequiresData = true } },
+        new("mariadb", "MariaDB", "binary log") { UsesBinaryLog = true, Signature = new(Programs: ["mariadbd", "mysqld", "mariadbd-safe", "mysqld_safe"], DataOptions: ["--datadir"], Services: ["mariadb", "mysql", "mysqld"], OcfAgent: "mysql", OcfDataParameter: "datadir") },
+        // It is declared like MariaDB, and told apart once it runs.
         new("mysql", "MySQL", "binary log") { UsesBinaryLog = true, UsesClone = true, SinceFormat = BinaryLogFormat },
     ];
 
@@ -32,6 +33,9 @@ public sealed record EngineCapabilities(string Name, string Title, string LogNam
     public bool UsesClone { get; init; }
 
     public bool HasInstantRestore { get; init; }
+
+    /// <summary>Gets how coverage finds its server in a role; null if only the running server shows that.</summary>
+    public ServerSignature? Signature { get; init; }
 
     /// <summary>Gets the first record format whose nodes all have this engine.</summary>
     public int SinceFormat { get; init; } = 1;

@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Management.Coverage;
@@ -7,24 +8,22 @@ namespace Holdfast.Management.Coverage;
 /// <summary>Finds the database servers that are not replicated roles: in jobs, in roles and on machines. Pure.</summary>
 internal static class DatabaseServers
 {
-    private const string Postgres = "postgresql";
-    private const string MariaDb = "mariadb";
-
     public static IReadOnlyList<Server> Find(ClusterTopology topology, IReadOnlyList<VaultJobFacts> jobs)
     {
         var ofJobs =
             from job in jobs
             let options = job.Options as DatabaseJob
             where options is { Role: null } && !job.IsWal
-            select new Server(options.Engine ?? Postgres, options.Directory, job.Node, job.Role, [options.Name]);
+            let engine = options.Engine ?? EngineCapabilities.Default.Name
+            select new Server(engine, options.Directory, job.Node, job.Role, [options.Name]);
         var ofRoles =
             from role in topology.Roles.Values
             from resource in role.Resources
-            let found = Recognize(resource)
-            where found.Engine is not null
-            select new Server(found.Engine!, found.Data, null, role.Name.Value, [])
+            let engine = EngineCapabilities.All.FirstOrDefault(known => Runs(resource, known.Signature))
+            where engine is not null
+            select new Server(engine.Name, DataOf(resource, engine.Signature!), null, role.Name.Value, [])
             {
-                Socket = found.Engine == MariaDb ? SocketOf(resource) : null,
+                Socket = engine.UsesBinaryLog ? SocketOf(resource) : null,
             };
         var observed = topology.DatabaseServers.ToLookup(
             seen => seen.Server.InRole == true,
@@ -78,45 +77,27 @@ internal static class DatabaseServers
         return server with { Data = path.Path, Role = role, Node = role is null ? node : null };
     }
 
-    private static (string? Engine, string? Data) Recognize(ResourceSpec resource)
-    {
-        switch (resource.Type)
+    private static bool Runs(ResourceSpec resource, ServerSignature? server) =>
+        server is not null
+        && resource.Type switch
         {
-            case "process" or "script":
-                var words = CommandOf(resource);
-                // An account is often called postgres too, so a bare word counts only with a data directory.
-                var data = ValueOf(words, "-D")
-                    ?? ValueOf(words, "--pgdata")
-                    ?? Absolute(resource.Map("environment").GetValueOrDefault("PGDATA"));
-                if (
-                    data is not null
-                    && words.Any(word => Path.GetFileName(word) is "postgres" or "postmaster" or "pg_ctl")
-                )
-                    return (Postgres, data);
-                return words.Any(word =>
-                    Path.GetFileName(word) is "mariadbd" or "mysqld" or "mariadbd-safe" or "mysqld_safe"
-                )
-                    ? (MariaDb, ValueOf(words, "--datadir"))
-                    : default;
-            case "ocf":
-                var parameters = resource.Map("parameters");
-                return resource.Text("agent")?.Split(':')[^1] switch
-                {
-                    "pgsql" => (Postgres, Absolute(parameters.GetValueOrDefault("pgdata"))),
-                    "mysql" => (MariaDb, Absolute(parameters.GetValueOrDefault("datadir"))),
-                    _ => default,
-                };
-            case "service":
-                return resource.Text("service")?.Split('@', '.', '-')[0] switch
-                {
-                    "postgresql" => (Postgres, null),
-                    "mariadb" or "mysql" or "mysqld" => (MariaDb, null),
-                    _ => default,
-                };
-            default:
-                return default;
-        }
-    }
+            "process" or "script" => CommandOf(resource).Any(word => server.Programs.Contains(Path.GetFileName(word)))
+                && (!server.RequiresData || DataOf(resource, server) is not null),
+            "ocf" => resource.Text("agent")?.Split(':')[^1] == server.OcfAgent,
+            "service" => server.Services.Contains(resource.Text("service")?.Split('@', '.', '-')[0]),
+            _ => false,
+        };
+
+    private static string? DataOf(ResourceSpec resource, ServerSignature server) =>
+        resource.Type switch
+        {
+            "process" or "script" => server
+                .DataOptions.Select(option => ValueOf(CommandOf(resource), option))
+                .Append(Absolute(resource.Map("environment").GetValueOrDefault(server.DataVariable ?? "")))
+                .FirstOrDefault(path => path is not null),
+            "ocf" => Absolute(resource.Map("parameters").GetValueOrDefault(server.OcfDataParameter)),
+            _ => null,
+        };
 
     private static List<string> CommandOf(ResourceSpec resource) =>
         [
@@ -150,7 +131,7 @@ internal static class DatabaseServers
         IReadOnlyList<string> BackupNames
     )
     {
-        /// <summary>Gets MariaDB's socket, if its role names one.</summary>
+        /// <summary>Gets its socket, if its role names one.</summary>
         public string? Socket { get; init; }
 
         /// <summary>Gets the name of the container in which it was seen running.</summary>

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration.Jobs;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -86,7 +87,7 @@ internal static class FleetJobCompiler
             policy.Suspended,
             item.Command,
             item.File ?? item.Database,
-            item.Database is null ? null : item.Engine ?? "postgresql",
+            item.Database is null ? null : item.Engine ?? EngineCapabilities.Default.Name,
             policy.Verification.CheckWhen,
             // A vault that was unregistered must not stop the backups. The policy's status reports it.
             [

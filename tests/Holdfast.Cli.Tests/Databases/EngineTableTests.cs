@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Holdfast.Contracts.Databases;
 using Holdfast.Protection.Databases;
 
@@ -14,17 +14,25 @@ public sealed class EngineTableTests
     [Fact]
     public void The_console_has_the_same_table()
     {
-        var copy = JsonElement.Parse(
-            File.ReadAllBytes(Path.Combine(Repository.Root, "src/console/src/parts/database/engines.json"))
-        );
+        const string Copy = "src/console/src/parts/database/engines.json";
+        var rows = EngineCapabilities.All.Select(engine => new JsonObject
+        {
+            ["name"] = engine.Name,
+            ["title"] = engine.Title,
+            ["logName"] = engine.LogName,
+            ["usesSpool"] = engine.UsesSpool,
+            ["usesBinaryLog"] = engine.UsesBinaryLog,
+            ["usesClone"] = engine.UsesClone,
+            ["hasInstantRestore"] = engine.HasInstantRestore,
+            ["sinceFormat"] = engine.SinceFormat,
+        });
+        var generated = $"{new JsonArray([.. rows])}\n";
+        var output = Directory.CreateDirectory(Path.Join(Repository.Root, "artifacts"));
+        File.WriteAllText(Path.Join(output.FullName, "engines.json"), generated);
 
-        Assert.Equal(
-            EngineCapabilities.All.Select(engine => engine.ToString()),
-            copy.EnumerateArray().Select(engine => $"EngineCapabilities {{ {Fields(engine)} }}"),
-            StringComparer.OrdinalIgnoreCase
+        Assert.True(
+            generated == File.ReadAllText(Path.Join(Repository.Root, Copy)),
+            $"engines.json is out of date. Run: cp artifacts/engines.json {Copy}"
         );
-
-        static string Fields(JsonElement engine) =>
-            string.Join(", ", engine.EnumerateObject().Select(field => $"{field.Name} = {field.Value}"));
     }
 }

@@ -1,4 +1,4 @@
-// A copy of EngineCapabilities.All. EngineTableTests fails when the two differ.
+// EngineTableTests generates this file from EngineCapabilities.All.
 import engines from './engines.json';
 
 export const defaultEngine = 'postgresql';
