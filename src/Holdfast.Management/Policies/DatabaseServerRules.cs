@@ -40,15 +40,24 @@ internal static class DatabaseServerRules
             yield return ("passwordSecret", "must be a name from 'holdfast secret list', not the password.");
     }
 
-    /// <summary>The first key that needs <see cref="EngineCapabilities.BinaryLogFormat"/>, or null.</summary>
-    public static string? FindNewKey(DatabaseServer? server) =>
+    /// <summary>The databases with a key that needs <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
+    public static IEnumerable<(string Database, string Key)> FindNewKeys(Policy policy)
+    {
+        var onNodes = policy.Things.Select(item => (item.Name, Key: FindNewKey(item.Server)));
+        var inFleet = (policy.Fleet ?? []).Select(item => (Name: item.Database!, Key: FindNewEngine(item.Engine)));
+        return from item in onNodes.Concat(inFleet) where item.Key is not null select (item.Name, item.Key);
+    }
+
+    private static string? FindNewEngine(string? name) =>
+        EngineCapabilities.Find(name)?.SinceFormat > 1 ? $"engine: {name}" : null;
+
+    private static string? FindNewKey(DatabaseServer? server) =>
         server switch
         {
             { BinaryLog: true } => "binary-log",
             { OptionFile: not null } => DatabaseJob.OptionFileKey,
             { PasswordSecret: not null } => "password-secret",
             { Programs: not null } => "programs",
-            { Engine: var name } when EngineCapabilities.Find(name)?.SinceFormat > 1 => $"engine: {name}",
-            _ => null,
+            _ => FindNewEngine(server?.Engine),
         };
 }

@@ -238,15 +238,14 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
                 "verification.read", CheckJob.HealingFormat, current, $"Policy {reading.Name}");
         }
 
-        var items = batch.Policies.SelectMany(policy => policy.Things);
-        foreach (var item in items)
+        foreach (var (database, key) in batch.Policies.SelectMany(DatabaseServerRules.FindNewKeys))
         {
-            if (DatabaseServerRules.FindNewKey(item.Server) is not { } key) continue;
             var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
             Cluster.Upgrades.RecordFormat.RequireKey(
-                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Database {item.Name}");
+                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Database {database}");
         }
 
+        var items = batch.Policies.SelectMany(policy => policy.Things);
         if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
         if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;
         throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"{newer.Name}: allow-empty and a trailing slash need record format 2. Nothing was changed.",

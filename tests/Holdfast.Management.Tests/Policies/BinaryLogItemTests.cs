@@ -1,0 +1,31 @@
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
+
+namespace Holdfast.Management.Tests.Policies;
+
+[Tier(Tier.Quick), Area(Area.MySql)]
+public sealed class BinaryLogItemTests
+{
+    private const string Yaml = """
+        kind: Policy
+        name: databases
+        items:
+          - { database: wiki, node: a, server: { engine: mariadb, data: /wiki } }
+          - { database: shop, node: a, server: { engine: mariadb, data: /shop, binary-log: on } }
+        fleet:
+          - { name: blog, machines: web, database: blog, engine: mariadb, data: /blog }
+          - { name: crm, machines: web, database: crm, engine: mysql, data: /crm }
+        vaults: [far]
+        schedule: every 1h
+        """;
+
+    private static Policy Policy => Assert.Single(PolicyText.Read(Yaml, "databases.yaml").Policies);
+
+    [Fact]
+    public void Only_what_released_nodes_lack_needs_the_new_format() =>
+        Assert.Equal([("shop", "binary-log"), ("crm", "engine: mysql")], DatabaseServerRules.FindNewKeys(Policy));
+
+    [Fact]
+    public void Only_an_item_that_asks_for_its_log_gets_a_log_job() =>
+        Assert.Single(PolicySamples.Compile(Policy).Jobs, job => job.Purpose == "log");
+}
