@@ -42,7 +42,8 @@ internal static class RunSnapshots
             ? new(Completed: false, $"{reason} and has no data from {missed}; the job's log has the cause [backup.source-empty]", ErrorClass.Permanent, Snapshot: claimed)
             : written.Facts.IsIncomplete ? new(Completed: true, $"{reason} and lacks files that could not be read", Snapshot: claimed, Figures: ImmutableSortedDictionary<string, long>.Empty.Add(RunFigures.Incomplete, 1))
             : written.Facts.ChangedFiles is [_, ..] changed
-                ? new(Completed: true, $"{reason}; {ChangedFilesText.Of(changed)}", Snapshot: claimed)
+                ? new(Completed: true, $"{reason}; {ChangedFilesText.Of(changed)}", Snapshot: claimed,
+                    Figures: ImmutableSortedDictionary<string, long>.Empty.Add(BackupJob.KeptChangingFigure, 1))
             : new(Completed: true, reason, Snapshot: claimed);
     }
 }

@@ -6,6 +6,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Reporting;
 
@@ -46,6 +47,8 @@ internal static class RunJobCommand
         try
         {
             await WaitAsync(run, job, id, limit, begun, row => seen = row, cancellationToken);
+            if (seen?.Figures.ContainsKey(BackupJob.KeptChangingFigure) == true)
+                run.Report.Warn($"Job {job}: {seen.Reason.TrimEnd('.')}.");
         }
         catch (HoldfastException) when (!run.Json)
         {

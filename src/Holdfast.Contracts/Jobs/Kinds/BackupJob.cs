@@ -18,6 +18,9 @@ public sealed record BackupJob(
     SqlServerSource? SqlServer = null
 ) : VaultJob(Vault)
 {
+    /// <summary>The figure of a run whose reason names files that kept changing. Other runs omit it.</summary>
+    public const string KeptChangingFigure = "keptChanging";
+
     public const string MachineKey = "machine";
 
     public static JobKind<BackupJob> Kind { get; } =

@@ -136,6 +136,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 .Add("incremental", snapshot.Facts.Type == SnapshotType.Full ? 0 : 1)
                 .Add("snapshotUnixSeconds", snapshot.Time.ToUnixTimeSeconds())
                 .Add("milliseconds", (long)(Time.GetUtcNow() - snapshot.Time).TotalMilliseconds)
+                .AddRange(snapshot.Facts.ChangedFiles is [] ? [] : [new(BackupJob.KeptChangingFigure, 1)])
         );
     }
 
