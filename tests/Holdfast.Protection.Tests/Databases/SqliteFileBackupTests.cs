@@ -156,6 +156,21 @@ public sealed class SqliteFileBackupTests
         Assert.Equal(expected == DatabaseMethod.Failed ? 5 : 2, reads);
     }
 
+    [RootFact]
+    public async Task The_wal_of_another_user_is_merged_unless_it_is_private()
+    {
+        await using var lab = await CreateAsync("wal");
+        PostgresServer.Run("chown", "nobody", lab.Database);
+        PostgresServer.Run("chmod", "664", $"{lab.Database}-wal");
+        Assert.Equal("ok 100", Check(await lab.RestoreAsync(await lab.BackUpAsync())));
+
+        PostgresServer.Run("chmod", "600", $"{lab.Database}-wal");
+        var backup = await lab.BackUpAsync();
+
+        Assert.False(backup.IsComplete);
+        Assert.Null(await lab.Files.FindAsync(backup.Tree, lab.Database));
+    }
+
     [Fact]
     public async Task Files_that_only_have_the_name_of_a_sidecar_are_saved()
     {

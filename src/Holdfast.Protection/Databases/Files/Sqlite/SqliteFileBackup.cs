@@ -111,6 +111,8 @@ internal sealed class SqliteFileBackup(DatabaseGuard guard, FileJob job, Descrip
             throw new LinuxError(LinuxError.Again, "read", "the SQLite database was replaced while it was read");
         var version = wal is not null && FileStat.Of(wal) is { Size: > 0 } log ? stat.MergedWith(log, 0) : stat;
         var merged = wal is null ? null : SqliteWalContent.TryRead(file, wal, token);
+        if (merged is not null && !SqliteFiles.MayMerge(file, wal!))
+            throw new LinuxError(LinuxError.AccessDenied, "read", "the SQLite database's owner may not read its WAL");
         IContent content = merged is null ? new FileContent(file, stat) : merged;
         if (scratch is null)
         {

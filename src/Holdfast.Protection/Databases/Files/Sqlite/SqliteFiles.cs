@@ -11,6 +11,7 @@ internal static class SqliteFiles
     public const string Journal = "-journal";
 
     private const int MinPageBytes = 512;
+    private const UnixFileMode Shared = UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     public static string[] Suffixes { get; } = [Journal, Index, Wal];
 
@@ -59,6 +60,22 @@ internal static class SqliteFiles
                 or [0x18, 0xE2, 0x2D, ..]
                 or [0x37, 0x7F, 0x06, ..]
                 or [0xD9, 0xD5, 0x05, ..];
+    }
+
+    /// <summary>Whether a WAL's pages may go into a file that the database's owner can read after a restore.</summary>
+    /// <remarks>
+    /// SQLite gives a WAL the mode of its database, so that of a second user is never private. Its directory is
+    /// compared because the owner can redirect the path between two opens.
+    /// </remarks>
+    public static bool MayMerge(Descriptor database, Descriptor wal)
+    {
+        var (owner, log) = (FileStat.Of(database).Uid, FileStat.Of(wal));
+        return owner == 0
+            || owner == log.Uid
+            || (((UnixFileMode)log.Mode & Shared) != 0 && DirectoryOf(wal) == DirectoryOf(database));
+
+        static string? DirectoryOf(Descriptor file) =>
+            Path.GetDirectoryName(new FileInfo($"/proc/self/fd/{file.Number}").LinkTarget);
     }
 
     /// <summary>Opens a regular file; null if there is none.</summary>
