@@ -10,10 +10,40 @@ public sealed record EngineCapabilities(string Name, string Title, string LogNam
 
     public static IReadOnlyList<EngineCapabilities> All { get; } =
     [
-        new("postgresql", "PostgreSQL", "WAL") { UsesSpool = true, HasInstantRestore = true, Signature = new(Programs: ["postgres", "postmaster", "pg_ctl"], DataOptions: ["-D", "--pgdata"], Services: ["postgresql"], OcfAgent: "pgsql", OcfDataParameter: "pgdata") { DataVariable = "PGDATA", RequiresData = true } },
-        new("mariadb", "MariaDB", "binary log") { UsesBinaryLog = true, Signature = new(Programs: ["mariadbd", "mysqld", "mariadbd-safe", "mysqld_safe"], DataOptions: ["--datadir"], Services: ["mariadb", "mysql", "mysqld"], OcfAgent: "mysql", OcfDataParameter: "datadir") },
+        new("postgresql", "PostgreSQL", "WAL")
+        {
+            UsesSpool = true,
+            HasInstantRestore = true,
+            Signature = new(
+                Programs: ["postgres", "postmaster", "pg_ctl"],
+                DataOptions: ["-D", "--pgdata"],
+                Services: ["postgresql"],
+                OcfAgent: "pgsql",
+                OcfDataParameter: "pgdata"
+            )
+            {
+                DataVariable = "PGDATA",
+                RequiresData = true,
+            },
+        },
+        new("mariadb", "MariaDB", "binary log")
+        {
+            UsesBinaryLog = true,
+            Signature = new(
+                Programs: ["mariadbd", "mysqld", "mariadbd-safe", "mysqld_safe"],
+                DataOptions: ["--datadir"],
+                Services: ["mariadb", "mysql", "mysqld"],
+                OcfAgent: "mysql",
+                OcfDataParameter: "datadir"
+            ),
+        },
         // It is declared like MariaDB, and told apart once it runs.
-        new("mysql", "MySQL", "binary log") { UsesBinaryLog = true, UsesClone = true, SinceFormat = BinaryLogFormat },
+        new("mysql", "MySQL", "binary log")
+        {
+            UsesBinaryLog = true,
+            UsesClone = true,
+            SinceFormat = BinaryLogFormat,
+        },
     ];
 
     public static EngineCapabilities Default => All[0];

@@ -138,10 +138,7 @@ public sealed class LogMerge(VaultRepository vault, Action<string> warn, TimePro
             ? Skip("They have no files.")
             : (new([.. files.Values]), [.. replaced.Distinct()], whole.Files == files.Count ? whole.Snapshot : null);
 
-        async Task<(DatabaseSnapshot, Tree, List<MergedPart>)> ReadAsync(
-            DatabaseSnapshot part,
-            CancellationToken stop
-        )
+        async Task<(DatabaseSnapshot, Tree, List<MergedPart>)> ReadAsync(DatabaseSnapshot part, CancellationToken stop)
         {
             var tree = await stored.ListAsync(part.Snapshot.Tree, rules.Directory, stop)
                 ?? throw DatabaseErrors.Damaged(part, "its log is missing");

@@ -30,10 +30,7 @@ internal static class LogMergePlanner
     public static Snapshot Describe(List<DatabaseSnapshot> parts, DateTimeOffset since, BlobId root, Tree files)
     {
         var (snapshot, database) = parts[0].LogRules!.Combine(parts);
-        database = database with
-        {
-            Details = [.. database.Details, new(MergedPart.SinceFact, FactTime.Format(since))],
-        };
+        database = database with { Details = [.. database.Details, new(MergedPart.SinceFact, FactTime.Format(since))] };
         var summaries = parts.Select(part => part.Snapshot.Summary).OfType<SnapshotSummary>().ToList();
         var summary = new SnapshotSummary
         {

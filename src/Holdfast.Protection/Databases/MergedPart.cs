@@ -10,13 +10,7 @@ namespace Holdfast.Protection.Databases;
 /// </summary>
 /// <param name="End">Where it ends; see <see cref="ILogRules.EndOf"/>.</param>
 /// <param name="Until">The time up to which it holds commits.</param>
-public sealed record MergedPart(
-    string Id,
-    string LastingId,
-    DateTimeOffset Time,
-    string End,
-    DateTimeOffset Until
-)
+public sealed record MergedPart(string Id, string LastingId, DateTimeOffset Time, string End, DateTimeOffset Until)
 {
     /// <summary>The fact of a merged snapshot with the time of its first part.</summary>
     internal const string SinceFact = "merged-since";
@@ -62,6 +56,5 @@ public sealed record MergedPart(
         HoldfastException Unreadable() => DatabaseErrors.Damaged(entry, "its list of merged snapshots is unreadable");
     }
 
-    private string Format() =>
-        $"{Id} {LastingId} {FactTime.Format(Time)} {End} {FactTime.Format(Until)}";
+    private string Format() => $"{Id} {LastingId} {FactTime.Format(Time)} {End} {FactTime.Format(Until)}";
 }

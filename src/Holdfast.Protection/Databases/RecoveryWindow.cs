@@ -38,7 +38,5 @@ internal static class RecoveryWindow
     }
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) =>
-        backup.DataTime is { } stop && stop > backup.Snapshot.Time
-            ? stop
-            : backup.Snapshot.Time;
+        backup.DataTime is { } stop && stop > backup.Snapshot.Time ? stop : backup.Snapshot.Time;
 }
