@@ -242,7 +242,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         using var redis = directory.Redis = findsDatabases ? RedisFileSet.Open(path, names) : null;
         directory.Sqlite = findsDatabases ? SqliteDirectory.Of(names) : null;
         if (redis is not null || directory.Sqlite is not null)
-            (names, seen, isOrdinary) = (redis?.Complete(names) ?? names, null, false);
+            (names, seen, isOrdinary) = (redis?.Complete(path, names) ?? names, null, false);
         using var examiner = new EntryExaminer(path);
         for (var at = 0; at < names.Count; at++)
         {

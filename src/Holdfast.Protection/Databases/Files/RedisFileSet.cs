@@ -24,7 +24,7 @@ internal sealed partial class RedisFileSet : IDisposable
     /// <summary>Returns null, without any I/O, for a directory that has no such files.</summary>
     public static RedisFileSet? Open(LinuxPath directory, List<string> names)
     {
-        if (!names.Exists(static name => name.EndsWith(".incr.aof", StringComparison.Ordinal) || IsBase(name)))
+        if (!names.Exists(IsPart))
             return null;
 
         var set = new RedisFileSet();
@@ -33,9 +33,14 @@ internal sealed partial class RedisFileSet : IDisposable
         return set;
     }
 
-    /// <summary>Adds the files that the server has created since the directory was listed.</summary>
-    public List<string> Complete(List<string> names) =>
-        [.. names.Union(_files.Keys).Order(Comparer<string>.Create(ByteText.Compare))];
+    /// <summary>Brings a listing up to date with a rewrite that has happened since.</summary>
+    public List<string> Complete(LinuxPath directory, List<string> names) =>
+        [
+            .. names
+                .Where(name => !IsPart(name) || !IsGone(directory.Child(name)))
+                .Union(_files.Keys)
+                .Order(Comparer<string>.Create(ByteText.Compare)),
+        ];
 
     public Descriptor? Find(string name) => _files.GetValueOrDefault(name);
 
@@ -62,8 +67,21 @@ internal sealed partial class RedisFileSet : IDisposable
             file.Dispose();
     }
 
-    private static bool IsBase(string name) =>
-        name.EndsWith(".base.rdb", StringComparison.Ordinal) || name.EndsWith(".base.aof", StringComparison.Ordinal);
+    private static bool IsGone(LinuxPath path)
+    {
+        try
+        {
+            _ = FileStat.Of(path);
+            return false;
+        }
+        catch (LinuxError error)
+        {
+            return error.IsVanished; // The walk reports any other error.
+        }
+    }
+
+    private static bool IsPart(string name) =>
+        name.EndsWith(".incr.aof", StringComparison.Ordinal) || name.EndsWith(".base.rdb", StringComparison.Ordinal) || name.EndsWith(".base.aof", StringComparison.Ordinal);
 
     private static bool IsManifest(string name) =>
         name.EndsWith(ManifestSuffix, StringComparison.Ordinal) && !name.StartsWith("temp-", StringComparison.Ordinal);

@@ -48,11 +48,13 @@ public sealed record PostgresBase
         return Lsn.TryParse(facts.Detail("start")) is { } start && Lsn.TryParse(facts.Detail("stop")) is { } stop
             && uint.TryParse(facts.Detail("timeline"), NumberStyles.None, CultureInfo.InvariantCulture, out var timeline)
             && ulong.TryParse(facts.Detail("next-transaction"), NumberStyles.None, CultureInfo.InvariantCulture, out var next)
-            && FactTime.TryParse(facts.Detail("stop-time"), out var stopTime) && FactTime.TryParse(facts.Detail("read-from"), out var readFrom)
+            && FactTime.TryParse(facts.Detail("stop-time"), out var stopTime)
+            && FactTime.TryParse(facts.Detail("read-from"), out var readFrom)
             && PostgresLog.TrySegmentBytes(facts, out var segmentBytes)
             ? new()
             {
-                Timeline = timeline, Start = start, Stop = stop, StopTime = stopTime, ReadFrom = readFrom, ServerStart = FactTime.TryParse(facts.Detail("server-start"), out var serverStart) ? serverStart : null,
+                Timeline = timeline, Start = start, Stop = stop, StopTime = stopTime, ReadFrom = readFrom,
+                ServerStart = FactTime.TryParse(facts.Detail("server-start"), out var serverStart) ? serverStart : null,
                 NextTransaction = next, SegmentBytes = segmentBytes, Role = facts.Detail("role") ?? "postgres",
             }
             : throw DatabaseErrors.Damaged(snapshot, "its snapshot records no WAL position");
@@ -61,8 +63,12 @@ public sealed record PostgresBase
     /// <summary>As details of the snapshot's facts.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Format() =>
     [
-        new("timeline", Timeline.ToString(CultureInfo.InvariantCulture)), new("start", Start.ToString()), new("stop", Stop.ToString()), new("stop-time", FactTime.Format(StopTime)),
-        new("read-from", FactTime.Format(ReadFrom)), .. ServerStart is { } started ? [new("server-start", FactTime.Format(started))] : Array.Empty<KeyValuePair<string, string>>(),
+        new("timeline", Timeline.ToString(CultureInfo.InvariantCulture)), new("start", Start.ToString()),
+        new("stop", Stop.ToString()), new("stop-time", FactTime.Format(StopTime)),
+        new("read-from", FactTime.Format(ReadFrom)),
+        .. ServerStart is { } started
+            ? [new("server-start", FactTime.Format(started))]
+            : Array.Empty<KeyValuePair<string, string>>(),
         new("next-transaction", NextTransaction.ToString(CultureInfo.InvariantCulture)), new("segment-bytes", SegmentBytes.ToString(CultureInfo.InvariantCulture)), new("role", Role),
     ];
 }

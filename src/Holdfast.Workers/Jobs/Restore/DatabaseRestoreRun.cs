@@ -67,7 +67,8 @@ internal sealed class DatabaseRestoreRun(
             talk.Log($"Connect to it: {connect}");
         var role = database.ReplaceSource ? "the source's replacement" : "an isolated copy";
         return report.Completed(
-            $"Restored '{database.Name}' to {restored.Folder} as {role}, from base {restored.Base.Snapshot.ShortId}. The job's log has the start command.",
+            $"Restored '{database.Name}' to {restored.Folder} as {role}, from base {restored.Base.Snapshot.ShortId}. "
+                + $"The job's log has the {(restored.StartCommand is null ? "next steps" : "start command")}.",
             ("bytes", restored.Bytes),
             ("logs", restored.Logs.Count)
         );
