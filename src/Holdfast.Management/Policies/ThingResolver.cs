@@ -42,6 +42,8 @@ internal static class ThingResolver
                     problems.Add(new(field, $"matches {one.Key}, but {at} cannot run jobs; remove the item, or make {at} a member."));
                 if (found.TryGetValue(one.Key, out var twin) && (twin.SqlServer ?? thing.SqlServer) is not null)
                     problems.Add(new(field, $"repeats {one.Name}. Each sql-server item needs its own directory."));
+                if (twin?.Server is { } first && one.Server is { } second && first.Data != second.Data)
+                    problems.Add(new(field, $"repeats the name {one.Name}. Give each database server its own."));
                 found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true, SqlServer = thing.SqlServer };
             }
         }

@@ -22,11 +22,14 @@ internal sealed class DataLineage
         }
     }
 
-    /// <summary>A database is the same on any disk. MariaDB has no ID besides its name, so its disk counts.</summary>
+    /// <summary>A database is the same on any disk. Older MariaDB snapshots have no ID, so its disk counts.</summary>
     public IEnumerable<(string Name, string Id)> Identify(Snapshot snapshot) =>
-        DatabaseFacts.Of(snapshot) is { } facts && facts.Id != facts.Name
-            ? [(facts.Name, Resolve(facts.Name, facts.Id))]
-            : DataChains.FileSystemsOf(snapshot);
+        DatabaseFacts.Of(snapshot) switch
+        {
+            { } facts when facts.Id != facts.Name => [(facts.Name, Resolve(facts.Name, facts.Id))],
+            { Server: { } server } facts => [($"database {facts.Name}", server), .. DataChains.FileSystemsOf(snapshot)],
+            _ => DataChains.FileSystemsOf(snapshot),
+        };
 
     private string Resolve(string name, string id) =>
         _successors.TryGetValue((name, id), out var next) ? Resolve(name, next) : id;

@@ -5,6 +5,8 @@ namespace Holdfast.Protection.Databases;
 /// <summary>What a snapshot of a database says of itself, kept where <see cref="SnapshotFacts"/> are: no restic command drops it.</summary>
 public sealed record DatabaseFacts
 {
+    internal const string ServerFact = "server-id";
+
     private const string Prefix = "hf:db-";
 
     public required string Engine { get; init; }
@@ -20,6 +22,9 @@ public sealed record DatabaseFacts
 
     /// <summary>Gets what only the engine understands, in order; a key may come more than once.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Details { get; init; } = [];
+
+    /// <summary>Gets what tells two servers apart where <see cref="Id"/> is only the name; null if unknown.</summary>
+    internal string? Server => Detail(ServerFact);
 
     /// <summary>The first detail of a key, or null.</summary>
     public string? Detail(string key) => Details.FirstOrDefault(detail => detail.Key == key).Value;

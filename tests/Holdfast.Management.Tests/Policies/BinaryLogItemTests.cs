@@ -26,6 +26,14 @@ public sealed class BinaryLogItemTests
         Assert.Equal([("shop", "binary-log"), ("crm", "engine: mysql")], DatabaseServerRules.FindNewKeys(Policy));
 
     [Fact]
+    public void Two_servers_of_a_node_cannot_share_a_name()
+    {
+        var twins = Policy with { Things = [.. Policy.Things.Select(item => item with { Name = "shop" })] };
+
+        Assert.Contains("repeats the name", Assert.Single(PolicySamples.Compile(twins).Problems).Message);
+    }
+
+    [Fact]
     public void Only_an_item_that_asks_for_its_log_gets_a_log_job() =>
         Assert.Single(PolicySamples.Compile(Policy).Jobs, job => job.Purpose == "log");
 }

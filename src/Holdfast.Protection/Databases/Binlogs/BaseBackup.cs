@@ -13,7 +13,8 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
 
     public BackupProgress Progress => _backup?.Meter.Read() ?? new();
 
-    public bool CanBuildOn(DatabaseSnapshot parent) => true; // It reads everything, whatever the parent.
+    // It reads everything, whatever the parent.
+    public bool CanBuildOn(DatabaseSnapshot parent) => !ServerIdentity.Differs(parent, ServerIdentity.Of(server.Data));
 
     public async Task<SavedDatabase> SaveAsync(
         VaultRepository vault,
@@ -27,6 +28,7 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
         [
             new("owner", new AccountNames().User(owner.User)),
             new("owner-ids", $"{owner.User}:{owner.Group}"),
+            .. ServerIdentity.FactsOf(server.Data),
             .. engine.RecordedSettings.Select(name =>
                 KeyValuePair.Create(BinlogFacts.SettingPrefix + name, server[name])
             ),

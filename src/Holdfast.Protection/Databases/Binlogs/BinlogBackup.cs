@@ -31,6 +31,7 @@ internal sealed class BinlogBackup(
         await _chain.OpenAsync(data, token);
         BinlogFacts.RequireKnown(_chain.Entries);
         var (known, began) = (new BinlogChain(_chain.Entries), _options.Time.GetUtcNow());
+        RequireSameServer(known, data);
         var recorded = _chain.Entries.FindLast(entry => entry.Facts.Detail(BinlogFacts.BaseName) is not null)?.Facts;
         var server = await TryConnectAsync(data, recorded, token);
         if (server?.LogProblem is { } problem)
@@ -61,6 +62,7 @@ internal sealed class BinlogBackup(
         var saved = await AppendAsync(
             root,
             [
+                .. ServerIdentity.FactsOf(data),
                 .. settings.Format(),
                 .. BinlogFacts.Format(batch.Ranges, batch.Gtids),
                 DatabaseSnapshot.FormatDataTime(isBase: false, until),
@@ -75,6 +77,18 @@ internal sealed class BinlogBackup(
         return new LogBackupResult(stored, stored.ClosedGaps, warning).With(_chain);
     }
 
+    private static void RequireSameServer(BinlogChain known, string data)
+    {
+        if (known.Bases is [.., var newest] && ServerIdentity.Differs(newest, ServerIdentity.Of(data)))
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.wrong-server",
+                $"'{data}' belongs to another server than base backup {newest.Snapshot.ShortId} of "
+                    + $"'{newest.Facts.Name}'. Its log was not saved.",
+                "Give each server its own name. If this one is meant to have the name, take a base backup of it."
+            );
+    }
+
     private static BinlogBatch ReadBatch(
         BinlogChain known,
         string data,
@@ -86,7 +100,7 @@ internal sealed class BinlogBackup(
         var baseName = Path.Combine(data, settings.BaseName);
         try
         {
-            var files = BinlogFile.List(baseName, RestoreMarkers.RestoreIdOf(data));
+            var files = BinlogFile.List(baseName, ServerIdentity.OriginOf(data));
             if (position is not null)
             {
                 files.RemoveAll(file => position.IsBefore(file.At(0)));
@@ -156,7 +170,7 @@ internal sealed class BinlogBackup(
             .Any(file =>
                 Path.Combine(directory, file.File) is var path
                 && File.Exists(path)
-                && BinlogFile.TryOpen(path, RestoreMarkers.RestoreIdOf(data))?.Id == file.Id
+                && BinlogFile.TryOpen(path, ServerIdentity.OriginOf(data))?.Id == file.Id
             );
     }
 

@@ -40,7 +40,7 @@ public abstract class BinlogEngine : IDatabaseEngine
     /// <summary>Gets a query that returns rows only on a replica.</summary>
     internal abstract string ReplicaQuery { get; }
 
-    /// <remarks>No identifier stays with the data through a restore, so the name is the identifier.</remarks>
+    /// <remarks>The name is the identifier, as in released snapshots. See <see cref="ServerIdentity"/>.</remarks>
     public async Task<DatabaseIdentity> IdentifyAsync(CancellationToken cancellationToken) =>
         new(Name, Options.Name, Options.Name, (await LiveServer.ConnectAsync(this, cancellationToken)).Version);
 

@@ -6,8 +6,8 @@ namespace Holdfast.Protection.Databases.Binlogs;
 
 /// <summary>A binary log file on the server's disk.</summary>
 /// <param name="Id">
-/// A hash of its name, its first two events (server ID, creation time and earlier GTIDs) and the ID of the restore that
-/// created the data directory. The last keeps a restored server from continuing log files that outlived its source.
+/// A hash of its name, its first two events (server ID, creation time and earlier GTIDs) and the data directory's
+/// origin. The last keeps a restored or new server from continuing log files that outlived its predecessor.
 /// </param>
 /// <param name="Head">Its first bytes without the "in use" flag, which the server clears at a rotation.</param>
 internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyMemory<byte> Head)
@@ -23,19 +23,19 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
     private static ReadOnlySpan<byte> Magic => [0xFE, (byte)'b', (byte)'i', (byte)'n'];
 
     /// <summary>The files of a <c>log_bin_basename</c>, oldest first.</summary>
-    public static List<BinlogFile> List(string baseName, string restoreId) =>
+    public static List<BinlogFile> List(string baseName, string origin) =>
         [
             .. Directory
                 .EnumerateFiles(System.IO.Path.GetDirectoryName(baseName)!)
                 .Where(path => System.IO.Path.GetFileNameWithoutExtension(path) == System.IO.Path.GetFileName(baseName))
                 .Where(path => BinlogPosition.NumberOf(path) >= 0)
-                .Select(path => TryOpen(path, restoreId))
+                .Select(path => TryOpen(path, origin))
                 .OfType<BinlogFile>()
                 .OrderBy(file => file.Number),
         ];
 
     /// <summary>Null if the file was purged, is encrypted, or lacks its first events.</summary>
-    public static BinlogFile? TryOpen(string path, string restoreId)
+    public static BinlogFile? TryOpen(string path, string origin)
     {
         try
         {
@@ -51,8 +51,8 @@ internal sealed record BinlogFile(string Path, string Id, long Length, ReadOnlyM
             )
                 return null;
             start[BinlogScanner.MagicBytes + BinlogScanner.FlagsOffset] &= 0xFE;
-            var origin = Encoding.UTF8.GetBytes($"{restoreId}/{System.IO.Path.GetFileName(path)}/");
-            var id = Convert.ToHexStringLower(SHA256.HashData([.. origin, .. start[..end]]), 0, 8);
+            var prefix = Encoding.UTF8.GetBytes($"{origin}/{System.IO.Path.GetFileName(path)}/");
+            var id = Convert.ToHexStringLower(SHA256.HashData([.. prefix, .. start[..end]]), 0, 8);
             return new(path, id, RandomAccess.GetLength(file), start[..HeadBytes].ToArray());
         }
         catch (FileNotFoundException)

@@ -18,6 +18,11 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             ?? throw DatabaseErrors.Damaged(plan.Base, $"{engine.BaseEntry} is missing");
         if (BinlogChain.InterruptionIn(plan.Path) is { } file)
             _warnings.Add(BinlogChain.DescribeInterruption(plan.Base.Facts.Name, file));
+        if (
+            request.Chain.TakeWhile(other => other != plan.Base)
+                .LastOrDefault(other => other.IsBase && ServerIdentity.Differs(other, plan.Base.Facts.Server)) is { } earlier
+        )
+            _warnings.Add(ServerIdentity.DescribeChange(earlier, plan.Base));
         var owner = OwnerOf(plan.Base);
         var restored = ContainerOrigin.Explain(Describe(plan, entry, owner), owner);
         if (request.DryRun)
@@ -174,6 +179,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             lines.AddRange(engine.Isolation.Select(option => option.TrimStart('-')));
         RestoreFiles.Write(Path.Combine(data, RestoredServer.OptionFile), string.Join('\n', lines) + "\n", owner);
         RestoreMarkers.Write(data, request.ReplaceSource ? null : facts.Name, owner);
+        ServerIdentity.Record(data, facts, owner);
     }
 
     /// <returns>A description of the point that was reached.</returns>

@@ -97,7 +97,7 @@ internal sealed record BinlogRestorePlan(DatabaseSnapshot Base, List<StoredRange
         };
 
     private bool EndsAtGap(BinlogChain chain) =>
-        chain.Head is { } head
+        chain.Ranges.FindLast(stored => !ServerIdentity.Differs(stored.Entry, Base.Facts.Server)) is { } head
         && !BinlogChain.Reaches(Path, head.Range.End)
         && ChainSequence.Of(head.Entry) > ChainSequence.Of(Base)
         // A log backup that began before the base backup may have ended after it.

@@ -10,7 +10,8 @@ internal sealed class BinlogRules : ILogRules
             ErrorKind.Conflict,
             "database.log-gap",
             gap,
-            "Take a base backup. Keep the binary logs with the data directory until they are backed up."
+            "Take a base backup now, with 'holdfast policy run POLICY' or 'holdfast database backup'. "
+                + "Keep the binary logs with the data directory until they are backed up."
         );
 
     public HoldfastException GapError(string gap) => Error(gap);
@@ -30,6 +31,12 @@ internal sealed class BinlogRules : ILogRules
         List<ClosedLogGap> gaps = [];
         foreach (var (earlier, later) in log.Bases.Zip(log.Bases.Skip(1)))
         {
+            if (ServerIdentity.Differs(earlier, later.Facts.Server))
+            {
+                gaps.Add(new(later, ServerIdentity.DescribeChange(earlier, later)));
+                continue;
+            }
+
             // Log from before the first log backup was never due, and the later base's log may still be on its way.
             if (
                 BinlogFacts.StartOf(earlier) is not { } from
@@ -59,9 +66,11 @@ internal sealed class BinlogRules : ILogRules
         if (log.Bases.Count == 0)
             return _ => "binary log of a database without a base backup";
         var oldest = log.Bases.Min(ChainSequence.Of);
+        // The last base backup of a replaced server never expires, and must not hold the log of its successor.
+        var ofServer = log.Bases.ToLookup(backup => backup.Facts.Server, ChainSequence.Of);
         var files = log.Bases.SelectMany(log.PathFrom).Select(stored => stored.Range.Start.Id).ToHashSet();
         return entry =>
-            ChainSequence.Of(entry) > oldest || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
+            ChainSequence.Of(entry) > ofServer[entry.Facts.Server].DefaultIfEmpty(oldest).Min() || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
                 ? "binary log needed by a retained base backup"
                 : null;
     }

@@ -87,7 +87,7 @@ internal sealed class LiveServer
             if (
                 rows is not [[var name, var at, var only, var ignored, ..]]
                 || BinlogPosition.ParseOffset(at) is not { } offset
-                || BinlogFile.TryOpen(Path.Combine(directory, name), RestoreMarkers.RestoreIdOf(Data)) is not { } file
+                || BinlogFile.TryOpen(Path.Combine(directory, name), ServerIdentity.OriginOf(Data)) is not { } file
             )
                 throw new IOException("The server's current file is missing or damaged.");
             IsLogFiltered = only != "" || ignored != "";

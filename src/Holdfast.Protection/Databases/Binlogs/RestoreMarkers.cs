@@ -15,8 +15,8 @@ internal static class RestoreMarkers
             RestoreFiles.Write(Path.Combine(data, CopyOf), copyOf, owner);
     }
 
-    /// <summary>Empty if the directory does not come from a restore.</summary>
-    public static string RestoreIdOf(string data) => Read(Path.Combine(data, RestoreId)) ?? "";
+    /// <summary>Null if the directory does not come from a restore.</summary>
+    public static string? RestoreIdOf(string data) => Read(Path.Combine(data, RestoreId));
 
     /// <exception cref="HoldfastException"><c>database.is-copy</c></exception>
     public static void RefuseCopy(string data, string name)

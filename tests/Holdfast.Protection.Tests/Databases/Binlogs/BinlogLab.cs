@@ -86,7 +86,8 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
     public async Task<BinlogServer> RestoreAsync(
         RecoveryTarget target,
         bool replace = false,
-        IReadOnlyList<DatabaseSnapshot>? chain = null
+        IReadOnlyList<DatabaseSnapshot>? chain = null,
+        string? from = null
     )
     {
         var server = NewServer();
@@ -96,6 +97,7 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
             Chain = chain ?? await ChainAsync(),
             Folder = server.Data,
             Target = target,
+            Base = from,
             ReplaceSource = replace,
         };
         await DatabaseEngines.Create(engine, Options).RestoreAsync(request, default);

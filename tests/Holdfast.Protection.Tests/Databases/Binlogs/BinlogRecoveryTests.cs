@@ -1,6 +1,6 @@
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Binlogs;
-using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Tests.Databases.Binlogs;
 
@@ -33,6 +33,32 @@ public sealed class BinlogRecoveryTests
         var moved = lab.OptionsOf(server) with { Socket = server.Socket + "2" };
         File.Move(server.Socket, moved.Socket);
         Assert.Equal("database.wrong-server", await BinlogLab.CodeOfAsync(lab.BackUpAsync(moved)));
+    }
+
+    [Fact, Slow]
+    public async Task A_second_server_of_the_same_name_displaces_nothing_of_the_first()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var (first, second) = (lab.StartShop(), lab.StartShop());
+        var original = (await lab.BackUpAsync(first)).Saved.Snapshot.Id;
+        first.Ask(Insert(1));
+        await lab.SaveLogAsync(first);
+        Assert.Equal("database.wrong-server", await BinlogLab.CodeOfAsync(lab.SaveLogAsync(second)));
+
+        var (backup, log) = (await lab.BackUpAsync(second), await lab.SaveLogAsync(second));
+        await lab.BackUpAsync(second);
+        var plan = DatabaseForget.ByRules(
+            [.. (await lab.ChainAsync()).Select(entry => entry.Snapshot)],
+            new(),
+            SnapshotGrouping.Default,
+            new() { Last = 1 },
+            TimeProvider.System.GetUtcNow(),
+            TimeSpan.Zero
+        );
+
+        Assert.Contains("another server", Assert.Single(backup.ClosedGaps).Message);
+        Assert.Equal([backup.Saved.Snapshot.Id, log.Stored!.Saved.Snapshot.Id], plan.Forget.Select(gone => gone.Id));
+        Assert.Equal("1", (await lab.RestoreAsync(RecoveryTarget.Latest, from: original)).Start().Ask(Orders));
     }
 
     [Fact, Slow]
@@ -177,6 +203,7 @@ public sealed class BinlogRecoveryTests
         Assert.Contains(server.LastGtid(), proof.ReachedPoint);
         Assert.Contains("(1,'order 1');", await File.ReadAllTextAsync(dump));
         Assert.Equal(("1", ""), (copy.Ask(Orders), copy.Ask("show replica status")));
+        Assert.Equal(Assert.IsType<string>(ServerIdentity.Of(server.Data)), ServerIdentity.Of(copy.Data));
         const string Accounts = "select user, host, plugin, hex(authentication_string) from mysql.user order by 1, 2";
         Assert.Equal(server.Ask(Accounts), copy.Ask(Accounts));
         Assert.Contains("event-scheduler=OFF", await File.ReadAllLinesAsync($"{copy.Data}/holdfast.cnf"));
