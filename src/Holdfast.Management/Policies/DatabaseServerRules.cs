@@ -40,13 +40,12 @@ internal static class DatabaseServerRules
             yield return ("passwordSecret", "must be a name from 'holdfast secret list', not the password.");
     }
 
-    /// <summary>The databases with a key that needs <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
-    public static IEnumerable<(string Database, string Key)> FindNewKeys(Policy policy)
-    {
-        var onNodes = policy.Things.Select(item => (item.Name, Key: FindNewKey(item.Server)));
-        var inFleet = (policy.Fleet ?? []).Select(item => (Name: item.Database!, Key: FindNewEngine(item.Engine)));
-        return from item in onNodes.Concat(inFleet) where item.Key is not null select (item.Name, item.Key);
-    }
+    /// <summary>The keys of a policy that need <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
+    public static IEnumerable<string> FindNewKeys(Policy policy) =>
+        policy.Things.Select(item => FindNewKey(item.Server))
+            .Concat((policy.Fleet ?? []).Select(item => FindNewEngine(item.Engine)))
+            .Append(policy.Rpo is { TotalMinutes: < 1 } rpo ? $"rpo: {Durations.Format(rpo)}" : null)
+            .OfType<string>();
 
     private static string? FindNewEngine(string? name) =>
         EngineCapabilities.Find(name)?.SinceFormat > 1 ? $"engine: {name}" : null;

@@ -238,11 +238,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
                 "verification.read", CheckJob.HealingFormat, current, $"Policy {reading.Name}");
         }
 
-        foreach (var (database, key) in batch.Policies.SelectMany(DatabaseServerRules.FindNewKeys))
+        foreach (var policy in batch.Policies)
         {
+            if (DatabaseServerRules.FindNewKeys(policy).FirstOrDefault() is not { } key) continue;
             var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
             Cluster.Upgrades.RecordFormat.RequireKey(
-                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Database {database}");
+                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Policy {policy.Name}");
         }
 
         var items = batch.Policies.SelectMany(policy => policy.Things);

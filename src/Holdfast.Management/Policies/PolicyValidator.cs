@@ -44,7 +44,7 @@ public static partial class PolicyValidator
         CheckVerification(policy.Verification, Wrong);
         PolicyBoot.Validate(policy, Wrong);
         FleetItemValidator.Validate(policy, Wrong);
-        CheckSpan(policy.Rpo, "rpoSeconds", TimeSpan.FromMinutes(1), Wrong);
+        CheckSpan(policy.Rpo, "rpoSeconds", TimeSpan.FromSeconds(30), Wrong);
         CheckSpan(policy.Rto, "rtoSeconds", TimeSpan.FromSeconds(1), Wrong);
         return problems.ToImmutable();
     }

@@ -17,13 +17,14 @@ public sealed class BinaryLogItemTests
           - { name: crm, machines: web, database: crm, engine: mysql, data: /crm }
         vaults: [far]
         schedule: every 1h
+        rpo: 30s
         """;
 
     private static Policy Policy => Assert.Single(PolicyText.Read(Yaml, "databases.yaml").Policies);
 
     [Fact]
     public void Only_what_released_nodes_lack_needs_the_new_format() =>
-        Assert.Equal([("shop", "binary-log"), ("crm", "engine: mysql")], DatabaseServerRules.FindNewKeys(Policy));
+        Assert.Equal(["binary-log", "engine: mysql", "rpo: 30s"], DatabaseServerRules.FindNewKeys(Policy));
 
     [Fact]
     public void Two_servers_of_a_node_cannot_share_a_name()
