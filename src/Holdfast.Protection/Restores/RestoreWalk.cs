@@ -129,7 +129,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         var isProtected = false;
         if (!Try(snapshotPath, () => isProtected = frame.Sqlite?.Protects(node) ?? IsProtectedByMode())) return true;
         if (isProtected) log.AddSkipped(snapshotPath);
-        return isProtected;
+        return isProtected || !Try(snapshotPath, () => RedisRestoreGuard.RequireStopped(target, frame.Path, node.Name));
 
         bool IsProtectedByMode() =>
             request.Overwrite is not (OverwriteMode.Always or OverwriteMode.IfChanged)
@@ -272,6 +272,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         var extra = target.List(frame.Path).Where(name => !names.Contains(name) && _remover!.MayRemove(frame.Path.Child(name))).ToList();
         extra = extra.FindAll(name => !frame.Sqlite!.BelongsToRemainingFile(name, extra));
         if (extra.Count == 0) return;
+        extra.ForEach(name => RedisRestoreGuard.RequireStopped(target, frame.Path, name));
         // A backup has an empty directory where it left out what was mounted, and where a disk was missing: that says nothing of what is there now.
         if (target.MountOf(frame.Path) != target.MountOf(held.Path))
         {

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Restores;
 using static Holdfast.Protection.Tests.Databases.FileBackupLab;
 
 namespace Holdfast.Protection.Tests.Databases;
@@ -8,7 +9,7 @@ public sealed class RedisFileBackupTests
     [Theory, Slow]
     [InlineData("appendonly.aof")]
     [InlineData("a größe.aof")]
-    public async Task A_backup_during_a_rewrite_loads(string name)
+    public async Task A_backup_during_a_rewrite_loads_and_is_not_restored_under_its_server(string name)
     {
         await using var lab = await CreateAsync();
         var data = Directory.CreateDirectory(lab.PathOf("data")).FullName;
@@ -28,13 +29,25 @@ public sealed class RedisFileBackupTests
         var backup = await lab.BackUpAsync(Request(data));
         var partial = await lab.BackUpAsync(Request(data) with { Filter = new() { Excludes = new(["*.rdb"]) } });
 
+        var live = Directory.GetFiles($"{data}/appendonlydir");
+        Assert.NotEqual(0, await CountFailuresInPlaceAsync());
+        Assert.Equal(live, Directory.GetFiles($"{data}/appendonlydir"));
         await server.StopAsync();
+        Assert.Equal(0, await CountFailuresInPlaceAsync());
+
         using var restored = Start(await lab.RestoreDirectoryAsync(backup.Tree, data));
         await restored.WaitForOutputAsync("DB loaded from append only file");
         Wait.Until(() => Ask("get", "key") == "saved", "the restored key");
         Assert.Null(Assert.Single(backup.Databases).Problem);
         Assert.Empty(backup.ChangedFiles);
         Assert.Equal($"{name}.2.base.rdb is excluded", Assert.Single(partial.Databases).Problem);
+
+        async Task<long> CountFailuresInPlaceAsync()
+        {
+            var tree = await TreeRestore.FindAsync(lab.Vault, backup.Tree, data, default);
+            var request = new RestoreRequest { Tree = tree, Target = data, Delete = true, Sync = false };
+            return (await new TreeRestore(lab.Vault, TimeProvider.System).RunAsync(request, default)).Failures;
+        }
 
         TestProcess Start(string directory) =>
             TestProcess.Start(

@@ -80,7 +80,7 @@ internal sealed partial class RedisFileSet : IDisposable
         }
     }
 
-    private static bool IsPart(string name) =>
+    public static bool IsPart(string name) =>
         name.EndsWith(".incr.aof", StringComparison.Ordinal) || name.EndsWith(".base.rdb", StringComparison.Ordinal) || name.EndsWith(".base.aof", StringComparison.Ordinal);
 
     private static bool IsManifest(string name) =>
