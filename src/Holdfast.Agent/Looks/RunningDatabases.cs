@@ -12,6 +12,11 @@ internal static class RunningDatabases
         [
             .. from server in DatabaseProcesses.Find(proc)
             where !server.IsInRole || server.Engine == DataDirectories.MySql
+            where !server.Data.Split('/').Any(IsTemporary)
             select new RunningDatabase(server.Engine, server.Data, server.Container, server.IsInRole ? true : null),
         ];
+
+    private static bool IsTemporary(string directory) =>
+        directory == DataDirectories.Unfinished
+        || directory.StartsWith(DataDirectories.ScratchPrefix, StringComparison.Ordinal);
 }

@@ -7,6 +7,12 @@ public static class DataDirectories
     public const string MariaDb = "mariadb";
     public const string MySql = "mysql";
 
+    /// <summary>The directory in a restore's target in which a temporary server replays the log.</summary>
+    public const string Unfinished = "holdfast-unfinished";
+
+    /// <summary>The start of the name of a directory for a verification's or a dump's temporary server.</summary>
+    public const string ScratchPrefix = "holdfast-scratch-";
+
     /// <summary>Gets the files on which a running MariaDB or MySQL holds a lock.</summary>
     public static IReadOnlyList<string> LockedFiles { get; } = ["aria_log_control", "ibdata1", "mysql.ibd"];
 

@@ -3,7 +3,7 @@ namespace Holdfast.Protection.Databases;
 /// <summary>A folder for restored files that are wanted only for a while; gone when disposed.</summary>
 internal sealed class DatabaseScratch : IDisposable
 {
-    private const string Prefix = "holdfast-scratch-";
+    private const string Prefix = Linux.Databases.DataDirectories.ScratchPrefix;
     private const string LockName = "in-use";
 
     private readonly string _folder;

@@ -71,6 +71,17 @@ public sealed class MachineContentsTests : IDisposable
     }
 
     [Theory]
+    [InlineData("copy/holdfast-unfinished/data")]
+    [InlineData("holdfast-scratch-1f/data")]
+    public void A_temporary_server_is_not_listed(string data)
+    {
+        AddProcess("self", "holdfast", "/");
+        AddProcess("10", "postgres", AddData(data, "PG_VERSION", "global/pg_control"));
+
+        Assert.Empty(RunningDatabases.Find(_root.Path));
+    }
+
+    [Theory]
     [InlineData("conmon", "-c 1f -n shop")]
     [InlineData("systemd-nspawn", "--boot --machine=shop")]
     [InlineData("containerd-shim", "-id 1f")]

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Databases;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Binlogs;
@@ -32,7 +33,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         var target = RealPath.Of(_folder);
         StoredFiles.MakeFolder(target, owner);
         // The files move into place last, so that no server starts on a restore that ended before its target.
-        var work = Path.Combine(target, "holdfast-unfinished");
+        var work = Path.Combine(target, DataDirectories.Unfinished);
         StoredFiles.MakeFolderWithin(work, owner);
         string reached;
         try
