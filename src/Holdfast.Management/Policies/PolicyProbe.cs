@@ -81,7 +81,8 @@ internal sealed class PolicyProbe(
         foreach (var (item, vault, node) in backups)
         {
             yield return new("vaults", vault.Name, node ?? vault.Node, new(LookKind.Probe, vault.Location));
-            foreach (var path in item.Kind is ThingKind.Tree or ThingKind.Image ? item.Paths : [])
+            var paths = item.Kind is ThingKind.Tree or ThingKind.Image ? item.Paths : [];
+            foreach (var path in item.Server?.Data is { } data ? [data] : paths)
                 yield return new("things", path, node, new(LookKind.Directories, Path: path) { User = user });
         }
     }

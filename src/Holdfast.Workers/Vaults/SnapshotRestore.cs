@@ -202,9 +202,9 @@ internal sealed class SnapshotRestore(
                     "restore.incomplete",
                     $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.",
                     NameText.ForPeople(
-                        "Other files are not affected. If the vault is damaged, heal it: 'holdfast vault repair "
-                            + "--read-data --from VAULT'. "
-                            + $"First error: {firstIssue!.Path}: {firstIssue.Message}"
+                        $"First error: {firstIssue!.Path}: {firstIssue.Message.TrimEnd('.')}. "
+                            + "Other files are not affected. If the vault is damaged, heal it: 'holdfast vault repair "
+                            + "--read-data --from VAULT'."
                     )
                 )
         );

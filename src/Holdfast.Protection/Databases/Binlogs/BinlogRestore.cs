@@ -147,7 +147,8 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
                 request.ReplaceSource
                     ?
                     [
-                        $"This server replaces the source. Your options must agree with {RestoredServer.OptionFile}.",
+                        "This server replaces the source. Start it with the source's service and options, which must "
+                            + $"agree with {RestoredServer.OptionFile}. That file alone sets no binary log or address.",
                         "Take a base backup after you start it. Until then, its new commits cannot be restored.",
                     ]
                 : ContainerOrigin.Has(plan.Base)

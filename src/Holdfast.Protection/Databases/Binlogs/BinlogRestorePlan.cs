@@ -30,7 +30,7 @@ internal sealed record BinlogRestorePlan(DatabaseSnapshot Base, List<StoredRange
                 "database.target-too-late",
                 $"The binary log in the vault ends at {Format(BinlogFacts.TimeOf(plan.LastComplete()))}, "
                     + $"before {Format(time)}.",
-                "Back up the log first, or omit the target to restore the latest state."
+                "Back up the log. If that finds nothing new, there was no later commit: omit the target."
             );
     }
 

@@ -1,3 +1,5 @@
+using Holdfast.Linux.Databases;
+
 namespace Holdfast.Protection.Databases.Postgres;
 
 /// <summary>Where the programs of a version are.</summary>
@@ -26,7 +28,11 @@ public static class PostgresPrograms
         }
         catch (Exception missing) when (missing is IOException or UnauthorizedAccessException)
         {
-            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing", $"'{dataFolder}' is not a PostgreSQL data directory: {missing.Message}", "Use the directory that contains PG_VERSION.", missing);
+            var hint = DataDirectories.EngineOf(dataFolder) is { } engine and not PostgresEngine.EngineName
+                ? $"Set --engine or the key engine to {engine}."
+                : "Use the directory that contains PG_VERSION.";
+            throw new HoldfastException(ErrorKind.NotFound, "database.folder-missing",
+                $"'{dataFolder}' is not a PostgreSQL data directory: {missing.Message}", hint, missing);
         }
     }
 }
