@@ -42,7 +42,8 @@ internal static class DatabaseServerRules
 
     /// <summary>The keys of a policy that need <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
     public static IEnumerable<string> FindNewKeys(Policy policy) =>
-        policy.Things.Select(item => FindNewKey(item.Server))
+        policy
+            .Things.Select(item => FindNewKey(item.Server))
             .Concat((policy.Fleet ?? []).Select(item => FindNewEngine(item.Engine)))
             .Append(policy.Rpo is { TotalMinutes: < 1 } rpo ? $"rpo: {Durations.Format(rpo)}" : null)
             .OfType<string>();

@@ -21,9 +21,10 @@ internal static class RedisRestoreGuard
             return;
 
         // A server runs in the directory of its dump, and keeps its current append-only file open.
-        var used = name == Dump
-            ? [folder]
-            : target.List(directory).Where(IsLog).Select(log => target.TryStat(directory.Child(log)));
+        var used =
+            name == Dump
+                ? [folder]
+                : target.List(directory).Where(IsLog).Select(log => target.TryStat(directory.Child(log)));
         var identities = used.OfType<FileStat>().Select(stat => (stat.Device, stat.Inode)).ToHashSet();
         if (Directory.EnumerateDirectories(HostProc.Path).SelectMany(OpenFilesOfServer).Any(identities.Contains))
         {

@@ -45,7 +45,13 @@ public sealed class RedisFileBackupTests
         async Task<long> CountFailuresInPlaceAsync()
         {
             var tree = await TreeRestore.FindAsync(lab.Vault, backup.Tree, data, default);
-            var request = new RestoreRequest { Tree = tree, Target = data, Delete = true, Sync = false };
+            var request = new RestoreRequest
+            {
+                Tree = tree,
+                Target = data,
+                DeleteIn = new(["/"]),
+                Sync = false,
+            };
             return (await new TreeRestore(lab.Vault, TimeProvider.System).RunAsync(request, default)).Failures;
         }
 

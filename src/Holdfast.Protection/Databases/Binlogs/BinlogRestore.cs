@@ -20,8 +20,10 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         if (BinlogChain.InterruptionIn(plan.Path) is { } file)
             _warnings.Add(BinlogChain.DescribeInterruption(plan.Base.Facts.Name, file));
         if (
-            request.Chain.TakeWhile(other => other != plan.Base)
-                .LastOrDefault(other => other.IsBase && ServerIdentity.Differs(other, plan.Base.Facts.Server)) is { } earlier
+            request
+                .Chain.TakeWhile(other => other != plan.Base)
+                .LastOrDefault(other => other.IsBase && ServerIdentity.Differs(other, plan.Base.Facts.Server)) is
+            { } earlier
         )
             _warnings.Add(ServerIdentity.DescribeChange(earlier, plan.Base));
         var owner = OwnerOf(plan.Base);

@@ -70,7 +70,8 @@ internal sealed class BinlogRules : ILogRules
         var ofServer = log.Bases.ToLookup(backup => backup.Facts.Server, ChainSequence.Of);
         var files = log.Bases.SelectMany(log.PathFrom).Select(stored => stored.Range.Start.Id).ToHashSet();
         return entry =>
-            ChainSequence.Of(entry) > ofServer[entry.Facts.Server].DefaultIfEmpty(oldest).Min() || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
+            ChainSequence.Of(entry) > ofServer[entry.Facts.Server].DefaultIfEmpty(oldest).Min()
+            || BinlogFacts.RangesOf(entry).Any(range => files.Contains(range.Start.Id))
                 ? "binary log needed by a retained base backup"
                 : null;
     }

@@ -81,7 +81,9 @@ internal sealed partial class RedisFileSet : IDisposable
     }
 
     public static bool IsPart(string name) =>
-        name.EndsWith(".incr.aof", StringComparison.Ordinal) || name.EndsWith(".base.rdb", StringComparison.Ordinal) || name.EndsWith(".base.aof", StringComparison.Ordinal);
+        name.EndsWith(".incr.aof", StringComparison.Ordinal)
+        || name.EndsWith(".base.rdb", StringComparison.Ordinal)
+        || name.EndsWith(".base.aof", StringComparison.Ordinal);
 
     private static bool IsManifest(string name) =>
         name.EndsWith(ManifestSuffix, StringComparison.Ordinal) && !name.StartsWith("temp-", StringComparison.Ordinal);
