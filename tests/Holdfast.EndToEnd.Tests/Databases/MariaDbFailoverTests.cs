@@ -21,7 +21,7 @@ public sealed class MariaDbFailoverTests(MariaDbFailoverTests.Nodes lab) : IClas
               server:
                 type: process
                 depends-on: [disk]
-                user: mysql
+                user: nobody
                 command: [/usr/sbin/mariadbd, --no-defaults, --datadir={{Data}}, --socket={{Data}}/mariadb.sock,
                   --skip-networking, --innodb-log-file-size=8M, --log-bin=binlog, --sync-binlog=1]
         """;
@@ -62,7 +62,7 @@ public sealed class MariaDbFailoverTests(MariaDbFailoverTests.Nodes lab) : IClas
         await QueryAsync(second, "insert into shop.orders values (4); drop table shop.orders");
         await SaveLogAsync(manager);
 
-        var listed = (await RequestAsync(manager, "databases?vault=main")).GetProperty("items")[0];
+        var listed = (await RequestAsync(manager, "databases?vault=main"))[0];
         Assert.True(listed.GetProperty("anyPoint").GetBoolean());
         Assert.Single(listed.GetProperty("bases").EnumerateArray());
         var start = await RestoreAsync(manager, "copy", $$"""{"name":"shop","id":"shop","time":"{{time:O}}"}""");
@@ -97,7 +97,7 @@ public sealed class MariaDbFailoverTests(MariaDbFailoverTests.Nodes lab) : IClas
             $"""
             mkdir -p /srv/shop
             mount /dev/shared/shop /srv/shop
-            mariadb-install-db --no-defaults --user=mysql --datadir={Data} --innodb-log-file-size=8M \
+            mariadb-install-db --no-defaults --user=nobody --datadir={Data} --innodb-log-file-size=8M \
               --skip-test-db --skip-name-resolve
             umount /srv/shop
             """
