@@ -1,5 +1,7 @@
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
 
@@ -53,6 +55,26 @@ internal sealed class LocalMember(
         {
             return null;
         }
+    }
+
+    /// <summary>Refuses a member's restart if the leases show a quorum without it, but etcd does not.</summary>
+    /// <exception cref="HoldfastException">Code <c>etcd.not-voting</c>.</exception>
+    public async Task RequireSpareVoteAsync(ClusterView view, NodeName node, CancellationToken cancellationToken)
+    {
+        if (!HoldsQuorum(null))
+            return; // The caller's own rules decide about nodes that are down, and about small clusters.
+        var voters = await Voters.AskUntilAsync(HoldsQuorum, cancellationToken);
+        if (HoldsQuorum(voters))
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "etcd.not-voting",
+            string.Join(' ', [$"Restarting etcd on {node} would cost the quorum.", .. VoterRules.Describe(voters)]),
+            VoterRules.Hint
+        );
+
+        bool HoldsQuorum(ObservedVoters? observed) =>
+            StoreQuorum.Of(view with { ObservedVoters = observed }, node).Holds;
     }
 
     /// <summary>Saves a timing profile and restarts the member with it.</summary>

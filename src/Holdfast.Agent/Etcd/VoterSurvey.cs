@@ -11,6 +11,8 @@ internal sealed class VoterSurvey(LocalNode local, TimeProvider time) : IDisposa
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StatusWait = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan HealthyLifetime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RecoveryLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
     private readonly ConcurrentDictionary<string, EtcdCluster> _clients = new();
     private readonly Lock _gate = new();
@@ -19,6 +21,23 @@ internal sealed class VoterSurvey(LocalNode local, TimeProvider time) : IDisposa
     /// <summary>Asks every member now, and waits for those that are slow.</summary>
     public async Task<ObservedVoters?> AskAsync(CancellationToken cancellationToken) =>
         FindVoters() is { } voters ? await SurveyAsync(voters, cancellationToken) : null;
+
+    /// <summary>Asks until a result is accepted, for as long as an election or a start may take.</summary>
+    /// <returns>The last result.</returns>
+    public async Task<ObservedVoters?> AskUntilAsync(
+        Func<ObservedVoters?, bool> accept,
+        CancellationToken cancellationToken
+    )
+    {
+        var started = time.GetTimestamp();
+        while (true)
+        {
+            var voters = await AskAsync(cancellationToken);
+            if (accept(voters) || time.GetElapsedTime(started) >= RecoveryLimit)
+                return voters;
+            await Task.Delay(RetryPause, time, cancellationToken);
+        }
+    }
 
     /// <summary>Returns a recent result, so that a silent member does not hold up the cluster's status.</summary>
     public async Task<ObservedVoters?> RecentAsync(CancellationToken cancellationToken)

@@ -97,11 +97,20 @@ public sealed class AgentHost : IAsyncDisposable
         routes.MapProgress(AgentApi.CreateCluster, (http, request, tell) => BecomeAsync(
             () => new ClusterFounding(_options, Leash, Journal, _time).FoundAsync(request, tell, http.RequestAborted),
             node => $"Cluster {node.ClusterName} is up with its first node {node.Node}.", http.RequestAborted));
-        routes.MapProgress(AgentApi.Join, (http, request, tell) => BecomeAsync(
-            () => new NodeJoining(_options, Leash, Journal, _time).JoinAsync(request, tell, http.RequestAborted),
-            node => $"Node {node.Node} joined cluster {node.ClusterName}.", http.RequestAborted));
+        routes.MapProgress(AgentApi.Join, (http, request, tell) => JoinAsync(request, tell, http.RequestAborted));
         new EventQueries(Journal, peers: null).MapEvents(routes);
         return routes;
+    }
+
+    private async Task<string> JoinAsync(
+        JoinRequest request, Func<string, Task> tell, CancellationToken cancellationToken)
+    {
+        var joining = new NodeJoining(_options, Leash, Journal, _time);
+        var result = await BecomeAsync(
+            () => joining.JoinAsync(request, tell, cancellationToken),
+            node => $"Node {node.Node} joined cluster {node.ClusterName}.", cancellationToken);
+        await joining.RequireVoteAsync(Runtime!.Node.Local, cancellationToken);
+        return result;
     }
 
     private async Task<string> BecomeAsync(Func<Task<NodeIdentity>> become, Func<NodeIdentity, string> say, CancellationToken cancellationToken)

@@ -6,6 +6,7 @@ using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
@@ -23,6 +24,8 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
 {
     private static readonly TimeSpan StoreLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StorePause = TimeSpan.FromMilliseconds(500);
+
+    private string? _memberProblem;
 
     /// <summary>Joins; <paramref name="tell"/> is given each step that was done.</summary>
     /// <exception cref="HoldfastException">What is wrong with the request, or what the cluster answered.</exception>
@@ -76,6 +79,23 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
         }
     }
 
+    /// <summary>Fails if the join could not confirm this node's vote, and the started agent cannot either.</summary>
+    /// <exception cref="HoldfastException">Code <c>etcd.not-voting</c>.</exception>
+    public async Task RequireVoteAsync(LocalNode local, CancellationToken cancellationToken)
+    {
+        if (_memberProblem is null) return;
+        using var survey = new VoterSurvey(local, time);
+        if (Votes(await survey.AskUntilAsync(Votes, cancellationToken))) return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "etcd.not-voting",
+            $"Node {local.Name} joined the cluster, but its etcd member does not vote: {_memberProblem}.",
+            $"Read {options.StateDirectory}/log/etcd.log, and check TCP ports 2379 and 2380 between the voters. "
+                + "The agent keeps retrying, so do not join again.");
+
+        bool Votes(ObservedVoters? voters) => voters?.Problems.ContainsKey(local.Name) == false;
+    }
+
     /// <summary>
     /// Asks to be admitted; again while the cluster's store has no answer, as when its members elect a leader because another one has just
     /// joined. Who asks twice with one key is the same node, however far the first attempt came (<see cref="TokenUse"/>).
@@ -101,16 +121,27 @@ internal sealed class NodeJoining(AgentOptions options, ILeash leash, EventJourn
         try
         {
             var profile = TimingProfile.Find(identity.Profile);
-            await new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal).EnsureRunningAsync(CancellationToken.None);
+            var supervisor = new EtcdSupervisor(identity, keys, options.StateDirectory, profile, leash, time, journal);
+            await supervisor.EnsureRunningAsync(CancellationToken.None);
             using var http = PeerClient.ForNode(keys, TimeSpan.FromSeconds(5)); // From here on it speaks as a node.
-            await PeerClient.SendAsync(http, new Uri($"https://{token.Address}/v1/peer/promote"), new PeerPromoteRequest(identity.Node), PeerJson.Default.PeerPromoteRequest, ApiJson.Default.Done, CancellationToken.None);
+            var promotion = PeerClient.SendAsync(
+                http, new Uri($"https://{token.Address}/v1/peer/promote"), new PeerPromoteRequest(identity.Node),
+                PeerJson.Default.PeerPromoteRequest, ApiJson.Default.Done, CancellationToken.None);
+            while (await Task.WhenAny(promotion, Task.Delay(StorePause, time)) != promotion)
+            {
+                if (!await supervisor.IsRunningAsync(CancellationToken.None))
+                    throw new StoreUnavailableException("etcd exited after its start");
+            }
+
+            await promotion;
             await using var store = new EtcdClusterStore(LocalNode.OptionsFor(identity, keys, identity.Voters));
             await ClusterFounding.WaitForStoreAsync(store, time, TimeSpan.FromSeconds(30), CancellationToken.None);
             await tell("started this node's etcd member as a voter");
         }
         catch (Exception exception) when (exception is HoldfastException or LeashRefusedException or OperationCanceledException)
         {
-            await tell($"this node's etcd member is not yet confirmed as a voter ({exception.Message.TrimEnd('.')}); the agent will keep retrying");
+            _memberProblem = exception.Message.TrimEnd('.');
+            await tell($"this node's etcd member is not yet confirmed as a voter ({_memberProblem}); retrying");
         }
     }
 }

@@ -31,6 +31,8 @@ internal static class Outlooks
         List<string> reasons = [];
         if (!outlook.Quorum.Holds) reasons.Add(outlook.Quorum.ToString());
         else if (outlook.Quorum.IsBarely) reasons.Add($"While {node} is down, the cluster loses quorum if one more voter fails.");
+        if (!outlook.Quorum.Holds && outlook.Moves.Length > 0)
+            reasons.Add($"A drain would move the roles of {node} as listed, but they would stop when it reboots.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
         if (outlook.Yes) reasons.AddRange(DatabaseNotes(view, outlook));
         if (view.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) reasons.Add($"These syncs have an endpoint on {node} and catch up when it is back: {string.Join(", ", syncs)}.");

@@ -90,6 +90,8 @@ internal sealed class AuthorityReplacement(LocalNode local, LocalMember etcdMemb
     {
         var view = fleet.View;
         foreach (var voter in fleet.Nodes.Where(node => node.Voter)) AuthorityChange.RequireSpare(view, voter.Name); // Before there is anything to be finished.
+        foreach (var voter in fleet.Nodes.Where(node => node.Voter))
+            await etcdMember.RequireSpareVoteAsync(view, voter.Name, cancellationToken);
         var (clusterKey, keyRevision) = await clusterKeys.CurrentAsync(cancellationToken);
         var present = await FindKeyAsync(RegistryKeys.AuthorityKey, cancellationToken);
         var next = ClusterAuthority.Create(local.Identity.ClusterName, time.GetUtcNow());
@@ -137,6 +139,7 @@ internal sealed class AuthorityReplacement(LocalNode local, LocalMember etcdMemb
     /// <summary>Restarts a member of etcd, unless somebody else begins with another one at the same moment.</summary>
     private async Task<bool> TryRestartMemberAsync(NodeName node, Versioned<AuthorityRecord> authority, CancellationToken cancellationToken)
     {
+        await etcdMember.RequireSpareVoteAsync(fleet.View, node, cancellationToken);
         var record = authority.Value with { Restarting = node };
         if (authority.Value.Restarting != node && !await TryCommitAsync([new(RegistryKeys.Authority, authority.Revision)], [new(RegistryKeys.Authority, RegistryJson.Encode(record, RegistryJson.Default.AuthorityRecord))], cancellationToken)) return false;
         if (node == local.Name) await memberTrust.RenewAsync(cancellationToken);

@@ -54,6 +54,7 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
             var leader = await etcdMember.LeaderAsync(cancellationToken) is { } name ? new NodeName(name) : (NodeName?)null;
             if (UpgradeRules.Next(fleet.View, nodes, wanted, local.Name, leader) is not { } node) break;
             await AwaitStandbysAsync(node, tell, cancellationToken);
+            await etcdMember.RequireSpareVoteAsync(fleet.View, node, cancellationToken);
             await EmptyAsync(node, nodes.First(known => known.Node == node).Running, wanted, tell, cancellationToken);
             if (node == local.Name)
             {

@@ -100,6 +100,7 @@ internal sealed class ProfileChange(LocalNode local, LocalMember etcdMember, Clu
     {
         if (StoreQuorum.Of(fleet.View, node) is { Holds: false, Voters: > 1 } quorum)
             throw new HoldfastException(ErrorKind.Conflict, "profile.quorum", $"The etcd member on {node} cannot be restarted now: without it {quorum}", "Start the voters that are down, then run the command again.");
+        await etcdMember.RequireSpareVoteAsync(fleet.View, node, cancellationToken);
         if (node == local.Name) await etcdMember.UseProfileAsync(target, cancellationToken);
         else if (peerClient is { } peers) await peers.UseStoreProfileAsync(operations.FindNode(node).Value, target.Name, cancellationToken);
         else throw Fleet.Unreachable(node);

@@ -20,7 +20,11 @@ public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IAs
 
     private LabCluster Cluster => lab.Cluster;
 
-    public Task InitializeAsync() => lab.ReadyAsync();
+    public async Task InitializeAsync()
+    {
+        await lab.ReadyAsync();
+        await lab.AllVotingAsync();
+    }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
@@ -96,6 +100,7 @@ public sealed class OutlookTests(ThreeNodes lab, ITestOutputHelper output) : IAs
             if (how == "loss") await left.PowerOnAsync();
             await lab.AgentAnswersAsync(left);
             await lab.AllUpAsync();
+            await lab.AllVotingAsync();
             await Cluster.CommandAsync(asked, "node", "resume", left.Name);
         }
 

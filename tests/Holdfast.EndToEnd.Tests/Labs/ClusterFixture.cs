@@ -150,6 +150,17 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
         }
     }
 
+    /// <summary>Waits until every etcd member works. A node that has just started can be up before that.</summary>
+    public async Task AllVotingAsync()
+    {
+        foreach (var host in Cluster.Hosts)
+        {
+            await UntilAsync(
+                async () => (await host.LookAsync("cluster"))?.Text("store") == "ok",
+                $"every voter votes, as {host.Name} sees it");
+        }
+    }
+
     /// <summary>Waits for a condition; when it does not come, the failure shows the cluster as each host sees it.</summary>
     public async Task UntilAsync(Func<Task<bool>> condition, string what)
     {

@@ -112,6 +112,24 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
     }
 
     [ClusterFact]
+    public async Task A_join_fails_when_etcd_exits_and_the_node_votes_once_that_is_repaired()
+    {
+        string[] join = ["node", "join", "--token", await Cluster.TokenAsync(A), "--address", C.Address, "--node", "c"];
+        await C.ShellAsync("mount --bind /bin/false /usr/bin/etcd");
+        try
+        {
+            Assert.Contains("etcd exited", await Cluster.RefusedAsync(C, 4, "etcd.not-voting", join));
+        }
+        finally
+        {
+            await C.ShellAsync("umount --lazy /usr/bin/etcd");
+        }
+
+        await lab.UntilAsync(
+            async () => (await Cluster.NodeAsync(A, "c")).GetProperty("voter").GetBoolean(), "c votes");
+    }
+
+    [ClusterFact]
     public async Task A_wrong_token_is_refused()
     {
         var token = (await Cluster.TokenAsync(A)).Split('.');

@@ -14,7 +14,11 @@ public sealed class StatusTests(ThreePatientNodes lab) : IAsyncLifetime
 {
     private LabCluster Cluster => lab.Cluster;
 
-    public Task InitializeAsync() => lab.ReadyAsync();
+    public async Task InitializeAsync()
+    {
+        await lab.ReadyAsync();
+        await lab.AllVotingAsync();
+    }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
