@@ -40,7 +40,8 @@ internal sealed class GateKeeper(Systemd systemd, EventJournal journal)
     }
 
     /// <summary>Returns false if a gate has to stay, because its unit is still starting, granted or stopping.</summary>
-    public async Task<bool> RemoveAsync(string[] names, CancellationToken cancellationToken)
+    /// <param name="inUse">The units that roles still run on other nodes.</param>
+    public async Task<bool> RemoveAsync(string[] names, string[] inUse, CancellationToken cancellationToken)
     {
         var isComplete = true;
         foreach (var name in names)
@@ -53,12 +54,42 @@ internal sealed class GateKeeper(Systemd systemd, EventJournal journal)
             }
 
             _needsReload = true;
+            await RestoreAsync(name, inUse, cancellationToken);
             ServiceGates.Remove(name);
             journal.Add("service.released", $"{name} belongs to no role on this node, and can be started by hand.");
         }
 
         await ReloadAsync(cancellationToken);
         return isComplete;
+    }
+
+    /// <summary>Enables what Holdfast has disabled, unless the next boot would start a copy beside a role.</summary>
+    private async Task RestoreAsync(string name, string[] inUse, CancellationToken cancellationToken)
+    {
+        if (DisabledUnits.Read(name) is not [_, ..] units)
+            return;
+        var isInUse = (await systemd.ShowAsync(inUse, cancellationToken)).Any(unit => unit.Id == name);
+        var obstacle = isInUse ? "a role still runs it on other nodes" : await TryEnableAsync(units, cancellationToken);
+        var list = string.Join(", ", units);
+        if (obstacle is null)
+            journal.Add("service.enabled", $"Enabled {list} again, as before its role. It starts at the next boot.");
+        else
+            journal.Add("service.left-disabled", $"Did not enable {list} again: {obstacle.TrimEnd('.')}.");
+        DisabledUnits.Delete(name);
+    }
+
+    /// <summary>Returns the error, or null. A unit may have been masked or uninstalled meanwhile.</summary>
+    private async Task<string?> TryEnableAsync(string[] units, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await systemd.RunAsync(["enable", "--no-reload", "--", .. units], cancellationToken);
+            return null;
+        }
+        catch (IOException error)
+        {
+            return error.Message;
+        }
     }
 
     private void Install(ServiceUnit unit)

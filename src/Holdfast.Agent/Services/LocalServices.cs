@@ -44,7 +44,10 @@ internal sealed partial class LocalServices(NodeName node, TimeProvider time, Ev
             return found;
         try
         {
-            await new Systemd(time).RunAsync(["disable", "--now", "--", .. found.ToDisable], cancellationToken);
+            var systemd = new Systemd(time);
+            var units = await systemd.ShowAsync([.. found.ToDisable], cancellationToken);
+            DisabledUnits.Add(found.Unit, [.. units.Where(unit => unit.IsEnabled).Select(unit => unit.Id)]);
+            await systemd.RunAsync(["disable", "--now", "--", .. found.ToDisable], cancellationToken);
         }
         catch (IOException error)
         {

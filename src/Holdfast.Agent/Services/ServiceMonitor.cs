@@ -93,7 +93,8 @@ internal sealed class ServiceMonitor(
         // A role or node that cannot be read may still need its gates.
         var isViewComplete = view.Unreadable.Values.All(record => record is { Role: null, Node: null });
         string[] stale = isViewComplete ? [.. gated.Except(units.Select(unit => unit.Id))] : [];
-        return await gates.RemoveAsync(stale, cancellationToken) && isConfirmed;
+        var inUse = view.Roles.Values.SelectMany(role => role.Value.Resources).Select(ServiceResourceType.UnitOf);
+        return await gates.RemoveAsync(stale, [.. inUse.OfType<string>()], cancellationToken) && isConfirmed;
     }
 
     private async Task PublishAsync(List<ServiceProblem> problems, CancellationToken cancellationToken)

@@ -23,8 +23,11 @@ internal static class ServiceProposal
             .MinBy(target => (target.Port, target.AddressFamily));
 
         List<string> notes = [];
-        if (listeners.Count > 0 && listeners.Any(sockets => !sockets.Any(IsWildcard)))
-            notes.Add($"{unit} listens only on specific addresses. Make sure that it accepts clients on the role's.");
+        if (listeners.Find(sockets => !sockets.Any(IsWildcard)) is { } bound)
+            notes.Add(
+                $"{unit} listens only on {string.Join(", ", bound)}. Clients cannot reach it at any other address, "
+                    + "even while the role is online. Configure it on every node to listen on the role's address too."
+            );
         var triggers = nodes.SelectMany(node => node.Service.ToDisable.SkipLast(1)).Distinct();
         notes.AddRange(triggers.Select(trigger => $"{trigger} activates {unit}, and is disabled with it."));
         if (nodes.Count > 1)

@@ -15,6 +15,9 @@ internal sealed record ServiceFacts(ServiceUnit Unit)
 
     public bool MainProcessIsOutside { get; init; }
 
+    /// <summary>Gets the ID of its daemon, if that was started without systemd.</summary>
+    public int? StrayProcess { get; init; }
+
     public static async Task<ServiceFacts> ReadAsync(
         Systemd systemd,
         ServiceUnit unit,
@@ -24,10 +27,17 @@ internal sealed record ServiceFacts(ServiceUnit Unit)
         {
             IsGranted = ServiceGates.IsGranted(unit.Id),
             MainProcessIsOutside = unit.ActiveState == "active" && Systemd.Contains(unit, unit["MainPID"]) == false,
+            StrayProcess = FindStrayProcess(unit),
             Instances =
                 unit.Id == "postgresql.service" && Directory.Exists(PostgresClusters) ? [.. PostgresUnits()] : [],
             Triggers = await systemd.FindTriggersAsync(unit, cancellationToken),
         };
+
+    // Outside /run, the file could be another node's.
+    private static int? FindStrayProcess(ServiceUnit unit) =>
+        unit.ActiveState is "inactive" or "failed" && unit["PIDFile"].StartsWith("/run/", StringComparison.Ordinal)
+            ? PidFile.FindProcess(unit["PIDFile"])
+            : null;
 
     private static IEnumerable<string> PostgresUnits() =>
         from version in new DirectoryInfo(PostgresClusters).EnumerateDirectories()

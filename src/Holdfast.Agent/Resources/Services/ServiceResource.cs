@@ -171,9 +171,12 @@ internal sealed partial class ServiceResource(ResourceContext context, string ta
         var result = await RunAsync(Start, limit, tag, unit, cancellationToken)
             .AsEffectOf("start-failed", $"{_name} could not be started");
         return result.TimedOut ? $"it did not start within {Durations.Format(limit)}"
-            : result.ExitCode != 0 ? ResourceFailure.LastLine(result.Output)
+            : result.ExitCode != 0 ? CauseOf(result.Output)
             : null;
     }
+
+    // systemctl prints the cause of a failed job, and then a line that only says where the details are.
+    private static string CauseOf(string output) => ResourceFailure.LastLine(output.Split("\nSee ")[0]).TrimEnd('.');
 
     private Task<RunResult> RunAsync(
         string script,

@@ -86,6 +86,11 @@ internal static class ServiceRules
                 $"{name} is running on node {node} outside its role.",
                 $"Stop it there: systemctl stop {name}"
             );
+        if (facts is { StrayProcess: { } process, IsGranted: false })
+            yield return (
+                $"The server of {name} is running on node {node} outside systemd and its role.",
+                $"Stop it there: kill {process}"
+            );
         if (facts.Unit.IsEnabled)
             yield return (
                 $"{name} is enabled on node {node}, although only its role may start it.",

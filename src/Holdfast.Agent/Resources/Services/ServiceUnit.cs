@@ -7,7 +7,7 @@ internal sealed partial class ServiceUnit(string description)
 {
     public const string Properties =
         "Id,LoadState,ActiveState,SubState,Result,UnitFileState,Slice,Type,ExecStart,ExecMainStatus,MainPID,"
-        + "InvocationID,Job,ConsistsOf,TriggeredBy,Requires,Wants,Before,After";
+        + "PIDFile,InvocationID,Job,ConsistsOf,TriggeredBy,Requires,Wants,Before,After";
 
     private readonly ILookup<string, string> _values = description
         .Split('\n')
