@@ -1,4 +1,5 @@
 using Holdfast.Agent.Fencing;
+using Holdfast.Agent.Tests.Resources;
 using Holdfast.Cluster.Fencing;
 
 namespace Holdfast.Agent.Tests.Fencing;
@@ -39,6 +40,18 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.Equal(1, answer.ExitCode);
         Assert.NotEmpty(answer.Said);
         Assert.DoesNotContain("s3cret", answer.Said, StringComparison.Ordinal);
+    }
+
+    [FenceAgentFact]
+    [Slow]
+    public async Task An_agent_may_switch_for_longer_than_Azure_takes_and_still_ends_within_the_attempt()
+    {
+        using TimeLimitRecorder off = new(), status = new();
+
+        await FenceAgents.RunAsync(Power, "off", null, off, CancellationToken.None);
+        await FenceAgents.RunAsync(Power, "status", null, status, CancellationToken.None);
+
+        Assert.InRange(off.Longest, TimeSpan.FromSeconds(151), PowerFencing.LongestAttempt - (2 * status.Longest));
     }
 
     [Fact]

@@ -94,6 +94,27 @@ public sealed class ServiceRulesTests
             new("x.service", [], sockets.Split(' ', StringSplitOptions.RemoveEmptyEntries));
     }
 
+    [Fact]
+    public void A_service_that_listens_only_on_loopback_gets_a_warning() =>
+        Assert.Contains(
+            "only on 127.0.0.1:5432",
+            Assert.Single(ServiceProposal.Of([("a", new("x.service", [], ["127.0.0.1:5432"]))]).Notes)
+        );
+
+    [Fact]
+    public void A_PID_file_does_not_name_a_process_that_is_younger_than_it()
+    {
+        using var directory = new TempDirectory();
+        var path = Path.Join(directory.Path, "pid");
+        Assert.Null(PidFile.FindProcess(path));
+
+        File.WriteAllText(path, $"{Environment.ProcessId}\n");
+        Assert.Equal(Environment.ProcessId, PidFile.FindProcess(path));
+
+        File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch);
+        Assert.Null(PidFile.FindProcess(path));
+    }
+
     private static ServiceUnit Unit(params string[] lines) => new(string.Join('\n', ["Id=x.service", .. lines]));
 
     private static ServiceFacts Starting(string type, string command) =>

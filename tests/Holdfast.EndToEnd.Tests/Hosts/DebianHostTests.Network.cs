@@ -59,6 +59,7 @@ public abstract partial class DebianHostTests
             await A.UntilAsync("holdfast node list | grep '^c .*not voting'");
             Assert.Contains("quorum is lost", (await A.RunAsync("holdfast can-i-reboot b --json")).Output);
             Assert.DoesNotContain("can lose 1 more", (await A.RunAsync("holdfast doctor --json")).Output);
+            (await A.RunAsync("holdfast cluster authority replace")).FailedWith("etcd.not-voting");
         }
         finally
         {
@@ -69,9 +70,49 @@ public abstract partial class DebianHostTests
     }
 
     [RootFact]
+    public async Task A_node_whose_disk_is_full_says_so_also_after_a_restart()
+    {
+        const string saysSo = "holdfast cluster status 2>&1 | grep 'disk of node c is full'";
+        await C.ShellAsync(
+            """
+            systemctl stop holdfast
+            mv /var/lib/holdfast state
+            mount --mkdir -t tmpfs -o size=400m state /var/lib/holdfast
+            cp -a state/. /var/lib/holdfast
+            systemctl start holdfast
+            """
+        );
+        try
+        {
+            await C.UntilAsync(IsStoreHealthy);
+            await C.RunAsync("cat /dev/zero >/var/lib/holdfast/filler");
+            await C.UntilAsync(saysSo);
+
+            await C.RunAsync("systemctl stop holdfast; cat /dev/zero >>/var/lib/holdfast/filler");
+            await C.ShellAsync("systemctl start holdfast");
+            await C.UntilAsync(saysSo);
+
+            await C.ShellAsync("rm /var/lib/holdfast/filler");
+            await C.UntilAsync($"{IsStoreHealthy} && ! {saysSo}");
+        }
+        finally
+        {
+            await C.ShellAsync(
+                """
+                systemctl stop holdfast
+                rm -rf state /var/lib/holdfast/filler
+                cp -a /var/lib/holdfast state
+                umount --lazy /var/lib/holdfast
+                mv -T state /var/lib/holdfast
+                systemctl start holdfast
+                """
+            );
+        }
+    }
+
+    [RootFact]
     public async Task The_load_balancer_of_the_guide_follows_the_role()
     {
-        await OnAllAsync("systemctl disable --now nginx; hostname >/var/www/html/node");
         await ApplyAsync(await A.ShellAsync(PrintGuideBlock("yaml")));
         try
         {
@@ -82,10 +123,11 @@ public abstract partial class DebianHostTests
                 systemctl restart haproxy
                 """
             );
-            foreach (var owner in (DebianHost[])[B, A])
+            var states = await OnAllAsync("systemctl show -P ActiveState nginx");
+            foreach (var owner in Hosts.Where((_, index) => states[index] != "active"))
             {
                 await A.ShellAsync($"holdfast role move web --to {owner.Name} --wait");
-                await Client.UntilAsync($"curl -fsm 2 http://{C.Address}:8080/node | grep '^{owner.Name}'");
+                await Client.UntilAsync($"curl -fsm 2 http://{C.Address}:8080/ | grep -x {owner.Name}");
             }
         }
         finally

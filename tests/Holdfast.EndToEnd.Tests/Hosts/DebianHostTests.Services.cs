@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Holdfast.EndToEnd.Tests.Guides;
 using Xunit;
 
@@ -31,8 +30,24 @@ public abstract partial class DebianHostTests
 
         Assert.NotEqual(first, await Client.ShellAsync(FetchPage));
         Assert.Single(await OnAllAsync("systemctl show -P ActiveState nginx"), "active");
-        (await A.RunAsync("holdfast role create second --service nginx --yes")).FailedWith("another role runs");
         await A.ShellAsync(steps[2] + "holdfast diff -f web.yaml");
+    }
+
+    [RootFact]
+    public async Task Deleting_the_role_enables_the_unit_only_where_it_was_enabled_and_stayed_a_possible_owner()
+    {
+        await Task.WhenAll(A.ShellAsync("systemctl enable nginx"), C.ShellAsync("systemctl enable nginx"));
+        await A.ShellAsync("holdfast role create it --service nginx --preferred-owners a --yes --wait");
+        await UntilGatedAsync(C, "nginx");
+        await ApplyAsync(
+            "roles: { it: { possible-owners: [a, b], resources: { service: { type: service, service: nginx } } } }"
+        );
+        await C.UntilAsync("test ! -e /etc/systemd/system/nginx.service.d");
+
+        await DeleteRolesAsync();
+
+        Assert.Equal(["enabled", "disabled", "disabled"], await OnAllAsync("systemctl is-enabled nginx || :"));
+        await OnAllAsync("test ! -e /etc/systemd/system/nginx.service.d; ! systemctl is-active nginx");
     }
 
     [RootFact]
@@ -60,28 +75,6 @@ public abstract partial class DebianHostTests
             await host.UntilAsync("systemctl start nginx; systemctl stop nginx");
         await OnAllAsync("test ! -e /etc/systemd/system/nginx.service.d");
     }
-
-    [RootTheory]
-    [InlineData("nginx", "systemctl mask nginx")]
-    [InlineData("nginx", "systemctl enable --now nginx")]
-    [InlineData("nginx", "systemctl start nginx")]
-    [InlineData("mariadb", "systemctl enable --now mariadb.socket")]
-    public async Task The_command_in_a_refusal_removes_its_cause(string service, string cause)
-    {
-        await A.ShellAsync(cause);
-        var refusal = await TryApplyAsync(ServiceRoleOnA(service));
-        refusal.FailedWith("declaration.invalid");
-
-        await FollowAdviceAsync(A, refusal.Errors);
-
-        await A.ShellAsync("holdfast apply -f roles.yaml --dry-run");
-    }
-
-    [RootTheory]
-    [InlineData("mariadb.socket", "mariadb.service")]
-    [InlineData("multi-user.target", "holdfast.service")]
-    public async Task The_refusal_of_another_kind_of_unit_leads_to_its_services(string unit, string service) =>
-        Assert.Contains(service, await FollowAdviceAsync(A, (await TryApplyAsync(ServiceRoleOnA(unit))).Errors));
 
     [RootFact]
     public async Task A_wrapper_is_refused_with_the_real_unit_whose_death_is_noticed()
@@ -210,14 +203,14 @@ public abstract partial class DebianHostTests
     [RootFact]
     public async Task Removing_the_package_gives_the_unit_back()
     {
-        await A.ShellAsync($"{CreateWebRole} --preferred-owners c --wait");
+        await C.ShellAsync($"systemctl enable nginx; {CreateWebRole} --preferred-owners c --yes --wait");
         await UntilGatedAsync(C, "nginx");
         try
         {
             await C.ShellAsync("systemctl stop holdfast; dpkg --remove holdfast");
 
             await C.ShellAsync("! systemctl cat nginx | grep -i holdfast");
-            await C.ShellAsync("systemctl start nginx; systemctl stop nginx");
+            await C.ShellAsync("systemctl is-enabled nginx; systemctl start nginx; systemctl stop nginx");
         }
         finally
         {
@@ -230,14 +223,4 @@ public abstract partial class DebianHostTests
 
     private static Task UntilGatedAsync(DebianHost host, string service) =>
         host.UntilAsync($"systemctl show -P Before {service} | grep holdfast-roles");
-
-    private static Task<string> FollowAdviceAsync(DebianHost host, string message)
-    {
-        var commands = AdvisedCommand().Matches(message);
-        Assert.True(commands.Count > 0, message);
-        return host.ShellAsync(string.Join('\n', commands.Select(command => command.Value)));
-    }
-
-    [GeneratedRegex(@"(?<=: )systemctl [\w@ .-]*?\.(service|socket|target)( \S+\.service)?")]
-    private static partial Regex AdvisedCommand();
 }

@@ -23,12 +23,13 @@ public abstract partial class DebianHostTests(DebianLab lab, ITestOutputHelper o
     {
         await UntilAllUpAsync();
         await DeleteRolesAsync();
+        await OnAllAsync("! systemctl is-enabled nginx || systemctl disable --now nginx");
     }
 
     /// <summary>Records the events, which the runner shows when the test has failed.</summary>
     public async Task DisposeAsync() => output.WriteLine((await A.RunAsync("holdfast events --limit 40")).Output);
 
-    private Task UntilAllUpAsync() => A.UntilAsync("test $(holdfast node list | grep -cw up) = 3");
+    private Task UntilAllUpAsync() => A.UntilAsync(IsStoreHealthy);
 
     private async Task DeleteRolesAsync()
     {

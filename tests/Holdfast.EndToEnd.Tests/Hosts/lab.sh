@@ -16,12 +16,19 @@ child_of() { pgrep --oldest --parent "$@"; }
 run() {
   group=$(findmnt --noheadings --first-only --types cgroup2 --output TARGET)/holdfast-hosts-$$
   mkdir "$group" "$work"
-  trap 'find "$group" -depth -type d -delete' EXIT
+  trap remove_group EXIT
   (
     echo 0 >"$group/cgroup.procs"
     echo "$BASHPID" >"$directory/pid"
     exec unshare --cgroup --net --mount --pid --fork --kill-child --mount-proc "$self" serve "$directory" "$@"
   )
+}
+
+# After a signal, the hosts may still be running.
+remove_group() {
+  echo 1 >"$group/cgroup.kill"
+  while grep -q 'populated 1' "$group/cgroup.events"; do sleep 0.1; done
+  find "$group" -depth -type d -delete
 }
 
 serve() {

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Resources.VirtualMachines.Backups;
 using Holdfast.Contracts.Vms;
 
 namespace Holdfast.Agent.Tests.Resources.VirtualMachines;
@@ -12,6 +13,7 @@ public sealed class GuestHealthTests : IDisposable
     private readonly FakeQemu _qemu;
     private readonly GuestHealth _health;
     private readonly GuestAgent _agent;
+    private readonly GuestFiles _files;
     private string? _impairment;
 
     public GuestHealthTests()
@@ -25,6 +27,7 @@ public sealed class GuestHealthTests : IDisposable
             Tell = (kind, _) => _events.Add(kind),
         };
         var unit = new GuestUnit(context);
+        _files = unit.Files;
         (_qemu, _health, _agent) = (new(unit.Files), new(context, unit), new(unit.Files, _clock));
     }
 
@@ -86,6 +89,30 @@ public sealed class GuestHealthTests : IDisposable
         (_qemu.State, _qemu.IsAgentStarted) = (GuestMonitor.Running, true);
 
         Assert.Null(await CheckAfterAsync(2));
+    }
+
+    [Fact]
+    public async Task A_freeze_may_take_longer_than_the_minute_that_Windows_allows()
+    {
+        using var time = new TimeLimitRecorder();
+        _qemu.AgentReply = """{"return":1}""";
+
+        Assert.Null(await new GuestAgentClient(_files, time).WhileFrozenAsync(() => Task.CompletedTask, default));
+
+        Assert.True(time.Longest > TimeSpan.FromMinutes(1));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(90, true)]
+    public async Task Only_a_recent_freeze_excuses_a_silent_guest_agent(int secondsAgo, bool fails)
+    {
+        _qemu.AgentAnswers = false;
+        await File.WriteAllTextAsync(_files.FrozenMarker, "");
+        File.SetLastWriteTimeUtc(_files.FrozenMarker, _clock.GetUtcNow().UtcDateTime.AddSeconds(-secondsAgo));
+        await CheckAfterAsync(0);
+
+        Assert.Equal(fails, await CheckAfterAsync(600) is not null);
     }
 
     [Fact]

@@ -58,7 +58,7 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
 
     public bool IsReplayBlocked { get; set; }
 
-    public bool IsDiskFull => false;
+    public bool IsDiskFull { get; set; }
 
     public bool IsStuck { get; set; }
 

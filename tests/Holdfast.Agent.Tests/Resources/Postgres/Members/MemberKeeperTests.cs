@@ -214,6 +214,18 @@ public sealed class MemberKeeperTests
     }
 
     [Fact]
+    public async Task A_member_reports_a_full_disk_until_there_is_space()
+    {
+        await using var cluster = new MemberCluster();
+        cluster.Server.IsDiskFull = true;
+        await cluster.StartMemberAsync();
+
+        await Wait.AssertAsync(() => Assert.Contains("disk is full", cluster.View.Cluster.ReportOf(Role, B)?.Problem));
+        cluster.Server.IsDiskFull = false;
+        await Wait.UntilAsync(() => cluster.View.Cluster.ReportOf(Role, B) is { Problem: null });
+    }
+
+    [Fact]
     public async Task A_standby_that_cannot_reach_the_primary_reports_why()
     {
         await using var cluster = new MemberCluster();
