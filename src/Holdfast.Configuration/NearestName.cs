@@ -17,7 +17,9 @@ public static class NearestName
         return candidates
             .Select(candidate => (Name: candidate, Distance: Distance(text.ToLowerInvariant(), candidate.ToLowerInvariant())))
             .Where(near => near.Distance <= most && near.Distance < text.Length)
-            .OrderBy(near => near.Distance).ThenBy(near => near.Name, StringComparer.Ordinal)
+            .OrderBy(near => near.Distance)
+            .ThenByDescending(near => near.Name.Order().SequenceEqual(text.Order())) // Swapped letters are likeliest.
+            .ThenBy(near => near.Name, StringComparer.Ordinal)
             .Select(near => near.Name)
             .FirstOrDefault();
     }

@@ -61,6 +61,7 @@ public sealed class PolicyTests : IDisposable
         Assert.Equal(("", 0), (list.Error, list.Exit));
         Assert.Contains(list.Lines, line => line.StartsWith("gold", StringComparison.Ordinal) && line.Contains("every 1h", StringComparison.Ordinal) && line.EndsWith("directory /srv", StringComparison.Ordinal));
         Assert.Equal(("", 0), (show.Error, show.Exit));
+        Assert.Contains("directory: /srv", show.Out, StringComparison.Ordinal);
         Assert.Contains("not-on: [sat]", show.Out, StringComparison.Ordinal);
         Assert.Contains("There is no snapshot yet.", show.Out, StringComparison.Ordinal);
     }
@@ -74,7 +75,7 @@ public sealed class PolicyTests : IDisposable
         var ran = await agent.RunAsync("policy", "preview", "-f", await FileAsync(Mixed));
 
         Assert.Equal(["Policy gold:", "  note: retention.keep is not given.",
-            "  create backup of /srv in vault office (job gold-srv-1)", "    + roles.gold-srv-1"], ran.Lines);
+            "  create backup of /srv in vault office (job gold-srv-1)"], ran.Lines);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Secrets;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
@@ -99,7 +100,8 @@ internal sealed class LogFeature : IAgentFeature, IDisposable
         // The log of a deleted role stays readable.
         if (role is { } name && positions.IsEmpty && View is { } view && !view.Roles.ContainsKey(name))
         {
-            var unknown = NearestName.NotFound("role", name.Value, view.Roles.Keys.Select(other => other.Value));
+            var known = PolicyJobNames.PoliciesOf(view).Union(view.Roles.Keys.Select(other => other.Value));
+            var unknown = NearestName.NotFound("role", name.Value, known.Except([name.Value]));
             var message = string.Join(' ', log.Missing.Select(gap => gap.Reason).Prepend(unknown.Message));
             throw new HoldfastException(unknown.Kind, unknown.Code, message, unknown.Hint);
         }

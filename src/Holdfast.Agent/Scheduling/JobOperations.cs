@@ -179,6 +179,9 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
 
     private static (JobSpec Job, ResourceSpec Resource) Require(ClusterView view, RoleName name) =>
         view.Roles.TryGetValue(name, out var role) && JobReading.Find(role.Value) is { } found ? found
-        : throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no job {name}.", "See 'holdfast job list'.",
+        : throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no job {name}.",
+            PolicyJobNames.PoliciesOf(view).Contains(name.Value)
+                ? $"It is a policy: start it with 'holdfast policy run {name}', or see its jobs in 'holdfast job list'."
+                : "See 'holdfast job list'.",
             details: new(SuggestedAction.Show("job")));
 }

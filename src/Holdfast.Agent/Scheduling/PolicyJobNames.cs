@@ -35,6 +35,15 @@ internal static class PolicyJobNames
         };
     }
 
+    /// <summary>The policies that have jobs.</summary>
+    public static IEnumerable<string> PoliciesOf(ClusterView view) =>
+        view
+            .Roles.Values.SelectMany(role => role.Value.Resources)
+            .Where(resource => resource.Type == JobRoles.ResourceType)
+            .Select(job => job.Text("policy"))
+            .OfType<string>()
+            .Distinct();
+
     private static HashSet<string> FindMultiVaultPolicies(ClusterView view) =>
         [
             .. from role in view.Roles.Values

@@ -76,7 +76,7 @@ public static class StatusRules
     private static StatusCheck JobCheck(IReadOnlyDictionary<string, int> jobs)
     {
         var problems = Counts(
-            (jobs.GetValueOrDefault("failed24h"), "failed in 24 h"),
+            (jobs.GetValueOrDefault("failed24h"), "failed"),
             Count("retrying"),
             Count("blocked"),
             Count("incomplete")

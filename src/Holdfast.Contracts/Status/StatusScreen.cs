@@ -8,7 +8,7 @@ namespace Holdfast.Contracts.Status;
 /// <summary>Reads a <see cref="StatusSummary"/> through an agent, and lays it out for one screen.</summary>
 public static class StatusScreen
 {
-    private const int MostNeeds = 4;
+    private const int MostNeeds = 5;
 
     /// <summary>Only the agent must answer, because this is asked during outages.</summary>
     public static async Task<StatusSummary> ReadAsync(NodeApiClient agent, CancellationToken cancellationToken)
@@ -47,15 +47,16 @@ public static class StatusScreen
             status.Needs.Count > 0 ? Plural.Of(status.Needs.Count, "issue")
             : isWell ? "nothing"
             : "no open alert";
+        var shown = status.Needs.Count > MostNeeds ? MostNeeds - 1 : MostNeeds;
         List<string> lines =
         [
             .. Section("Is everything running?", status.Running),
             .. Section("Is everything protected?", status.Protected),
             $"What needs me? {needs}",
-            .. status.Needs.Take(MostNeeds).Select(need => $"  {need.Severity, -10} {need.Sentence}"),
+            .. status.Needs.Take(shown).Select(need => $"  {need.Severity, -10} {need.Sentence}"),
         ];
         if (status.Needs.Count > MostNeeds)
-            lines.Add($"  and {status.Needs.Count - MostNeeds} more");
+            lines.Add($"  and {status.Needs.Count - shown} more");
         if (!isWell || status.Needs.Count > 0)
             lines.AddRange("", "For details, run 'holdfast alert list', 'coverage' or 'cluster status'.");
         return lines.Select(ControlCharacters.EscapeLine);

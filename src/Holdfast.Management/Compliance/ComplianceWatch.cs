@@ -19,12 +19,14 @@ namespace Holdfast.Management.Compliance;
 internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, Vaults.VaultWatch vaults, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time, ILogger<ComplianceWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan JobPatience = 2 * PolicyKeeper.Interval;
     private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
     private readonly ExposureHistory _exposure = new(repository);
     private readonly VerificationHistory _verifications = new(repository);
     private DateTimeOffset _sampled;
+    private volatile bool _isOutdated;
     private ImmutableArray<ThingCompliance> _reported = [];
 
     /// <summary>Gets the last report, with the vaults as they are now.</summary>
@@ -43,11 +45,16 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     /// <summary>Gets the policies that could not be judged in the last report: not all that they protect is in it.</summary>
     public ImmutableHashSet<string> Unjudged { get; private set; } = [];
 
+    /// <summary>Brings the next report forward, because a run has ended.</summary>
+    public void MarkOutdated() => _isOutdated = true;
+
     /// <summary>Reports until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
+            _isOutdated = false;
+            var started = time.GetTimestamp();
             try
             {
                 if (follower.Status is { } cluster)
@@ -62,7 +69,10 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 Log.NotReported(logger, notNow.Message);
             }
 
-            await Task.Delay(Interval, time, cancellationToken);
+            // Early reports take at most a twentieth of the time.
+            var earliest = time.GetElapsedTime(started) * 20;
+            for (var waited = TimeSpan.Zero; waited < Interval && !(_isOutdated && waited > earliest); waited += Tick)
+                await Task.Delay(Tick, time, cancellationToken);
         }
     }
 

@@ -41,6 +41,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly JobKeeper _jobs;
     private readonly FleetLink _fleet;
     private readonly CapacityWatch _capacity;
+    private readonly ComplianceWatch _compliance;
     private readonly ReportWatch _reports;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
@@ -70,7 +71,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         var probes = new VaultWatch(agent, vaults, _follower, format, time);
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
         var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format, schema);
-        var compliance = new ComplianceWatch(agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
+        var compliance = _compliance = new ComplianceWatch(
+            agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
         _collector = new Collector(_repository, new AgentJournals(agent, time), policies.OriginOf, time, loggers.CreateLogger<Collector>());
@@ -205,6 +207,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             if (run.Row.Ended is null) continue;
             _work.Tell(run.Row.Job);
             _jobs.Tell();
+            _compliance.MarkOutdated();
             if (run.Row.Vault is { } vault) _capacity.MarkUsed(vault);
         }
     }

@@ -91,7 +91,8 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
             people =>
             {
                 factor = people.SignIn.FactorOf(name);
-                if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found", $"User {name} does not exist.", "List users with GET /api/v1/users.");
+                if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found",
+                    $"User {name} does not exist.", "See 'holdfast user list'.");
                 var next = people with { People = people.People.RemoveAll(person => person.Name == name), SignIn = people.SignIn.WithFactor(name, null) };
                 RequireAdmins(people, next);
                 return next;

@@ -7,7 +7,7 @@ namespace Holdfast.Management.People;
 /// The name of a local user: a plain name or an email address, in lowercase. It has no space or colon, which mark the
 /// principals of tokens, Unix accounts and SSO users.
 /// </summary>
-internal static partial class UserName
+public static partial class UserName
 {
     /// <summary>The record format for email addresses. An older node could not disable such a user.</summary>
     public const int EmailSinceFormat = 4;
@@ -15,7 +15,7 @@ internal static partial class UserName
 
     public static bool IsEmail(string? name) => name is { Length: <= MaxLength } && Email().IsMatch(name);
 
-    /// <summary>Lets users type their email address in any case when they sign in.</summary>
+    /// <summary>Lets users type their email address in any case.</summary>
     public static string Normalize(string name) =>
         name is { Length: <= MaxLength } && name.Contains('@', StringComparison.Ordinal)
             ? name.ToLowerInvariant()

@@ -26,7 +26,9 @@ public static class PolicyCompiler
         var problems = PolicyValidator.Validate(policy).ToList();
         var warnings = new List<PolicyProblem>();
         foreach (var stranger in policy.Vaults.Where(name => !string.IsNullOrWhiteSpace(name) && vaults.All(vault => vault.Name != name)))
-            problems.Add(new("vaults", $"vault '{stranger}' is not registered: {(vaults.Count == 0 ? $"holdfast vault set {stranger} location=… passwordFile=…" : NearestName.Sentence("vault", stranger, vaults.Select(vault => vault.Name)))}"));
+            problems.Add(new("vaults", vaults.Count == 0
+                ? $"include '{stranger}', but no vault is registered. See 'holdfast vault create --help'."
+                : $"must be registered: {NearestName.Sentence("vault", stranger, vaults.Select(one => one.Name))}"));
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []);
         // An access node that has left the cluster must not make the policy invalid.
         var own = (

@@ -21,13 +21,13 @@ internal static class ThingResolver
             var (thing, field) = (WithNormalizedNode(policy.Things[i]), $"things[{i}]");
             if (thing.With is { } role && !inventory.Roles.Contains(role))
             {
-                problems.Add(new($"{field}.with", NearestName.Sentence("role", role, inventory.Roles)));
+                problems.Add(new($"{field}.with", Unknown("role", role, inventory.Roles)));
                 continue;
             }
 
             if (thing.Node is { } node && !Pattern.IsPattern(node) && inventory.Nodes.All(known => known.Name != node))
             {
-                problems.Add(new($"{field}.node", NearestName.Sentence("node", node, inventory.Nodes.Select(known => known.Name))));
+                problems.Add(new($"{field}.node", Unknown("node", node, inventory.Nodes.Select(known => known.Name))));
                 continue;
             }
 
@@ -117,6 +117,12 @@ internal static class ThingResolver
         }
 
         var known = thing.Kind is ThingKind.Node or ThingKind.Machine ? inventory.Nodes.Select(other => other.Name) : inventory.Things.Where(other => other.Kind == thing.Kind && (thing.Node is null || other.Node == thing.Node)).Select(other => other.Name);
-        problems.Add(new($"{field}.name", known.Contains(thing.Name) ? $"no matching {(thing.Kind == ThingKind.Database ? "server" : "mounted volume")} was found for {thing.Name}." : NearestName.Sentence(kind, thing.Name, known.Distinct())));
+        problems.Add(new($"{field}.name", known.Contains(thing.Name)
+            ? $"'{thing.Name}' has no matching {(thing.Kind == ThingKind.Database ? "server" : "mounted volume")}."
+            : Unknown(kind, thing.Name, known.Distinct())));
     }
+
+    // A problem is printed after its key, as one sentence.
+    private static string Unknown(string kind, string name, IEnumerable<string> known) =>
+        $"is not valid: {NearestName.Sentence(kind, name, known)}";
 }

@@ -79,7 +79,10 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
         {
             var node = (await Tree.LoadAsync(source, tree, cancellationToken)).Find(name);
             tree = node?.Subtree ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.path-not-found", $"The snapshot has no directory '{path}'.",
-                node is null ? "List the snapshot with 'holdfast ls'." : $"'{ByteText.ToPrintable(name)}' is not a directory. To restore one file, use --include '{path}'.");
+                node is null
+                    ? "List it with 'holdfast ls'. If the vault has several sources, select one with --path SOURCE."
+                    : $"'{ByteText.ToPrintable(name)}' is not a directory. "
+                        + $"To restore one file, use --include '{path}'.");
         }
 
         return tree;

@@ -232,7 +232,8 @@ internal sealed class SnapshotRestore(
                 ErrorKind.NotFound,
                 "restore.no-match",
                 message,
-                $"{list} With SNAPSHOT:DIR, patterns are relative to DIR."
+                $"{list} With SNAPSHOT:DIR, patterns are relative to DIR. "
+                    + "If the vault has several sources, 'latest' may be a backup of another one."
             );
         if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
             warn(message);

@@ -10,6 +10,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
+using Holdfast.Management.People;
 
 namespace Holdfast.Cli.Consoles;
 
@@ -72,6 +73,7 @@ internal static class ConsoleCommands
     public static async Task IssuePasswordAsync(
         Invocation run, string name, string? level, CancellationToken cancellationToken)
     {
+        name = UserName.Normalize(name);
         AccessLevel? wanted = level is { } text ? Enum.Parse<AccessLevel>(text, ignoreCase: true) : null;
         var password = await new ConsoleAccount(run.Agent, run.Surroundings.Time).OneTimePasswordAsync(name, wanted, cancellationToken);
         if (run.Json) run.Report.JsonText(System.Text.Json.JsonSerializer.Serialize(new PersonDone($"Created a one-time password for {name}.", password), ContractJson.Of<PersonDone>()));

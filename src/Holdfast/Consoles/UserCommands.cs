@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Users;
+using Holdfast.Management.People;
 
 namespace Holdfast.Cli.Consoles;
 
@@ -10,7 +12,12 @@ namespace Holdfast.Cli.Consoles;
 internal static class UserCommands
 {
     public static VerbGroup Create() =>
-        new("user", "Add and list the users of the console.", "holdfast user add anna") { Add(), List() };
+        new("user", "Add, list and delete the users of the console.", "holdfast user add anna")
+        {
+            Add(),
+            List(),
+            Delete(),
+        };
 
     public static void Write(IReadOnlyList<PersonInfo> users, Report report)
     {
@@ -30,7 +37,7 @@ internal static class UserCommands
 
     private static Verb Add()
     {
-        var (name, level) = (new Argument<string>("NAME") { Description = "The user name." }, ConsoleCommands.Level());
+        var (name, level) = (Name(), ConsoleCommands.Level());
         return new Verb("add", "Add a user with a one-time password.", "holdfast user add anna") { name, level }.Does(
             async (run, stop) =>
             {
@@ -42,4 +49,36 @@ internal static class UserCommands
             }
         );
     }
+
+    private static Verb Delete()
+    {
+        var (name, yes) = (Name(), Confirmation.Option());
+        return new Verb("delete", "Delete a local user. Their API tokens stay valid.", "holdfast user delete anna")
+        {
+            name,
+            yes,
+        }
+            .Destructive(
+                async (run, stop) =>
+                    (await run.Agent.CallAsync(UserApi.List, stop)).Any(user => user.Name == NameOf(run))
+                        ? [$"Would delete user {NameOf(run)} and end their sessions. Their API tokens stay valid."]
+                        : throw new HoldfastException(
+                            ErrorKind.NotFound,
+                            "person.not-found",
+                            $"User {NameOf(run)} does not exist.",
+                            "See 'holdfast user list'."
+                        )
+            )
+            .Does(
+                async (run, stop) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete user {NameOf(run)}? Their API tokens stay valid.");
+                    run.Report.Done(await run.Agent.CallAsync(UserApi.Delete.At(NameOf(run)), stop));
+                }
+            );
+
+        string NameOf(Invocation run) => UserName.Normalize(run.Get(name));
+    }
+
+    private static Argument<string> Name() => new("NAME") { Description = "The user name." };
 }

@@ -40,7 +40,7 @@ internal static class RunJobCommand
     public static Task UntilOverAsync(Invocation run, string job, string id, TimeSpan limit, CancellationToken stop) =>
         UntilOverAsync(run, job, id, limit, run.Surroundings.Time.GetTimestamp(), stop);
 
-    public static async Task UntilOverAsync(
+    public static async Task<RunInfo> UntilOverAsync(
         Invocation run, string job, string id, TimeSpan limit, long begun, CancellationToken cancellationToken)
     {
         RunInfo? seen = null;
@@ -49,6 +49,7 @@ internal static class RunJobCommand
             await WaitAsync(run, job, id, limit, begun, row => seen = row, cancellationToken);
             if (seen?.Figures.ContainsKey(BackupJob.KeptChangingFigure) == true)
                 run.Report.Warn($"Job {job}: {seen.Reason.TrimEnd('.')}.");
+            return seen!;
         }
         catch (HoldfastException) when (!run.Json)
         {
@@ -80,6 +81,7 @@ internal static class RunJobCommand
                 }
 
                 var news = $"{JobText.StatusOf(detail.Job)}: {detail.Job.Reason}";
+                if (detail.Job.DisplayName is { } item) news = $"{item}: {news}";
                 if (news != last) say(last = news);
                 await Task.Delay(LookPause, time, cancellationToken);
             }

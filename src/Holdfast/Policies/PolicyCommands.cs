@@ -49,7 +49,7 @@ internal static class PolicyCommands
         return new Verb("show", "Show a policy's configuration and the status of its protected items.", "holdfast policy show gold") { name }
             .Does((run, cancellationToken) => run.ShowAsync(PolicyApi.Get.At(run.Get(name)), async policy =>
             {
-                run.Report.Line(PolicyText.Write(policy).TrimEnd());
+                run.Report.Line(PolicyText.Write(policy, documentedKeys: true).TrimEnd());
                 var statuses = (await StatusesAsync(run, cancellationToken)).Where(status => status.Policy == policy.Name).ToList();
                 if (statuses is [{ Reason: { } reason }]) run.Report.Warn(reason);
                 PolicyTables.WriteFleet(statuses, run.Report);

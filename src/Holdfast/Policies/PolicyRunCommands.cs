@@ -78,8 +78,8 @@ internal static class PolicyRunCommands
         {
             try
             {
-                await RunJobCommand.UntilOverAsync(run, one.Job, one.Run!, limit, begun, stop);
-                run.Report.Line($"{one.DisplayName}: completed");
+                var ended = await RunJobCommand.UntilOverAsync(run, one.Job, one.Run!, limit, begun, stop);
+                run.Report.Line($"{one.DisplayName}: completed, {ended.Reason}");
                 completed++;
             }
             catch (HoldfastException error) when (error.Code is "job.failed" or "job.incomplete" or "hook.failed")

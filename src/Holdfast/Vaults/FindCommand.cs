@@ -40,7 +40,8 @@ internal static class FindCommand
                     if (!first) run.Report.Line();
                 }
 
-                if (!matched) run.Report.Warn("No files match.");
+                if (!matched)
+                    run.Report.Warn("No files match. To find a part of a name in any case, use -i '*PART*'.");
             });
     }
 }

@@ -84,7 +84,8 @@ internal sealed class VaultAccess
     /// <summary>The vault as it is written, which may be a registered name.</summary>
     /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>
     public SelectedVault Location(Invocation run) => Selector.FindLocation(run) ?? Fallback
-        ?? throw new UsageException("vault-missing", "No vault was specified.", "Use --vault, or set HOLDFAST_VAULT or RESTIC_REPOSITORY.");
+        ?? throw new UsageException("vault-missing", "No vault was specified.",
+            "Use --vault, or set HOLDFAST_VAULT or RESTIC_REPOSITORY. In a cluster, see 'holdfast vault list'.");
 
     public LockPolicy Locking(Invocation run) => _locks.Read(run, notice => Log(run, notice));
 

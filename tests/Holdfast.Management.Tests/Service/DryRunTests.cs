@@ -75,6 +75,18 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
     }
 
     [Fact]
+    public async Task A_user_is_deleted_only_by_the_real_run_and_an_address_may_have_any_case()
+    {
+        await RunAsync("user add Bob@Example.org");
+
+        await AssertPreviewAsync("user delete BOB@example.org", "user bob@example.org");
+        Assert.Contains("bob@example.org", await RunAsync("user list"), StringComparison.Ordinal);
+
+        await RunAsync("user delete BOB@example.org");
+        await AssertSameRefusalAsync("user delete bob@example.org");
+    }
+
+    [Fact]
     public async Task A_dry_run_is_refused_like_the_real_run_with_yes()
     {
         var node = await NodeAsync();

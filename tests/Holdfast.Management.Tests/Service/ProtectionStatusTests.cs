@@ -40,7 +40,7 @@ public sealed class ProtectionStatusTests(DevService dev)
             Assert.Contains($"Job 'watched: {data}' failed", await dev.RunAsync(0, ["policy", "status"]));
             Assert.Contains($"watched: {data}: failed", await dev.RunAsync(4, ["policy", "run", "watched", "--wait"]));
             Assert.Matches($"{job} +failed", await dev.RunAsync(0, ["role", "list"]));
-            Assert.Contains("failed in 24 h", await dev.RunAsync(0, ["status"]));
+            Assert.Matches(@"running, \d+ failed", await dev.RunAsync(0, ["status"]));
             using var again = new StringContent(Policy(data));
             Assert.Contains("does not exist on", (await dev.Admin.PostAsync("apply?dryRun=true", again)).ToString());
         }

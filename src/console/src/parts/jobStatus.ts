@@ -9,7 +9,7 @@ export const statusOf = (job: Pick<JobInfo, 'state' | 'status'>): string => job.
 export function summarizeJobs(counts: Overview['jobs']): { tone: Tone; value: string; text: string } {
   const { running = 0, failed24h = 0, retrying = 0, blocked = 0, incomplete = 0, paused = 0 } = counts;
   const parts: [number, string][] = [
-    [failed24h, 'failed in 24 h'],
+    [failed24h, 'failed'],
     [retrying, 'retrying'],
     [blocked, 'blocked'],
     [incomplete, 'incomplete'],
@@ -22,6 +22,6 @@ export function summarizeJobs(counts: Overview['jobs']): { tone: Tone; value: st
   return {
     tone: 'ok',
     value: `${running} running`,
-    text: text.join(', ') || 'None failed in the last 24 h.',
+    text: text.join(', ') || 'No unresolved failure from the last 24 h.',
   };
 }
