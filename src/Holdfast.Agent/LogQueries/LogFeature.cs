@@ -1,7 +1,7 @@
 using System.Globalization;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Secrets;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
@@ -10,6 +10,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Logs;
 using Holdfast.Leash.Protocol;
 using Microsoft.AspNetCore.Http;
+
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.LogQueries;

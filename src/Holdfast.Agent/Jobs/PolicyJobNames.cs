@@ -6,7 +6,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 
-namespace Holdfast.Agent.Scheduling;
+namespace Holdfast.Agent.Jobs;
 
 /// <summary>Names a policy's job from its declaration, so that this works without the management service.</summary>
 internal static class PolicyJobNames
