@@ -7,6 +7,8 @@ public sealed class UsageTests
 {
     [Theory]
     [InlineData("rol list", "error: 'rol' is not a command of 'holdfast'. Did you mean 'holdfast role'? [usage.unknown-command]")]
+    [InlineData("stauts",
+        "error: 'stauts' is not a command of 'holdfast'. Did you mean 'holdfast status'? [usage.unknown-command]")]
     [InlineData("role lsit", "error: 'lsit' is not a command of 'holdfast role'. Did you mean 'holdfast role list'? [usage.unknown-command]")]
     [InlineData("role list --jsno", "error: 'holdfast role list' has no option '--jsno'. Did you mean '--json'? [usage.unknown-option]")]
     [InlineData("role move web --too b", "error: 'holdfast role move' has no option '--too'. Did you mean '--to'? [usage.unknown-option]")]

@@ -25,6 +25,7 @@ internal sealed class GuideScreenshots(DemoSite site, Window window)
         await Page.GetByRole(AriaRole.Option, new() { Name = node.Name, Exact = true }).ClickAsync();
         await Field("Path").FillAsync(Data);
         await window.SeesAsync("Next runs");
+        await Expect(Page.GetByLabel("Policy jobs, table")).ToBeVisibleAsync();
         await SaveAsync("new-policy", Page.GetByRole(AriaRole.Tabpanel).First);
         await window.PressAsync("Apply");
         await window.HeadingAsync("Overview");

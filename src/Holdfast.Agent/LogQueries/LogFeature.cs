@@ -10,7 +10,6 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Logs;
 using Holdfast.Leash.Protocol;
 using Microsoft.AspNetCore.Http;
-
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.LogQueries;

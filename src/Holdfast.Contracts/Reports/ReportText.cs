@@ -1,5 +1,4 @@
 using Holdfast.Contracts.Formatting;
-using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Contracts.Reports;
 
@@ -41,7 +40,7 @@ public static class ReportText
         if (report.Fleet is not [])
             Section("Fleet backups", report.Fleet, Describe);
         Section("Coverage gaps", report.Gaps, gap =>
-            $"{DisplayNames.OfItem(gap.Item)}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}"
+            $"{gap.DisplayName}{(gap.Accepted ? " (accepted)" : "")}: {gap.Reason}"
         );
         Section("Verification", report.Verification, Describe);
         Section("Vaults", report.Vaults, Describe);
@@ -64,7 +63,7 @@ public static class ReportText
         + (runs.LastProblem is { } problem ? $" Last problem: {problem}" : "");
 
     private static string Describe(ItemVerification item) =>
-        $"{DisplayNames.OfItem(item.Item)}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");
+        $"{item.DisplayName}: {item.Status}" + (item.At is { } at ? $" at {Phrases.Instant(at)}" : "");
 
     private static string Describe(VaultCapacity vault) =>
         $"{vault.Name}: size {Size(vault.SizeBytes)}, growth {Size(vault.GrowthBytes)}, free {Size(vault.FreeBytes)}"

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Holdfast.Contracts.Policies;
+
 namespace Holdfast.Contracts.Reports;
 
 /// <summary>The runs that ended in a period, and the state of protection now. Null means unknown.</summary>
@@ -23,7 +26,12 @@ public sealed record SummaryReport(
 }
 
 /// <param name="Item">The item as KIND:NAME.</param>
-public sealed record ReportedGap(string Item, string Kind, string Reason, bool Accepted);
+public sealed record ReportedGap(string Item, string Kind, string Reason, bool Accepted)
+{
+    /// <summary>Gets the name to show, such as <c>/srv/data on a</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName => DisplayNames.OfItem(Item);
+}
 
 /// <summary>The last test restore of an item, or the last check of a fleet machine's vault.</summary>
 /// <param name="Item">The item as KIND:NAME.</param>
@@ -33,4 +41,8 @@ public sealed record ItemVerification(string Item, string Status, DateTimeOffset
     public const string Passed = "passed";
     public const string Failed = "failed";
     public const string Unverified = "unverified";
+
+    /// <summary>Gets the name to show, such as <c>/srv/data on a</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName => DisplayNames.OfItem(Item);
 }

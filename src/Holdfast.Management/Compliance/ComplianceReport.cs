@@ -50,7 +50,8 @@ public static class ComplianceReport
     private static Copy Judge(ThingFacts facts, VaultCopy copy, DateTimeOffset now)
     {
         var (rpo, where) = (facts.Policy.Rpo, $" in vault {copy.Vault}");
-        var run = copy.Job is null ? null : $"See 'holdfast job show {copy.Job}'; to back up now: 'holdfast job run {copy.Job}'.";
+        var policy = facts.Policy.Name;
+        var run = $"See 'holdfast policy history {policy}'; to back up now: 'holdfast policy run {policy}'.";
         if (facts.Policy.Suspended) return new(ComplianceState.Unknown, null, null, null, null, $"Policy {facts.Policy.Name} is suspended: nothing is backed up.", "Resume the policy.");
         if (copy.IsJobPending) return new(ComplianceState.Unknown, null, null, null, null, $"No backup job exists for vault {copy.Vault} yet.", $"It is created within two minutes. To create it now, apply policy {facts.Policy.Name} again.");
         if (copy.Job is null) return new(ComplianceState.Broken, null, null, null, null, $"No backup job exists for vault {copy.Vault}.", $"Apply policy {facts.Policy.Name} again.");

@@ -28,9 +28,10 @@ internal static class PolicyStatusRules
             return worst with { Reason = worst.Reason + others };
         }
 
+        var isNew = jobs.Any(job => PolicyNames.IsBackupKind(job.Kind) && job.Last is null);
         return problems is [var first, ..]
             ? new(policy.Name, PolicyStatus.Unknown, $"The policy is not valid now: {PolicyText.AsWritten(first)}")
-            : new(policy.Name, PolicyStatus.Active);
+            : new(policy.Name, PolicyStatus.Active, isNew ? "Not every backup job has run yet." : null);
     }
 
     /// <summary>Adds the backup jobs that still run although the job of their role has replaced them.</summary>

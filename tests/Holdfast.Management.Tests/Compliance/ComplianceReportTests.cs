@@ -23,7 +23,8 @@ public sealed class ComplianceReportTests
         var standing = ComplianceReport.Of(Facts(Copy(minutes)), Now);
 
         Assert.Equal((expected, (double?)minutes * 60), (standing.State, standing.AgeSeconds));
-        Assert.Equal(expected == ComplianceState.Broken, standing.Hint?.Contains("holdfast job run gold-1", StringComparison.Ordinal) == true);
+        Assert.Equal(expected == ComplianceState.Broken,
+            standing.Hint?.Contains("holdfast policy run", StringComparison.Ordinal) == true);
     }
 
     [Theory]

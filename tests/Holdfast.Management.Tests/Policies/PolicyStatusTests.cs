@@ -54,6 +54,14 @@ public sealed class PolicyStatusTests
         Assert.Equal(PolicyStatus.Incomplete, PolicyStatusRules.Of(Gold, [], [job], []).Status);
     }
 
+    [Fact]
+    public void A_policy_says_that_a_backup_has_never_run()
+    {
+        var job = Job("j", JobStatus.Scheduled, JobState.Completed) with { Kind = "backup", Last = null };
+
+        Assert.Equal("Not every backup job has run yet.", PolicyStatusRules.Of(Gold, [], [job], []).Reason);
+    }
+
     private static JobInfo Job(string name, JobStatus status, JobState last, long incomplete = 0)
     {
         var figures = new Dictionary<string, long> { [RunFigures.Incomplete] = incomplete };

@@ -33,7 +33,6 @@ export function AlertList() {
       <div className="panel">
         <DataTable<AlertRow> label="Alerts" rows={alerts.items} error={alerts.error} pending={alerts.pending} {...(query.state === 'closed' ? { more: alerts.more, loadingMore: alerts.loadingMore } : search)} rowKey={row => row.id} empty={query.state ? `No ${query.state} alerts.` : 'No active alerts.'} columns={[
           { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
-          { title: 'Subject', cell: row => row.subject },
           { title: 'Message', look: 'wide', cell: row => <>{row.sentence}<Text size="xs" c="dimmed">
             {row.hint} <ActionControl action={{ verb: 'show', subject: row.subject }} /></Text></> },
           { title: 'State', cell: row => <Group gap={4}><State of={row.state} tone={row.state === 'open' ? 'warn' : 'calm'} />{row.flapping && <State of="flapping" tone="warn" plain />}</Group>, look: 'tight' },
@@ -45,6 +44,7 @@ export function AlertList() {
               {row.state !== 'closed' && can('POST /mutes') && <Button size="compact-xs" variant="default" aria-label={`Mute ${row.subject}`} onClick={() => setMuting(row.subject)}>Mute</Button>}
               <Details label={`Alert about ${row.subject}`} facts={[
                 ['Message', row.sentence], ['Reason', row.because], ['Recommended action', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
+                ['Subject', row.subject],
                 ['Acknowledged by', row.acknowledgedBy], ['Comment', row.comment], ['ID', row.id], ['Closed', moment(row.closed, true)],
               ]}>{row.state !== 'closed' && <LastOutputOf subject={row.subject} />}</Details>
             </Group>

@@ -1,5 +1,6 @@
 import {
   Button,
+  Divider,
   Fieldset,
   Grid,
   Group,
@@ -281,7 +282,7 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
               at={i}
               thing={thing}
               user={user}
-              problem={wrong(`things[${i}]`)}
+              problem={thing.name ? wrong(`things[${i}]`) : undefined}
               onChange={(next) => onChange(withThing(policy, i, next))}
               onRemove={() => onChange(withoutThing(policy, i))}
             />
@@ -378,6 +379,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
   const label = kinds.find((kind) => kind.value === thing.kind)?.label ?? thing.kind;
   return (
     <Stack gap={4} role="group" aria-label={`Item ${at + 1}`}>
+      {at > 0 && <Divider mb="xs" />}
       <Grid align="flex-end">
         {(!isMinimal || thing.kind !== 'tree') && (
           <Grid.Col span={{ base: 12, sm: 2.5 }}>

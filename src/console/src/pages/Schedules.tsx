@@ -9,6 +9,7 @@ import { JobLink, NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { PageFrame } from '../parts/PageFrame';
 import { Link, setQuery, usePlace } from '../parts/router';
+import { useJobNames } from '../parts/useJobNames';
 
 const mostNamed = 3;
 
@@ -16,8 +17,10 @@ const mostNamed = 3;
 export function Schedules() {
   const can = useCan();
   const schedulers = useList('/schedulers');
-  const jobs = [...new Set(schedulers.items.flatMap(item => item.jobs.map(job => job.name)))].sort();
-  const chosen = usePlace().query.get('job') ?? jobs[0] ?? null;
+  const { titleOf } = useJobNames();
+  const jobs = [...new Set(schedulers.items.flatMap(item => item.jobs.map(job => job.name)))]
+    .map(value => ({ value, label: titleOf(value) })).sort((a, b) => a.label.localeCompare(b.label));
+  const chosen = usePlace().query.get('job') ?? jobs[0]?.value ?? null;
   const stopped = (row: Scheduler) => row.state === 'stopped';
   return (
     <PageFrame title="Schedules" lead="Each node schedules a share of the jobs. If a node fails, the others take over its jobs.">
@@ -25,7 +28,7 @@ export function Schedules() {
         <DataTable<Scheduler> label="Schedulers" rows={schedulers.items} error={schedulers.error} pending={schedulers.pending} rowKey={row => row.node ?? ''} find={row => `${row.node ?? ''} ${row.state}`} choices={[{ name: 'state', label: 'Scheduler', of: row => row.state }]} empty="No schedulers." columns={[
           { title: 'Node', sort: row => row.node, cell: row => (row.node ? <NodeLink name={row.node} /> : 'Unassigned'), look: 'tight' },
           { title: 'Scheduler', cell: row => <State of={row.state === 'running' || stopped(row) ? row.state : 'none'} text={row.state === 'running' || stopped(row) ? undefined : 'None'} tone={row.state === 'running' ? 'ok' : stopped(row) ? 'warn' : 'calm'} />, look: 'tight' },
-          { title: 'Jobs', sort: row => row.jobs.length, cell: row => <>{row.jobs.slice(0, mostNamed).map((job, i) => <span key={job.name}>{i > 0 && ', '}<JobLink name={job.name} /></span>)}{row.jobs.length > mostNamed && <> and <Link to={row.node ? `/jobs?q=${encodeURIComponent(row.node)}` : '/jobs'}>{row.jobs.length - mostNamed} more</Link></>}</> },
+          { title: 'Jobs', sort: row => row.jobs.length, cell: row => <>{row.jobs.slice(0, mostNamed).map((job, i) => <span key={job.name}>{i > 0 && '; '}<JobLink name={job.name} /></span>)}{row.jobs.length > mostNamed && <> and <Link to={row.node ? `/jobs?q=${encodeURIComponent(row.node)}` : '/jobs'}>{row.jobs.length - mostNamed} more</Link></>}</> },
           { title: 'Reason', cell: row => row.reason ?? (row.state === 'running' || stopped(row) ? '' : row.state) },
           { title: '', cell: row => row.node && (
             <Group gap={6} wrap="nowrap">
@@ -39,7 +42,7 @@ export function Schedules() {
       </div>
       {can('GET /jobs/{job}/calendar') && jobs.length > 0 && (
         <>
-          <Select label="Job" data={jobs} value={chosen} onChange={value => setQuery({ job: value })} maw={320} searchable limit={100} />
+          <Select label="Job" data={jobs} value={chosen} onChange={value => setQuery({ job: value })} maw={480} searchable limit={100} />
           {chosen && <Calendar key={chosen} job={chosen} />}
         </>
       )}

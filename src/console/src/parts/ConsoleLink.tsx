@@ -1,5 +1,5 @@
-import { useGet } from '../api/hooks';
 import { Link } from './router';
+import { useJobNames } from './useJobNames';
 
 /** A link that the service named: to a page of the console, never anywhere else. */
 export function ConsoleLink({ to, children }: { to: string | null | undefined; children: string }) {
@@ -13,6 +13,6 @@ export const OperationLink = ({ id, children }: { id: string; children: string }
 
 /** Shows the job of a policy by its policy and item. All links share one request for the names. */
 export function JobLink({ name }: { name: string }) {
-  const job = useGet('/jobs', {}).data?.find(known => known.name === name);
-  return <Link to={`/jobs/${encodeURIComponent(name)}`}>{job?.displayName ?? name}</Link>;
+  const { titleOf } = useJobNames();
+  return <Link to={`/jobs/${encodeURIComponent(name)}`}>{titleOf(name)}</Link>;
 }

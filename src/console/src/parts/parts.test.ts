@@ -73,7 +73,7 @@ it('tells what has to be done to tags so that they are those in a text', () => {
 
 it('draws the lines of an axis of times at times that people say', () => {
   expect([4 * 60 + 20, 0.9, 3 * 86400].map(largest => lineEvery(largest, 'seconds'))).toEqual([60, 0.5, 43200]);
-  expect([lineEvery(100, 'bytes/s'), lineEvery(0, 's')]).toEqual([undefined, undefined]);
+  expect([lineEvery(100, 'bytes/s'), lineEvery(0, 's')]).toEqual([32, undefined]);
   expect(inUnit(0, 'bytes/s')).toBe('0 B/s');
 });
 

@@ -15,7 +15,7 @@ const steps = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 600, 1
 
 /** How far apart the lines of an axis are, so that each has a number of its own that people say: of times 5 min and not 250 s. Undefined where tens do. */
 export function lineEvery(largest: number, unit: string): number | undefined {
-  if (unit === 'bytes' && largest > 0) return 2 ** Math.max(0, Math.ceil(Math.log2(largest / 6)));
+  if (/^bytes/i.test(unit) && largest > 0) return 2 ** Math.max(0, Math.ceil(Math.log2(largest / 6)));
   const perSecond = /^(s|seconds?)$/i.test(unit) ? 1 : /^(ms|milliseconds?)$/i.test(unit) ? 1000 : 0;
   if (perSecond === 0 || !(largest > 0)) return undefined;
   const seconds = largest / perSecond;

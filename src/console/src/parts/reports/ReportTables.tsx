@@ -85,7 +85,7 @@ export function RunTable({ of, runs }: { of: 'jobs' | 'fleet'; runs: RunSummary[
       columns={[
         {
           title: of === 'jobs' ? 'Job' : 'Machine',
-          cell: (row) => <Link to={path`/${of}/${row.name}`}>{row.name}</Link>,
+          cell: (row) => <Link to={path`/${of}/${row.name}`}>{row.displayName ?? row.name}</Link>,
         },
         {
           title: 'Succeeded',
@@ -121,7 +121,7 @@ export function GapTable({ gaps }: { gaps: SummaryReport['gaps'] }) {
       rowKey={(row) => `${row.item} ${row.kind}`}
       empty="No gaps."
       columns={[
-        { title: 'Item', cell: (row) => <Link to="/coverage">{row.item}</Link> },
+        { title: 'Item', cell: (row) => <Link to="/coverage">{row.displayName ?? row.item}</Link> },
         { title: 'State', cell: (row) => <State of={row.accepted ? 'accepted' : 'open'} /> },
         { title: 'Reason', cell: (row) => row.reason, look: 'wide' },
       ]}
@@ -137,7 +137,7 @@ export function VerificationTable({ items }: { items: SummaryReport['verificatio
       rowKey={(row) => row.item}
       empty="There is nothing to verify."
       columns={[
-        { title: 'Item', cell: (row) => row.item },
+        { title: 'Item', cell: (row) => row.displayName ?? row.item },
         { title: 'Result', cell: (row) => <State of={row.status} /> },
         { title: 'Verified', cell: (row) => <When at={row.at} />, look: 'tight' },
       ]}

@@ -13,6 +13,7 @@ import { When } from '../When';
 import { restoreLink, sourceLink } from './links';
 import { dayOf, nameOf } from './points';
 import { Step, Waiting } from './Step';
+import { useJobNames } from '../useJobNames';
 
 const maxMachines = 20;
 
@@ -43,6 +44,7 @@ export function SourceList() {
   const { data, error, isPending } = useGet('/restore-sources', { text, vault, item }, 10_000);
   // By name, so that a new backup does not move the entry under the pointer.
   const sources = sorted(data?.sources ?? [], ({ latest }) => `${nameOf(latest)} ${latest.vault}`, false);
+  const { policyOf } = useJobNames();
   const vaults = useList('/vaults');
   const fleet = useGet(can('GET /fleet') && !vault && !item ? '/fleet' : null);
   const machines = (vault || item ? [] : (fleet.data?.machines ?? [])).filter(
@@ -69,12 +71,14 @@ export function SourceList() {
       <ul className="restore-list" aria-label="Items with backups">
         {sources.map(({ latest, count: points, oldest }) => {
           const registered = vaults.items.find(({ location }) => location === latest.vault);
+          const policy = policyOf(latest.host);
+          const origin = policy ? `, by policy ${policy}` : ` as ${latest.host}`;
           return (
             <Item
               key={`${latest.vault} ${latest.host} ${latest.paths.join('\n')}`}
               to={sourceLink(latest)}
               name={nameOf(latest)}
-              detail={`${count(points, 'restore point')} since ${dayOf(oldest)}, in vault ${registered?.name ?? latest.vault}${latest.thing && !latest.databaseBackup ? ` as ${latest.host}` : ''}`}
+              detail={`${count(points, 'restore point')} since ${dayOf(oldest)}, in vault ${registered?.name ?? latest.vault}${latest.thing && !latest.databaseBackup ? origin : ''}`}
             >
               {latest.vaultUnreachable && <State of="unreachable" text="Vault unreachable" />}{' '}
               {!registered && !vaults.pending && !vaults.error && <State of="warning" text="Vault not registered" />}{' '}
@@ -93,7 +97,7 @@ export function SourceList() {
         <Text size="sm">More items have backups. Use the filter to find them.</Text>
       )}
       <details>
-        <summary>A backup is missing</summary>
+        <summary>Is a backup missing from this list?</summary>
         <Text size="sm" my="xs">
           Backups that were made outside this cluster’s jobs appear after their vault has been listed. The vault must be
           registered under <Link to="/vaults">Vaults</Link>.

@@ -42,7 +42,9 @@ function clusterNames(cluster: ClusterStatus): Named[] {
 
 const sources = [
   source('/cluster', 'roles and nodes', clusterNames),
-  source('/jobs', 'jobs', (jobs) => named('Job', '/jobs/', jobs)),
+  source('/jobs', 'jobs', (jobs) =>
+    jobs.map(({ name, displayName }) => ({ kind: 'Job', name, detail: displayName, to: path`/jobs/${name}` })),
+  ),
   source('/policies', 'policies', (policies) => named('Policy', '/policies/', policies)),
   source('/vaults', 'vaults', (vaults) => named('Vault', '/vaults/', vaults)),
   source('/things', 'protected items', (items) =>
