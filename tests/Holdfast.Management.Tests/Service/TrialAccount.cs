@@ -25,11 +25,13 @@ internal sealed class TrialAccount : IDisposable
         chmod 644 passwd group
         """;
 
-    // The checkout may be in a directory that only its owner can enter.
+    // The checkout may be in a directory that only its owner can enter. The CLI finds the development node only on a
+    // machine without /run/holdfast.
     private const string Enter = $"""
         mount --bind passwd /etc/passwd
         mount --bind group /etc/group
         mount --bind "$0" dist
+        mount -t tmpfs -o mode=755 tmpfs /run
         exec setpriv --reuid {Id} --regid {Id} --init-groups \
           env -i -C home/trial HOME="$PWD/home/trial" PATH=/usr/bin:/bin HOLDFAST_TEST_RUN="$HOLDFAST_TEST_RUN" \
           "$PWD/dist/holdfast" "$@"
