@@ -64,11 +64,14 @@ function JobTable() {
     <DataTable<JobInfo> label="Jobs" initialRows={50} rows={Array.isArray(data) ? sorted(data, titleOf, false) : []} find={row => `${titleOf(row)} ${row.name} ${row.kind} ${statusOf(row)} ${row.owner ?? ''}`} error={error} pending={isPending} rowKey={row => row.name} empty="No jobs. Create a policy for backups, or a job for anything else."
       choices={[{ name: 'policy', label: 'Policy', of: row => row.policy ?? 'no policy' },
         { name: 'now', label: 'State', of: statusOf }, { name: 'work', label: 'Kind', of: row => row.kind }, { name: 'ended', label: 'Last run', of: row => row.last?.status ?? 'none yet' }]} columns={[
-      { title: 'Job', sort: titleOf, look: 'wide',
-        cell: row => <><JobLink name={row.name} /><Text size="xs" c="dimmed">{termFor(row.kind)}</Text></> },
+      { title: 'Job', sort: titleOf, look: 'wide', cell: row => (
+        <>
+          <JobLink name={row.name} />
+          <Text size="xs" c="dimmed">{termFor(row.kind)} · {detailsOf(row)}</Text>
+          {row.state === 'running' && <JobProgress job={row.name} />}
+        </>
+      ) },
       { title: 'State', sort: statusOf, cell: row => <State of={statusOf(row)} />, look: 'tight' },
-      { title: 'Details',
-        cell: row => <>{detailsOf(row)}{row.state === 'running' && <JobProgress job={row.name} />}</> },
       { title: 'Schedule', cell: row => scheduleInWords(row.schedule, row.zone) },
       { title: 'Next run', sort: row => row.next, cell: row => <When at={row.status === 'paused' ? null : row.next} />, look: 'tight' },
       { title: 'Last run', sort: row => row.last?.ended ?? row.last?.due, cell: row => (row.last ? <span title={row.last.reason}><State of={row.last.status} /><Text size="xs" c="dimmed"><When at={row.last.ended ?? row.last.due} /></Text></span> : '–') },
