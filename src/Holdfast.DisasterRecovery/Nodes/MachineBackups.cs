@@ -145,6 +145,15 @@ internal static class MachineBackups
             yield return "This node has the only copy of the cluster store, so the configuration returns to the time of the snapshot.";
     }
 
+    /// <summary>What a runbook must say before a procedure that boots machine backups.</summary>
+    public static IEnumerable<string> RunbookWarning(ClusterLayout layout, IReadOnlyList<Snapshot> snapshots)
+    {
+        if (layout.Nodes.Any(node => Of(snapshots, node.Name).Any()))
+            yield break;
+        yield return "**This needs machine backups, and the vault has none. See `holdfast recover cluster` below.**";
+        yield return "";
+    }
+
     private static SnapshotSelector SelectorOf(DisasterRecoveryContext context) =>
         new(context.Time.GetUtcNow()) { AsOf = context.AsOf };
 

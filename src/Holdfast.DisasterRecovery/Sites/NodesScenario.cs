@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery.Manifests;
+using Holdfast.DisasterRecovery.Nodes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Sites;
@@ -64,6 +65,7 @@ internal sealed class NodesScenario : IDisasterScenario
         RunbookVault vault
     ) =>
         [
+            .. MachineBackups.RunbookWarning(manifest.Layout, snapshots),
             "The appliance needs a bridge in each of the nodes' networks, including the storage network.",
             vault.ApplianceSetup,
             "",

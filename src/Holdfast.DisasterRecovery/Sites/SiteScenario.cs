@@ -126,6 +126,7 @@ internal sealed class SiteScenario : IDisasterScenario
         RunbookVault vault
     ) =>
         [
+            .. MachineBackups.RunbookWarning(manifest.Layout, snapshots),
             $"1. {vault.ApplianceSetup}",
             $"2. Give it a bridge with an address in the network of {string.Join(", ", manifest.Layout.Nodes.Select(node => node.Address))}, and route the clients there.",
             "3. Make sure that the original nodes are off or disconnected.",

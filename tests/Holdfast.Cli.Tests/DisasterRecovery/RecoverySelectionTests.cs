@@ -92,6 +92,7 @@ public sealed class RecoverySelectionTests : IAsyncLifetime
         var runbook = (await _scratch.RunAsync("recover", "runbook", "--cluster", "office")).Out;
 
         Assert.Contains("--cluster new", runbook);
+        Assert.Contains("## The site is lost\n\n**This needs machine backups", runbook);
         Assert.Contains($"Newest snapshot: {data.ShortId}", runbook);
         await StoreAsync(Layout("old", "db"), Monday.AddDays(3));
         Assert.Contains("[manifest.ambiguous]", (await _scratch.RunAsync("recover", "runbook")).Error);
