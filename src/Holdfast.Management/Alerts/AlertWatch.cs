@@ -22,6 +22,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
     private readonly RecoveringRoles _recovering = new();
+    private readonly InvalidPolicies _invalid = new();
     private long? _looked;
     private long? _evaluated;
 
@@ -66,6 +67,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             _bound = cluster.Nodes.Count == 1 ? [.. cluster.Roles.Select(role => role.Name)] : BoundRoles.Of(roles);
             await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
             await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
+            await ObservePoliciesAsync(cancellationToken);
             _looked = time.GetTimestamp();
             await TellOfConsoleAsync(now, cancellationToken);
         }
@@ -86,6 +88,14 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         if (history.Report(cluster) is { Available: true } stored)
             await TellAsync(HistorySignals.Source, HistorySignals.Of(stored), cancellationToken);
         _evaluated = time.GetTimestamp();
+    }
+
+    private Task ObservePoliciesAsync(CancellationToken cancellationToken)
+    {
+        var problems = policies.All.Select(policy => (policy, policies.Compile(policy).Problems.FirstOrDefault()));
+        var open = alerts.State.Alerts.Values.Where(alert => alert is { Holds: true, Source: InvalidPolicies.Source });
+        var signals = _invalid.Observe(problems, [.. open.Select(one => one.Signal.Subject)], time.GetElapsedTime(0));
+        return TellAsync(InvalidPolicies.Source, signals, cancellationToken);
     }
 
     private async Task TellOfNodesAsync(List<string> nodes, DateTimeOffset now, CancellationToken cancellationToken)

@@ -26,8 +26,9 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
         List<PolicyRun> runs = [];
         foreach (var job in jobs)
             runs.Add(await StartAsync(job, by, stop));
+        var compiled = policies.Compile(policy);
         runs.AddRange(
-            from wanted in policies.Compile(policy).Jobs
+            from wanted in compiled.Jobs
             where wanted.Purpose == "backup" && jobs.TrueForAll(job => job.Name != wanted.Name)
             where item is null || DisplayNames.Matches(wanted.Thing!, item)
             select new PolicyRun(
@@ -37,10 +38,17 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
                 "It has no backup job yet. Apply the policy again to create it."
             )
         );
+        var warnings = compiled
+            .Problems.Select(one =>
+                $"The policy is not valid now, so items may be missing: {PolicyText.AsWritten(one)}"
+            )
+            .ToList();
+        if (policy.Fleet is not null && item is null)
+            warnings.Add($"The fleet items were not started. {FleetHint}");
         return new(
             $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
             runs,
-            policy.Fleet is not null && item is null ? [$"The fleet items were not started. {FleetHint}"] : []
+            warnings
         );
     }
 
