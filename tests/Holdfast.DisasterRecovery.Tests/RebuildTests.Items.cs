@@ -119,6 +119,37 @@ public sealed partial class RebuildTests
         static string NameFor(string node) => PolicyNames.Of("gold", $"machine:{node}@{node}", "office", node, null);
     }
 
+    [Theory]
+    [InlineData("a", false)]
+    [InlineData("*", false)]
+    [InlineData("c", true)]
+    public void The_result_names_a_policy_whose_node_has_no_replacement(string node, bool isNamed)
+    {
+        var policy = new Policy
+        {
+            Name = "gold",
+            Vaults = ["office"],
+            Things = [new() { Kind = ThingKind.Machine, Name = node }],
+            Schedule = new() { When = "on-demand" },
+        };
+
+        var order = RebuildOrder.Of(RebuildPlanner.Plan(WithDirectories(Mapping) with { Policies = [policy] }));
+
+        Assert.Equal(isNamed, order.Remaining.Any(line => line.Contains("Policy gold names node")));
+    }
+
+    [Theory]
+    [InlineData("with: web", false)]
+    [InlineData("required: [a]", true)]
+    public void The_plan_names_a_service_that_starts_without_restored_data(string placement, bool isNamed)
+    {
+        var web = Mapped("web") with { Resources = [Mapped("web").Resources[0] with { Type = "service" }] };
+
+        var plan = RebuildPlanner.Plan(WithDirectories(Mapping, ("/srv/data", placement)) with { Roles = [web] });
+
+        Assert.Equal(isNamed, plan.Warnings.Any(line => line.Contains("Role web has no backup")));
+    }
+
     private static RebuildFacts WithDirectories(RebuildMapping mapping, params (string Path, string Placement)[] jobs)
     {
         var documents = jobs.Select(

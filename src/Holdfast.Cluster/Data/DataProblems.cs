@@ -58,8 +58,8 @@ public static class DataProblems
             ),
             DataKind.Database => (
                 Compare("database", "its members have"),
-                "Mount the members' disks, or restore it with 'holdfast database create --from-backup' or, "
-                    + "on new hosts, with 'holdfast recover cluster'."
+                "Mount the members' disks, or delete the role and restore it with "
+                    + "'holdfast database create --from-backup'. On new hosts, use 'holdfast recover cluster'."
             ),
             DataKind.Fleet => (
                 Compare("fleet", $"{place} has"),

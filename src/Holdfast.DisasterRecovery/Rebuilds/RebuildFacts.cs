@@ -2,6 +2,7 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Vault.Snapshots;
 
@@ -28,6 +29,9 @@ internal sealed record RebuildFacts(
     public IReadOnlyList<DatabaseSource> Databases { get; init; } = [];
 
     public IReadOnlyList<RebuildItem> Items { get; init; } = [];
+
+    /// <summary>Gets the lost cluster's policies.</summary>
+    public IReadOnlyList<Policy> Policies { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

@@ -5,6 +5,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.DisasterRecovery.Volumes;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -72,6 +73,7 @@ internal static class RebuildPlanner
                 .. facts.Databases.SelectMany(database => database.Warnings),
                 .. facts.Warnings,
                 .. facts.Items.SelectMany(item => item.Warnings),
+                .. ServicesWithoutData(facts, rules),
                 .. NotRestored(facts, snapshots),
                 .. order.Remaining,
             ],
@@ -220,6 +222,14 @@ internal static class RebuildPlanner
                 + "Update its DNS name, or forward the former address.";
     }
 
+    private static IEnumerable<string> ServicesWithoutData(RebuildFacts facts, StartRules rules) =>
+        from role in rules.Started
+        where role.Resources.Any(one => one.Type == "service")
+        where !role.Resources.Any(one => one.Type == "disk") && !role.SharedVolumes.Any()
+        where !facts.Items.Any(item => item.Role == role.Name.Value)
+        select $"Role {role.Name} has no backup of its own, so its service starts with the files on the new hosts. "
+            + $"If it keeps data, add --skip {role.Name}, and restore that first.";
+
     private static IEnumerable<string> NotRestored(RebuildFacts facts, List<RecoverySnapshot> restored)
     {
         var used = restored.Select(snapshot => snapshot.Id).ToHashSet();
@@ -235,6 +245,17 @@ internal static class RebuildPlanner
                 + (facts.Mapping.Databases.ContainsKey(role.Value) ? " Its database is restored when it starts." : "");
         foreach (var item in facts.Items.Where(item => item is { Kind: RebuildItemKind.Database, Role: null }))
             yield return $"No role runs the database in {item.Name}. Start its server, and resume its backups.";
+        foreach (var policy in facts.Mapping.IsRehearsal ? [] : facts.Policies)
+        {
+            var named = policy.Things.Select(one =>
+                one.Kind is ThingKind.Node or ThingKind.Machine ? one.Name : one.Node
+            );
+            var former = facts.Former.Nodes.Select(node => node.Name);
+            foreach (var node in former.Except(facts.Mapping.Nodes.Keys).Intersect(named))
+                yield return $"Policy {policy.Name} names node {node}, which has no replacement. Those items get no "
+                    + "backups until you move or remove them in the policy and apply it.";
+        }
+
         yield return facts.Mapping.IsRehearsal
             ? "A rehearsal leaves production's data and secrets on these hosts. Erase them afterwards."
             : "Retention, syncs and the remaining jobs stay paused. When all data is back and checked, run "

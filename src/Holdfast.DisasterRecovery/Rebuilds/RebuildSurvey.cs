@@ -97,6 +97,7 @@ internal sealed class RebuildSurvey(
 
         return new(snapshot, former, view, mapping, roles, local.Id)
         {
+            Policies = ConfigurationMapper.PoliciesIn(backup),
             Skipped = skipped,
             Disks = [.. disks.Select(role => DiskSurvey.AllowEmpty(role, items, snapshot))],
             Items = items,
