@@ -14,11 +14,14 @@ public static class Pipes
 
     public static DuplexStream Join(PipeStream input, PipeStream output)
     {
-        // The default of 64 KiB costs a context switch for every few frames. A refusal only costs speed.
-        _ = LibC.fcntl((int)input.SafePipeHandle.DangerousGetHandle(), SetPipeSize, Capacity);
-        _ = LibC.fcntl((int)output.SafePipeHandle.DangerousGetHandle(), SetPipeSize, Capacity);
+        Enlarge(input);
+        Enlarge(output);
         return new(input, output);
     }
+
+    /// <summary>The default of 64 KiB costs a context switch every few frames. A refusal only costs speed.</summary>
+    public static void Enlarge(Stream pipe) =>
+        _ = LibC.fcntl((int)((PipeStream)pipe).SafePipeHandle.DangerousGetHandle(), SetPipeSize, Capacity);
 
     /// <summary>Opens standard input and output for reads and writes that can be cancelled.</summary>
     /// <exception cref="IOException">They are not pipes or sockets.</exception>

@@ -62,6 +62,7 @@ internal static class DatabaseProgram
         try
         {
             await using var input = process.StandardInput.BaseStream;
+            Pipes.Enlarge(input);
             await write(input);
         }
         catch (IOException)

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Processes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases.Binlogs;
 using Holdfast.Vault.Trees;
@@ -78,6 +79,7 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
             [.. server.Client.Login, "--backup", "--stream=mbstream", "--datadir=" + server["datadir"]]
         );
         process.StandardInput.Close();
+        Pipes.Enlarge(process.StandardOutput.BaseStream);
         var error = process.StandardError.ReadToEndAsync(cancellationToken);
         var request = new BackupRequest { Sources = [], Zone = TimeZoneInfo.Utc };
         var result = await backup.RunAsync(process.StandardOutput.BaseStream, BaseEntry, request, cancellationToken);
