@@ -63,7 +63,7 @@ install_package() {
   cp "$2" "$root/root/holdfast.deb"
   with_host_environment chroot "$root" sh -ec '
     dpkg --install /root/holdfast.deb
-    systemctl --quiet disable etcd nginx mariadb redis-server postgresql
+    systemctl --quiet disable etcd nginx mariadb mariadb.socket redis-server postgresql
     systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer console-getty.service
     systemctl --quiet enable systemd-networkd'
   umount --recursive "$root"
