@@ -15,8 +15,10 @@ internal sealed class SqliteLab(FileBackupLab files) : IAsyncDisposable
 
     public string Folder { get; } = Directory.CreateDirectory(files.PathOf("app")).FullName;
 
-    public TestProcess Program { get; } = TestProcess.Start(
-        new ProcessStartInfo("sqlite3", ["-bail", files.PathOf("app/app.db")]) { RedirectStandardInput = true });
+    public TestProcess Program { get; } =
+        TestProcess.Start(
+            new ProcessStartInfo("sqlite3", ["-bail", files.PathOf("app/app.db")]) { RedirectStandardInput = true }
+        );
 
     public string Database => $"{Folder}/app.db";
 
