@@ -3,6 +3,7 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Agent.Services;
+using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Tests.Resources;
 

@@ -1,3 +1,5 @@
+using Holdfast.Linux.Processes;
+
 namespace Holdfast.Agent.Resources.Services;
 
 /// <summary>What this node observes about a unit, for <see cref="ServiceRules"/>.</summary>

@@ -2,10 +2,10 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Holdfast.Agent.Resources.Services;
+namespace Holdfast.Linux.Processes;
 
 /// <summary>Finds a daemon by its unit's <c>PIDFile=</c>, which it writes even if systemd did not start it.</summary>
-internal static class PidFile
+public static class PidFile
 {
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
