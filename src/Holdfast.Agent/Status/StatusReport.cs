@@ -312,7 +312,7 @@ internal sealed partial class StatusReport(
             placement.Phase == PlacementPhase.Released && ClusterStop.Covers(view, spec.Name)
                 ? ("offline", "the cluster is stopped")
                 : State(spec, placement, status);
-        if (state == "online" && WhyFrozen(view, seen, spec, placement.Owner!.Value) is { } frozen)
+        if (state == "online" && FrozenIn(view, seen).WhyFrozen(spec, placement.Owner!.Value) is { } frozen)
             (state, reason) = (FrozenRoles.State, frozen);
         return new RoleSummary(
             spec.Name.Value,
@@ -354,8 +354,8 @@ internal sealed partial class StatusReport(
     }
 
     // In failsafe mode no lease is renewed, but every node answers.
-    private string? WhyFrozen(ClusterView view, Observations seen, RoleSpec spec, NodeName owner) =>
-        new FrozenRoles(view, node => leaseMode.IsFailsafe || Planner.IsUp(view, seen, node)).WhyFrozen(spec, owner);
+    public FrozenRoles FrozenIn(ClusterView view, Observations seen) =>
+        new(view, node => leaseMode.IsFailsafe || Planner.IsUp(view, seen, node));
 
     private (string State, string Reason) State(RoleSpec spec, Placement placement, RoleStatus? status)
     {

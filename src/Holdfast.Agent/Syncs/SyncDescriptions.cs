@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Status;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Syncs;
@@ -12,11 +13,11 @@ namespace Holdfast.Agent.Syncs;
 /// <summary>Describes a sync from the store's records alone, so that no node has to answer.</summary>
 internal static class SyncDescriptions
 {
-    public static SyncInfo Describe(SyncInstance sync, JobInfo job, DateTimeOffset now)
+    public static SyncInfo Describe(SyncInstance sync, JobInfo job, FrozenRoles frozen, DateTimeOffset now)
     {
         SessionRecord? stored = sync.Stored.Value;
         var isActive = SyncInstance.FindActive(sync.View, sync.Id) is not null;
-        var endpoints = sync.Spec.Endpoints.Select(endpoint => Describe(sync, endpoint, isActive, now)).ToList();
+        var endpoints = sync.Spec.Endpoints.Select(one => Describe(sync, one, isActive, frozen, now)).ToList();
         var hold = sync.View.Ledgers.GetValueOrDefault(sync.Name).Value?.Hold;
         var (state, reason, since) =
             !isActive || job.State == JobState.Paused ? (SyncCondition.Paused, job.Reason, hold?.At)
@@ -112,10 +113,14 @@ internal static class SyncDescriptions
         SyncInstance sync,
         SyncEndpointSpec endpoint,
         bool isActive,
+        FrozenRoles frozen,
         DateTimeOffset now
     )
     {
         var location = sync.Locate(endpoint);
+        // A worker whose I/O waits stays connected, and finds no changes.
+        if (location is { MayRun: true, Node: { } at } && frozen.WhyFrozen(endpoint.Path, at) is { } why)
+            location = location with { Worker = null, Reason = why };
         var progress = sync.Stored.Value?.Report.Endpoints.FirstOrDefault(known => known.Name == endpoint.Name);
         var isAvailable = isActive && location.Worker?.Fingerprint is not null;
         var isLive = sync.LiveSession is not null;

@@ -4,6 +4,7 @@ using Holdfast.Agent.Leases;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Scheduling;
+using Holdfast.Agent.Status;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
@@ -34,6 +35,7 @@ internal sealed class SyncFeature : IAgentFeature
         LeaseFeature leases,
         OperationsFeature operations,
         JobFeature jobs,
+        StatusFeature status,
         PeerFeature peers
     )
     {
@@ -53,7 +55,7 @@ internal sealed class SyncFeature : IAgentFeature
         _local = new(_node);
         _workers = new(_local, node.Feed, _cluster, peers.ClientFor);
         _trials = new(_node, _cluster, _workers);
-        _syncs = new(_node, _cluster, jobs.Operations, _workers);
+        _syncs = new(_node, _cluster, jobs.Operations, status.Report, _workers);
         jobs.Desk.StopOtherWorkers = _local.MakeRoomAsync;
     }
 

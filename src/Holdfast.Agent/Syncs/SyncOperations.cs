@@ -1,5 +1,6 @@
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Scheduling;
+using Holdfast.Agent.Status;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
@@ -17,6 +18,7 @@ internal sealed class SyncOperations(
     SyncContext node,
     ClusterOperations cluster,
     JobOperations jobs,
+    StatusReport status,
     WorkerClient workers
 )
 {
@@ -204,6 +206,10 @@ internal sealed class SyncOperations(
             $"See 'holdfast sync show {sync.Name}'."
         );
 
-    private SyncInfo Describe(SyncInstance sync) =>
-        SyncDescriptions.Describe(sync, jobs.Describe(sync.View, sync.Name), node.Time.GetUtcNow());
+    private SyncInfo Describe(SyncInstance sync)
+    {
+        var (view, seen) = cluster.Situation();
+        var job = jobs.Describe(sync.View, sync.Name);
+        return SyncDescriptions.Describe(sync, job, status.FrozenIn(view, seen), node.Time.GetUtcNow());
+    }
 }

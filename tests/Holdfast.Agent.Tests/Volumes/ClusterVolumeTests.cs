@@ -6,7 +6,9 @@ using Holdfast.Agent.Resources.Shares;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Agent.Status;
+using Holdfast.Agent.Syncs;
 using Holdfast.Agent.Tests.Resources;
+using Holdfast.Agent.Tests.Syncs;
 using Holdfast.Agent.Volumes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Planning;
@@ -232,6 +234,27 @@ public sealed class ClusterVolumeTests
             StringComparison.Ordinal
         );
         Assert.Equal("I/O on shared volume data is not served: No answer", WhyFrozen(cutOff));
+    }
+
+    [Theory]
+    [InlineData("/srv/data/notes", OnlineState.Online, true)]
+    [InlineData("/srv/data/notes", OnlineState.Starting, false)]
+    [InlineData("/srv/database", OnlineState.Starting, true)]
+    public void A_sync_endpoint_is_available_only_while_its_volume_serves(string path, OnlineState volume, bool works)
+    {
+        var view = Running.Says("data", volume).View.With(SyncViews.Sync(path));
+        var incarnation = view.Leases[N("a")].Value.Incarnation;
+        var workers = view.SyncEndpoints.Add("docs.x", new(new(N("a"), incarnation, view.Instance().Digest, "key"), 1));
+        view = view with { SyncEndpoints = workers };
+        var job = new JobInfo("docs", "sync", "", default, "", "a", null, null, null);
+
+        var described = SyncDescriptions.Describe(view.Instance(), job, new(view, _ => true), default);
+
+        var endpoint = described.Endpoints.Single(one => one.Name == "x");
+        Assert.Equal(
+            (works, works ? null : "I/O on shared volume data is not served: no node serves the volume"),
+            (endpoint.Available, endpoint.Reason)
+        );
     }
 
     [Fact]
