@@ -24,7 +24,7 @@ internal static class OwnCommand
         var options = new RunOptions { TimeLimit = Limit, Time = time };
         try
         {
-            var result = await ExecuteAsync(arguments, logins, options, cancellationToken);
+            var result = await ExecuteAsync(arguments, logins, cache: null, options, cancellationToken);
             return result.ExitCode == 0 ? result.Output : throw ProblemOf(result.Errors, result.ExitCode);
         }
         catch (TimeoutException)
@@ -35,13 +35,16 @@ internal static class OwnCommand
 
     /// <summary>Runs one whose output is a file, and passes that on as it comes, however long it takes.</summary>
     /// <param name="logins">The logins for the servers of the vaults that it names.</param>
+    /// <param name="cache">The helpers' cache directory. Without it, a large vault's whole index is read.</param>
     /// <param name="begin">Called once there is something to pass on, or the file is known to be empty; where it goes.</param>
     /// <exception cref="HoldfastException">What the command says.</exception>
     /// <exception cref="IOException">It failed after it had begun: what was passed on is not the whole.</exception>
-    public static async Task PassAsync(IReadOnlyList<string> arguments, VaultLogins logins, Func<Stream> begin, CancellationToken cancellationToken)
+    public static async Task PassAsync(
+        IReadOnlyList<string> arguments, VaultLogins logins, string? cache, Func<Stream> begin,
+        CancellationToken cancellationToken)
     {
         var hasBegun = false;
-        var result = await ExecuteAsync(arguments, logins, new() { ReadOutput = CopyAsync }, cancellationToken);
+        var result = await ExecuteAsync(arguments, logins, cache, new() { ReadOutput = CopyAsync }, cancellationToken);
         if (result.ExitCode != 0) throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : ProblemOf(result.Errors, result.ExitCode);
         if (!hasBegun) await begin().WriteAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
 
@@ -65,10 +68,14 @@ internal static class OwnCommand
 
     public static HoldfastException Failed(int exitCode, string text) => new HoldfastException(ErrorKind.Unavailable, "look.failed", $"The command exited with code {exitCode}: {text.Trim()}", "Run the command directly on the node.");
 
-    private static async Task<ProcessResult> ExecuteAsync(IReadOnlyList<string> arguments, VaultLogins logins, RunOptions options, CancellationToken cancellationToken)
+    private static async Task<ProcessResult> ExecuteAsync(
+        IReadOnlyList<string> arguments, VaultLogins logins, string? cache, RunOptions options,
+        CancellationToken cancellationToken)
     {
         var known = await logins.FindAsync([.. VaultPlace.AmongArguments(arguments), .. SealedPassword.AmongArguments(arguments)], cancellationToken);
-        var spec = new ProcessSpec(Environment.ProcessPath!, arguments) { WorkingDirectory = "/", Environment = LoginInput.EnvironmentFor(known) };
+        var variables = LoginInput.EnvironmentFor(known);
+        if (cache is not null) variables["XDG_CACHE_HOME"] = cache;
+        ProcessSpec spec = new(Environment.ProcessPath!, arguments) { WorkingDirectory = "/", Environment = variables };
         return await ProcessRunner.RunAsync(spec, options with { Input = Encoding.UTF8.GetBytes(LoginInput.LineFor(known)) }, cancellationToken);
     }
 

@@ -108,6 +108,25 @@ public sealed class VaultWorkTests(DevService dev) : IDisposable
 
     [Fact]
     [Slow]
+    public async Task A_download_uses_the_index_cache_of_the_node()
+    {
+        await using var vault = await WithSnapshotsAsync("cached", 1);
+        var snapshot = (await vault.ListAsync())[0].Text("id");
+        var id = JsonElement.Parse(await vault.RunAsync("vault", "cat", "config")).Text("id");
+        var account = Linux.Native.LibC.geteuid();
+        var cache = Directory.CreateDirectory($"{dev.State}/cache/{account}/holdfast/index-v1/{id}");
+        await File.WriteAllTextAsync(Path.Join(cache.FullName, "unused"), "");
+
+        var query = $"vault=cached&path={Uri.EscapeDataString(vault.Folder)}/papers/letter.txt";
+        using var file = await dev.Admin.SendAsync(HttpMethod.Get, $"snapshots/{snapshot}/content?{query}");
+
+        // This vault is too small for a table, but opening the cache removes unused files.
+        Assert.Equal("Dear reader 0", await file.Content.ReadAsStringAsync());
+        Assert.Empty(cache.GetFiles());
+    }
+
+    [Fact]
+    [Slow]
     public async Task A_file_comes_out_of_a_snapshot_whole_and_a_folder_as_an_archive()
     {
         await using var vault = await WithSnapshotsAsync("library", 1);
