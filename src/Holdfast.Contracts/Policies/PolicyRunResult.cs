@@ -2,7 +2,13 @@ namespace Holdfast.Contracts.Policies;
 
 /// <summary>The response to POST /policies/{name}/run.</summary>
 /// <param name="Warnings">What else the policy protects, and this request does not back up.</param>
-public sealed record PolicyRunResult(string Message, IReadOnlyList<PolicyRun> Runs, IReadOnlyList<string> Warnings);
+/// <param name="IsValid">False if the policy has errors now, so that items may have no backup job.</param>
+public sealed record PolicyRunResult(
+    string Message,
+    IReadOnlyList<PolicyRun> Runs,
+    IReadOnlyList<string> Warnings,
+    bool IsValid
+);
 
 /// <param name="Run">The ID of the queued run; null if none could be queued.</param>
 /// <param name="Warning">Why no run was queued, or why it waits until a user acts.</param>

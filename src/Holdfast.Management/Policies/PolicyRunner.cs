@@ -48,7 +48,8 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
         return new(
             $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
             runs,
-            warnings
+            warnings,
+            IsValid: compiled.Problems.IsEmpty
         );
     }
 

@@ -33,7 +33,7 @@ internal static class PolicyRunCommands
                     run.Report.Warn($"{held.DisplayName}: {held.Warning}");
                 var started = queued.Runs.Where(one => one.Run is not null).ToList();
                 var good = run.Get(wait) ? await WaitAsync(run, started, run.Get(timeout), stop) : started.Count;
-                return (int)(good == queued.Runs.Count ? ExitCode.Ok : ExitCode.Conflict);
+                return (int)(queued.IsValid && good == queued.Runs.Count ? ExitCode.Ok : ExitCode.Conflict);
             }
         );
     }
