@@ -42,7 +42,12 @@ public static class DataProblems
         if (!reports.TrueForAll(report => report is { SystemId: not null } or { State: MemberState.Stopped }))
             return null;
         ImmutableArray<string> found = [.. reports.Select(report => report!.SystemId).OfType<string>().Distinct()];
-        var kept = reports.SelectMany(report => report!.Kept).Select(copy => copy.SystemId);
+        // A copy that was set aside counts only if a rewind or an upgrade is about to put it in place.
+        var replication = view.ReplicationOf(role);
+        var kept =
+            from copy in reports.SelectMany(report => report!.Kept)
+            where copy.CopyId == replication?.Primary.Id
+            select copy.SystemId;
         return record.Matches([.. found, .. kept]) ? null : Describe(record, null, found);
     }
 

@@ -46,6 +46,18 @@ public sealed class DataAcceptanceTests
         Assert.Equal("b", Restored("system", spec).Empty("a").Standby("b").Empty("c").NextOwner());
     }
 
+    [Theory]
+    [InlineData("before-the-rewind", true)]
+    [InlineData("copy-a", false)]
+    public void A_kept_copy_stands_for_the_database_only_if_it_is_to_be_the_primary(string copy, bool isMissing)
+    {
+        var scene = Declared(Blocking).Record(_ => Running().View.ReplicationOf(Db)!).Empty("a").Empty("b").Empty("c");
+
+        scene = scene.Report("a", report => report with { Kept = [new("/kept", 17, "system", copy)] });
+
+        Assert.Equal(isMissing, DataProblems.OfDatabase(scene.View, Db) is not null);
+    }
+
     [Fact]
     public void Data_in_use_is_not_given_up_and_different_findings_need_a_choice()
     {
