@@ -123,7 +123,8 @@ internal sealed class SqliteFileBackup(DatabaseGuard guard, FileJob job, Descrip
             return null;
         }
 
-        scratch.CopyFrom(content, token);
+        var copied = merged is null ? scratch.CopyInKernel(file, (long)stat.Size, token) : 0;
+        scratch.CopyFrom(content, copied, token);
         var isIntact = IsIntact();
         readLock.Release();
         return isIntact ? await SavedFile.SaveAsync(Run, scratch.Content, version, token) : null;
