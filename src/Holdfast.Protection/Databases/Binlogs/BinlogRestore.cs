@@ -60,10 +60,13 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
         Directory.Delete(work, recursive: true);
         await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["-f", target], "database.write-failed", token);
+        string[] unlogged = _log.Last is null
+            ? []
+            : ["It lacks any change that was made after the base backup with sql_log_bin=0 or without log_bin."];
         return restored with
         {
             ReachedPoint = reached,
-            Notes = [$"It was recovered up to {reached}.", .. restored.Notes],
+            Notes = [$"It was recovered up to {reached}.", .. unlogged, .. restored.Notes],
         };
     }
 
