@@ -82,6 +82,7 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         }
         catch (OperationCanceledException)
         {
+            WarnOfPendingSteps(scenario, journals.ReadCurrent()!.Plan);
             context.Warn($"The recovery is unfinished. Resume it with: {PlanText.CommandOf(journal)}");
             throw;
         }
@@ -103,6 +104,7 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         catch (HoldfastException error)
         {
             journals.Save(journal = journals.ReadCurrent()! with { Error = error.Message });
+            WarnOfPendingSteps(scenario, journal.Plan);
             var next =
                 error.Code == "recover.superseded"
                     ? "It cannot be resumed. Give it up with 'holdfast recover cancel'."
@@ -265,6 +267,18 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         }
 
         return journal;
+    }
+
+    private void WarnOfPendingSteps(IDisasterScenario scenario, RecoveryPlan plan)
+    {
+        if (!HasBegun(plan))
+            return;
+        var pending = plan.Steps.Where(step => !step.Done).Select(step => step.Id);
+        foreach (var step in scenario.StepsOf(plan).IntersectBy(pending, step => step.Id))
+        {
+            if (step.WarningIfPending is { } warning)
+                context.Warn(warning);
+        }
     }
 
     /// <param name="report">Receives a sentence for each pin that stays.</param>

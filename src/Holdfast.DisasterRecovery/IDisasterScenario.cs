@@ -42,4 +42,7 @@ internal sealed record ScenarioStep(
 {
     /// <summary>Gets what returns the command that undoes the recovery, or null, once the step has run.</summary>
     public Func<DisasterRecoveryContext, CancellationToken, Task<string?>>? FindUndoAsync { get; init; }
+
+    /// <summary>Gets a warning for a recovery that has begun and that stops before this step is done.</summary>
+    public string? WarningIfPending { get; init; }
 }

@@ -83,6 +83,8 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         where !(role.IsJobOnly() && mapping.IsRehearsal)
         select role;
 
+    public static bool IsNamedAfterNode(PolicyThing item) => item.Kind is ThingKind.Node or ThingKind.Machine;
+
     private Policy Map(Policy policy) =>
         policy with
         {
@@ -97,9 +99,7 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
     private PolicyThing Map(PolicyThing item) =>
         item with
         {
-            Name = item.Kind is ThingKind.Node or ThingKind.Machine
-                ? mapping.Nodes.GetValueOrDefault(item.Name, item.Name)
-                : item.Name,
+            Name = IsNamedAfterNode(item) ? mapping.Nodes.GetValueOrDefault(item.Name, item.Name) : item.Name,
             Node = item.Node is null ? null : mapping.Nodes.GetValueOrDefault(item.Node, item.Node),
         };
 

@@ -5,7 +5,6 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Contracts.Policies;
 using Holdfast.DisasterRecovery.Volumes;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -247,9 +246,7 @@ internal static class RebuildPlanner
             yield return $"No role runs the database in {item.Name}. Start its server, and resume its backups.";
         foreach (var policy in facts.Mapping.IsRehearsal ? [] : facts.Policies)
         {
-            var named = policy.Things.Select(one =>
-                one.Kind is ThingKind.Node or ThingKind.Machine ? one.Name : one.Node
-            );
+            var named = policy.Things.Select(one => ConfigurationMapper.IsNamedAfterNode(one) ? one.Name : one.Node);
             var former = facts.Former.Nodes.Select(node => node.Name);
             foreach (var node in former.Except(facts.Mapping.Nodes.Keys).Intersect(named))
                 yield return $"Policy {policy.Name} names node {node}, which has no replacement. Those items get no "

@@ -34,7 +34,10 @@ internal sealed class RebuildSteps(RebuildOrder order)
                 StartAsync(context, order.StartNext, stop)
             );
         if (order.Backups.Count > 0)
-            yield return new("backups", $"Resume the backup jobs {string.Join(", ", order.Backups)}", ResumeAsync);
+            yield return new("backups", $"Resume the backup jobs {string.Join(", ", order.Backups)}", ResumeAsync)
+            {
+                WarningIfPending = "Backups stay paused until the rebuild finishes, also for roles that already run.",
+            };
         yield return new("report", "Report what is left to do", ReportAsync);
     }
 

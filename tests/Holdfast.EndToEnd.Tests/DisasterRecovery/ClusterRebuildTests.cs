@@ -52,6 +52,7 @@ public sealed class ClusterRebuildTests(LostSite site) : IClassFixture<LostSite>
             var recover = $"holdfast recover cluster --vault office --yes --devices {DevicesOf(host)}";
             var refusal = await RunAsync(host, $"mkdir /srv/local; echo mine >/srv/local/note; ! {recover}");
             Assert.True(refusal.Contains("would overwrite /srv/local/note", StringComparison.Ordinal), refusal);
+            Assert.Contains("Backups stay paused", refusal);
             Assert.Equal("mine", await RunAsync(host, "cat /srv/local/note; ! pgrep 'postgres|qemu'"));
 
             Assert.Contains("(done)", await RunAsync(host, $"rm /srv/local/note; {recover}"));
