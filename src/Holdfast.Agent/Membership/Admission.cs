@@ -204,6 +204,12 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         }
 
         if (operations.Situation().View.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) more = $" Remove its endpoints from these syncs: {string.Join(", ", syncs)}.{more}";
+        var naming = operations
+            .Situation()
+            .View.Roles.Values.Where(role => role.Value.PossibleOwners.Contains(node))
+            .Select(role => role.Value.Name);
+        if (string.Join(", ", naming) is { Length: > 0 } names)
+            more = $" Remove it from these roles and jobs, or from their policies: {names}.{more}";
         return $"Node {node} is evicted; its roles fail over when its lease expires.{more}";
     }
 
