@@ -102,13 +102,23 @@ public sealed class ErrorTests
     public async Task One_mistake_of_a_declaration_is_one_line_and_several_are_listed()
     {
         await using var agent = await FakeAgent.StartAsync();
-        var one = """{"type":"t","title":"t","status":400,"detail":"The declaration has a mistake. Nothing was changed.\n  declaration:1:1: roles.a: is wrong.","code":"declaration.invalid","hint":null}""";
+        var one = """
+            {"type":"t","title":"t","status":400,
+            "detail":"The declaration has a mistake. Nothing was changed.\n  declaration:1:1: roles.a: is wrong.",
+            "code":"declaration.invalid","hint":null}
+            """;
         var two = """{"type":"t","title":"t","status":400,"detail":"The declaration has 2 mistakes. Nothing was changed.\n  roles.a: is wrong.\n  roles.b: is wrong.","code":"declaration.invalid","hint":null}""";
 
         agent.On("POST /v1/apply?dryRun=true", one, 400);
-        Assert.Equal("error: The declaration has a mistake. Nothing was changed. /dev/null:1:1: roles.a: is wrong. [declaration.invalid]\n", (await agent.RunAsync("diff", "-f", "/dev/null")).Error);
+        Assert.Equal(
+            "error: The declaration has a mistake. Nothing was changed. "
+                + "/dev/null:1:1: roles.a: is wrong. [declaration.invalid]\n",
+            (await agent.RunAsync("diff", "-f", "/dev/null")).Error);
         agent.On("POST /v1/apply?dryRun=true", two, 400);
-        Assert.Equal("error: /dev/null: The declaration has 2 mistakes. Nothing was changed. [declaration.invalid]\n  roles.a: is wrong.\n  roles.b: is wrong.\n", (await agent.RunAsync("diff", "-f", "/dev/null")).Error);
+        Assert.Equal(
+            "error: /dev/null: The declaration has 2 mistakes. Nothing was changed. "
+                + "[declaration.invalid]\n  roles.a: is wrong.\n  roles.b: is wrong.\n",
+            (await agent.RunAsync("diff", "-f", "/dev/null")).Error);
     }
 
     [Fact]
