@@ -311,7 +311,8 @@ internal sealed class PeerClient : IPeers, IDisposable
         {
             response = await http.PostAsJsonAsync(address, body, bodyType, cancellationToken);
         }
-        catch (HttpRequestException exception)
+        catch (Exception exception)
+            when (exception is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
         {
             throw new HoldfastException(ErrorKind.Unavailable, "node.unreachable", $"{address.Authority} cannot be reached: {exception.Message}", "Check the network and that the Holdfast agent runs there.", exception);
         }
