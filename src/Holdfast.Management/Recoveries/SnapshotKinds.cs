@@ -1,11 +1,12 @@
 using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Recoveries;
 
-/// <summary>Asks a node what a snapshot holds, which the catalog does not record.</summary>
+/// <summary>Asks a node what a snapshot holds, which the catalog records only in part.</summary>
 internal static class SnapshotKinds
 {
     private const string ImageMarker = "image.json";
@@ -71,18 +72,25 @@ internal static class SnapshotKinds
         string? node,
         SnapshotLine snapshot,
         CancellationToken cancellationToken
+    ) => snapshot.Paths is [var path] && await HasMarkerAsync(vaults, vault, node, snapshot.Id, path, cancellationToken);
+
+    private static async Task<bool> HasMarkerAsync(
+        VaultDesk vaults,
+        VaultRecord vault,
+        string? node,
+        string id,
+        string path,
+        CancellationToken cancellationToken
     )
     {
-        if (snapshot.Paths is not [var path])
-            return false;
-
         try
         {
-            var marker = new LookRequest(LookKind.Files, Snapshot: snapshot.Id, Path: Path.Join(path, ImageMarker));
+            var marker = new LookRequest(LookKind.Files, Snapshot: id, Path: Path.Join(path, ImageMarker));
             await vaults.LookAsync(vault, node, marker, cancellationToken);
             return true;
         }
-        catch (HoldfastException error) when (error.Code.StartsWith("snapshot.", StringComparison.Ordinal))
+        catch (HoldfastException error)
+            when (error.Code.StartsWith("snapshot.", StringComparison.Ordinal) && error.Code != "snapshot.not-found")
         {
             return false;
         }
@@ -96,6 +104,18 @@ internal static class SnapshotKinds
     )
     {
         RecoveryDeclaration.RequireId(id);
+
+        // Each question to a node opens the vault, and the catalog can answer the first one.
+        if (
+            await vaults.FindCatalogedAsync(vault, id, cancellationToken)
+                is { Paths: [var path], Machine: false, DatabaseBackup: null, Status: not "forgotten" } row
+            && row.Consistency != SnapshotRow.UnknownConsistency
+        )
+        {
+            var isImage = await HasMarkerAsync(vaults, vault, node: null, id, path, cancellationToken);
+            return new(isImage ? SnapshotKind.Image : SnapshotKind.Files);
+        }
+
         var snapshot = await FindAsync(vaults, vault, node: null, id, cancellationToken);
         if (IsMachine(snapshot))
             return new(SnapshotKind.Files) { Machine = true };

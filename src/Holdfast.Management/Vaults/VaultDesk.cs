@@ -6,6 +6,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
@@ -27,6 +28,19 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
 
     /// <summary>Gets every vault.</summary>
     public ImmutableArray<VaultRecord> All => documents.Find(VaultsRecord.Document, MachineJson.Default.VaultsRecord)?.Vaults ?? [];
+
+    /// <summary>Finds a snapshot by its full ID. Null if the catalog lacks it or is unavailable.</summary>
+    public async Task<SnapshotRow?> FindCatalogedAsync(VaultRecord vault, string id, CancellationToken stop)
+    {
+        try
+        {
+            return await repository.Snapshots.FindAsync(vault.Location, id, stop);
+        }
+        catch (HoldfastException error) when (error.Code == "repository.down")
+        {
+            return null;
+        }
+    }
 
     /// <summary>Gets what ends when the vaults are set anew, or what is in one has changed; who looks at them gets it before.</summary>
     public Task Changed => Volatile.Read(ref _changed).Task;

@@ -16,6 +16,7 @@ public sealed partial class SnapshotsTable
     internal const string FactsColumn = "ALTER TABLE snapshots ADD COLUMN facts {text};";
 
     private const int NameDigits = 8;
+    private const int IdDigits = 64;
 
     private static readonly KeyedList List = new(
         "snapshots", "taken", """
@@ -64,7 +65,8 @@ public sealed partial class SnapshotsTable
     internal static KeyedSelect Select(SnapshotsQuery query) => List.Build(
         query,
         // These three count as indexed, so that the database skips other rows and a rare match is on the first page.
-        query.Id is { } id ? Filter.Beginning("id", id) with { IsIndexed = true } : default,
+        query.Id is { Length: IdDigits } ? Filter.Indexed("id", query.Id.ToLowerInvariant())
+        : query.Id is { } id ? Filter.Beginning("id", id) with { IsIndexed = true } : default,
         RestoreSourceQuery.SameSourceAs(query.Source),
         RestoreSourceQuery.Matching(query.Text) with { IsIndexed = true },
         Filter.Indexed("thing", query.Thing), Filter.Indexed("host", query.Host), Filter.Indexed("node", query.Node), Filter.Indexed("vault", query.Vault));
