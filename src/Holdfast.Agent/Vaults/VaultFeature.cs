@@ -96,6 +96,12 @@ internal sealed class VaultFeature(
         FileAsync(http, begin =>
             remote is var (peer, at)
                 ? peer.DumpAsync(at, request, begin, http.RequestAborted)
-                : OwnCommand.PassAsync(VaultActs.ArgumentsOf(request), Logins, Helpers.Cache, begin, http.RequestAborted)
+                : OwnCommand.PassAsync(
+                    VaultActs.ArgumentsOf(request),
+                    Logins,
+                    Helpers.Cache,
+                    begin,
+                    http.RequestAborted
+                )
         );
 }

@@ -72,7 +72,8 @@ internal static class SnapshotKinds
         string? node,
         SnapshotLine snapshot,
         CancellationToken cancellationToken
-    ) => snapshot.Paths is [var path] && await HasMarkerAsync(vaults, vault, node, snapshot.Id, path, cancellationToken);
+    ) =>
+        snapshot.Paths is [var path] && await HasMarkerAsync(vaults, vault, node, snapshot.Id, path, cancellationToken);
 
     private static async Task<bool> HasMarkerAsync(
         VaultDesk vaults,
