@@ -65,7 +65,8 @@ public sealed partial class SnapshotsTable
     internal static KeyedSelect Select(SnapshotsQuery query) => List.Build(
         query,
         // These three count as indexed, so that the database skips other rows and a rare match is on the first page.
-        query.Id is { Length: IdDigits } ? Filter.Indexed("id", query.Id.ToLowerInvariant())
+        query is { Id.Length: IdDigits, Vault: not null }
+            ? new Filter("id", query.Id.ToLowerInvariant(), "vault = @vault AND id = @id", IsIndexed: true)
         : query.Id is { } id ? Filter.Beginning("id", id) with { IsIndexed = true } : default,
         RestoreSourceQuery.SameSourceAs(query.Source),
         RestoreSourceQuery.Matching(query.Text) with { IsIndexed = true },
