@@ -40,7 +40,8 @@ public sealed class ProxiedSignInTests(DevService dev) : IClassFixture<DevServic
         Assert.Equal((Name, "operator"), (session.Field("name"), session.Field("level")));
         await anna.GetAsync("cluster");
         await dev.Admin.AuditedAsync(Name);
-        foreach (var invalid in (string[])["Anna@example.org", "user root@a", "sso:1@a", "anna@"])
+        Assert.Contains($"as {Name} ", await dev.RunAsync(0, ["console", "password", Name.ToUpperInvariant()]));
+        foreach (var invalid in (string[])["user root@a", "sso:1@a", "anna@"])
             Assert.Contains("name.invalid", await dev.RunAsync(2, ["console", "password", invalid]));
     }
 
