@@ -21,7 +21,11 @@ internal sealed class TestRun(string name, RunOptions options, bool isLong)
     private readonly RunReport _report = new();
     private readonly string _directory = Path.Join(RunOptions.Results, name);
 
-    private TestHost Host => new(_directory, options.Mark, isLong);
+    // The bare-metal recovery is a single test, which takes over an hour on a slow processor.
+    private TestHost Host =>
+        name == Area.DisasterMachine
+            ? new(_directory, options.Mark, isLong) { HangLimit = TimeSpan.FromHours(2) }
+            : new(_directory, options.Mark, isLong);
 
     public async Task<Totals> RunAsync(IReadOnlyList<TestMethod> tests, CancellationToken cancellationToken)
     {
