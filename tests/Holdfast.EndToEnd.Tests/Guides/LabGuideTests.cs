@@ -130,6 +130,7 @@ public sealed partial class LabGuideTests : IAsyncLifetime
         await A.ShellAsync("psql shop -c 'CREATE TABLE kept AS SELECT 42'");
         var first = await PrimaryAsync();
         await A.ShellAsync(guide.Take("Operate"));
+        guide.Take("Rewind to an earlier point"); // It needs backups. RewindTests runs it.
 
         guide.AssertAllTaken();
         var second = await PrimaryAsync();

@@ -179,7 +179,7 @@ public sealed partial class ConsoleTests(ThreeManagedNodes lab) : IAsyncLifetime
     private static async Task WatchJobAsync(Window window)
     {
         await window.GoAsync("/jobs", "Jobs");
-        await window.Page.GetByRole(AriaRole.Link, new() { NameRegex = new("^letters: /[^(]+$") }).ClickAsync();
+        await window.Page.GetByRole(AriaRole.Link, new() { NameRegex = new(@"^letters: \/[^(]+$") }).ClickAsync();
         await window.PressAsync("Run now");
         await Assertions.Expect(window.Page.GetByRole(AriaRole.Progressbar).First).ToBeVisibleAsync();
         await window.KeepAsync("lab-job");
