@@ -31,7 +31,8 @@ internal sealed class StoreCheck : ICheck
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
             findings.Add(context.Warning(Name, exposure, $"Add sslmode=verify-full to the URL in {context.StateDirectory}/trust/store.url and run 'systemctl restart holdfast', one node at a time. Then change the database password."));
         if (!local.Identity.Voter || local.EtcdOptions is not { } options) return findings;
-        using var etcd = new EtcdCluster(options);
+        // The usual limit is short, so that a renewal can try another member. Here it would fail a busy one.
+        using var etcd = new EtcdCluster(options with { ConnectTimeout = TimeSpan.FromSeconds(3) });
         try
         {
             var status = await etcd.StatusAsync(options.Endpoints[0], cancellationToken);
