@@ -98,6 +98,20 @@ public sealed class ErrorTests
         Assert.Contains("[agent.connection-lost]", ran.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("true", 0)]
+    [InlineData("false", 4)]
+    public async Task A_policy_run_succeeds_only_while_the_policy_is_valid(string isValid, int exitCode)
+    {
+        await using var agent = await FakeAgent.StartAsync();
+        agent.On("POST /v1/management/service/api/v1/policies/gold/run", $$"""
+            {"message":"Queued.","warnings":[],"isValid":{{isValid}},
+            "runs":[{"job":"a","displayName":"gold: /srv","run":"1","warning":null}]}
+            """);
+
+        Assert.Equal(exitCode, (await agent.RunAsync("policy", "run", "gold")).Exit);
+    }
+
     [Fact]
     public async Task One_mistake_of_a_declaration_is_one_line_and_several_are_listed()
     {
