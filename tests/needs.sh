@@ -46,7 +46,7 @@ needs_of() {
         needs+=("${management_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" "${database_needs[@]}")
         needs+=("${type_needs[@]}" "${sync_needs[@]}" "${clock_needs[@]}" rclone sqlite3)
         ;;
-      fleet) needs+=("${console_needs[@]}" "${disk_needs[@]}" rclone sudo) ;;
+      fleet | sql-server) needs+=("${console_needs[@]}" "${disk_needs[@]}" rclone sudo) ;;
       upgrade) needs+=("${package_needs[@]}" "${recovery_needs[@]}" "${console_needs[@]}" sqlite3) ;;
       tooling) needs+=("${clock_needs[@]}" /lib/systemd/systemd) ;;
     esac
@@ -58,7 +58,8 @@ needs_of() {
 fetch_for() {
   local selection suite
   for selection; do
-    case $selection in postgres | postgres-operations) need_new_postgres ;; fleet | upgrade) need_fleet_clients ;; esac
+    case $selection in postgres | postgres-operations) need_new_postgres ;; esac
+    case $selection in fleet | sql-server | upgrade) need_fleet_clients ;; esac
     case $selection in instant | images) need_helper_kernel ;; mysql) need_mysql ;; esac
     if [[ $selection == hosts ]]; then
       for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done

@@ -3,7 +3,7 @@ using Holdfast.Contracts.Jobs;
 namespace Holdfast.Cli.Tests.Fleet;
 
 /// <summary>Needs root, sqlcmd, a server that shares /tmp, and a sysadmin in SQLCMDUSER and SQLCMDPASSWORD.</summary>
-[Tier(Tier.Integration), Area(Area.Fleet), Slow]
+[Tier(Tier.Integration), Area(Area.SqlServer), Slow]
 public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite>
 {
     private static readonly string Instance = Environment.GetEnvironmentVariable("HOLDFAST_TEST_SQLSERVER") ?? "";

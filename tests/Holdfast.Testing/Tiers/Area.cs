@@ -47,6 +47,9 @@ public static class Area
     /// <summary>Point-in-time recovery of MariaDB and MySQL.</summary>
     public const string MySql = "mysql";
 
+    /// <summary>Backups of a real SQL Server, which you must provide (docs/reference/sql-server.md).</summary>
+    public const string SqlServer = "sql-server";
+
     /// <summary>File sync.</summary>
     public const string Sync = "sync";
 
