@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Linux.Iscsi;
@@ -12,7 +13,7 @@ internal static class DeviceRelations
 {
     private const string Advice = "two owners would destroy its file system. Choose another device.";
 
-    private static readonly string[] GlobalPaths = ["/dev/disk/by-id/", "/dev/disk/by-partuuid/"];
+    private static readonly string[] GlobalPaths = ["/dev/disk/by-id/", "/dev/disk/by-partuuid/", DiskRecords.DevicePrefix];
 
     /// <summary>Compares the devices as they are declared.</summary>
     public static IEnumerable<SpecProblem> Validate(RoleSpec role, IEnumerable<RoleSpec> all) =>

@@ -22,6 +22,7 @@ using Holdfast.Agent.Planning;
 using Holdfast.Agent.Recoveries;
 using Holdfast.Agent.Recovery;
 using Holdfast.Agent.Rehearsals;
+using Holdfast.Agent.ReplicatedDisks;
 using Holdfast.Agent.Roles;
 using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Secrets;
@@ -79,6 +80,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, secrets, fencing, status, doctor, _recovery,
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             logs, new SupportFeature(node, logs, management, peers),
+            new DiskFeature(node, _roles, peers),
             new ServiceFeature(node, operations, peers),
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),

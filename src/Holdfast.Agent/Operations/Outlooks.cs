@@ -1,6 +1,7 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
@@ -35,6 +36,12 @@ internal static class Outlooks
             reasons.Add($"A drain would move the roles of {node} as listed, but they would stop when it reboots.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
         if (outlook.Yes) reasons.AddRange(DatabaseNotes(view, outlook));
+        reasons.AddRange(
+            from disk in view.AllDisks()
+            where disk.On(node) is not null
+            select disk.PeerOf(node) is { State: ReplicaState.Current } peer && view.IsThere(peer.Node)
+                ? $"Replicated disk {disk.Name} is not redundant until {node} is back and has resynchronized."
+                : $"Replicated disk {disk.Name} has no current copy on another node that is up.");
         if (view.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) reasons.Add($"These syncs have an endpoint on {node} and catch up when it is back: {string.Join(", ", syncs)}.");
         if (outlook.HasNone.Count > 0) reasons.Add($"These roles cannot fail over even now: {string.Join(", ", outlook.HasNone)}.");
         return new RebootAnswer(

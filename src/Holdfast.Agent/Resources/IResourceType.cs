@@ -98,6 +98,9 @@ public sealed record ResourceContext
     /// <summary>Gets where devices are claimed; null where there is no store, as in a simulation.</summary>
     internal Disks.DeviceClaims? DeviceClaims { get; init; }
 
+    /// <summary>Gets this node's copies of replicated disks; null where there is no store.</summary>
+    internal Drbd.LocalReplicas? Replicas { get; init; }
+
     /// <summary>Gets what verifies the data; null where there is no store, as in a simulation.</summary>
     internal DataIdentity.DataGuard? DataGuard { get; init; }
 

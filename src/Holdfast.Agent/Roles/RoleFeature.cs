@@ -12,6 +12,7 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Addresses;
 using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Resources.Postgres.Members;
@@ -23,6 +24,7 @@ using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Vaults;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
+
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Roles;
@@ -82,6 +84,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         var claims = new DeviceClaims(node.Registry.Store, node.Feed, node.Time);
         _claimKeeper = new DeviceClaimKeeper(node.Name, claims, node.Feed, node.Leash);
         _dataGuard = new(node.Name, node.Registry.Store, node.Feed, node.Time);
+        Replicas = CreateReplicas(node, membership);
         var context = new RoleRunContext(
             node.Name,
             node.Leash,
@@ -107,6 +110,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
             Migrations = _migrations,
             WriteBacks = operations.WriteBacks,
             DeviceClaims = claims,
+            Replicas = Replicas,
             DataGuard = _dataGuard,
         };
         _runner = new RoleRunner(
@@ -131,6 +135,8 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
 
     public IDatabaseMembers Databases => _databases;
 
+    public LocalReplicas Replicas { get; }
+
     public GuestBackups GuestBackups { get; }
 
     public DatabaseSecretStore DatabaseSecrets { get; }
@@ -147,6 +153,7 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
         loops.AddCritical(_runner.RunAsync);
         loops.Add("live migrations", _migrations.RunAsync);
         loops.Add("device claims", _claimKeeper.RunAsync);
+        loops.Add("replicated disks", Replicas.RunAsync);
         loops.Add("data records", _dataGuard.MaintainAsync);
         // A development node would remove the lines of a real node on the same machine, and leave its own behind.
         if (Environment.IsPrivilegedProcess && !_node.Options.Development)
@@ -189,6 +196,19 @@ internal sealed class RoleFeature : IAgentFeature, IDisposable
     public Task ShutDownAsync() => _shutdown.RunAsync(hasPeers: _node.Local.Identity.Store != StoreKind.Embedded);
 
     public void Dispose() => _probes.Dispose();
+
+    private static LocalReplicas CreateReplicas(NodeContext node, MembershipFeature membership) =>
+        new(
+            new(
+                node.Name,
+                new(node.Registry.Store, node.Feed, node.Journal, node.Time),
+                new(node.Options.StateDirectory, node.Options.RunDirectory, node.Time),
+                node.Leash,
+                async stop => (await membership.Secrets.GetOrCreateAsync("drbd", stop))[..DrbdDevice.SecretLength],
+                node.Time
+            ),
+            node.Feed
+        );
 
     private static LiveMigrations CreateMigrations(NodeContext node, LeaseKeeper keeper, GuestBackups backups) =>
         new(

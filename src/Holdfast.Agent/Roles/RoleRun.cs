@@ -211,6 +211,7 @@ internal sealed class RoleRun
                 DataGuard = _context.DataGuard,
                 IsInMaintenance = () => _machine.Observing,
                 ReportImpairment = impairment => _inputs.Writer.TryWrite(new RoleInput.Impaired(spec.Name, impairment)),
+                Replicas = _context.Replicas,
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
         }

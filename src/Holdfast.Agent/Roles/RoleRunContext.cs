@@ -4,6 +4,7 @@ using Holdfast.Agent.Probes;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster;
@@ -57,6 +58,9 @@ internal sealed record RoleRunContext(
 
     /// <summary>Gets where devices are claimed.</summary>
     public DeviceClaims? DeviceClaims { get; init; }
+
+    /// <summary>Gets this node's copies of replicated disks.</summary>
+    public LocalReplicas? Replicas { get; init; }
 
     /// <summary>Gets what verifies and records the data of resources.</summary>
     public DataGuard? DataGuard { get; init; }

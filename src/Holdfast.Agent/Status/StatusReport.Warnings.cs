@@ -6,12 +6,14 @@ using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Volumes;
 
@@ -128,6 +130,15 @@ internal sealed partial class StatusReport
                     + $"{string.Join(' ', database.Problems)} See: holdfast database status {database.Name}",
                 SuggestedAction.Show($"postgresql:{database.Name}")
             );
+        foreach (var disk in view.AllDisks().Select(disk => DiskStatus.Describe(view, disk)))
+        {
+            if (disk.Problems.Count > 0)
+                yield return new(
+                    $"Replicated disk {disk.Name} is {Phrases.Word(disk.Health)}. {string.Join(' ', disk.Problems)}",
+                    SuggestedAction.Show($"replicated-disk:{disk.Name}")
+                );
+        }
+
         foreach (var volume in volumes)
         {
             if (volume.State == VolumeState.Degraded)

@@ -12,6 +12,7 @@ using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
@@ -74,6 +75,7 @@ internal sealed partial class StatusReport(
             Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
             ClusterVolumes = volumes,
+            ReplicatedDisks = [.. view.AllDisks().Select(disk => DiskStatus.Describe(view, disk))],
             Predecessors = view.Settings?.Predecessors,
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             SingleNode = local.Keys is null,

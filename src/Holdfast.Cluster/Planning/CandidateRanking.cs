@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
 
@@ -27,7 +28,8 @@ internal static class CandidateRanking
         {
             Role = role.Spec,
             Standing = standing,
-            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node) ?? view.WhyNotMounted(role.Spec, standing.Node),
+            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node) ?? view.WhyNotMounted(role.Spec, standing.Node)
+                ?? view.WhyNotCurrent(role.Spec, standing.Node),
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),
             Unreached = view.PingResultOf(standing.Node, role.Name)?.Unreached.Length,

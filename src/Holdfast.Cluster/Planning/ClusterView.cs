@@ -7,6 +7,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
@@ -62,6 +63,10 @@ public sealed record ClusterView
     /// <summary>Gets which data each resource had, by <c>role/resource</c>. See <see cref="DataRecords"/>.</summary>
     public ImmutableSortedDictionary<string, Versioned<DataRecord>> Data { get; init; } =
         ImmutableSortedDictionary.Create<string, Versioned<DataRecord>>(StringComparer.Ordinal);
+
+    /// <summary>Gets the replicated disks as stored. See <see cref="DiskRecords"/>.</summary>
+    public ImmutableSortedDictionary<string, Versioned<DiskRecord>> Disks { get; init; } =
+        ImmutableSortedDictionary.Create<string, Versioned<DiskRecord>>(StringComparer.Ordinal);
 
     /// <summary>Gets the alert rules, channels, mutes and encrypted channel secrets as they are stored, by key. They are needed while the store is down.</summary>
     public ImmutableDictionary<string, ImmutableArray<byte>> AlertSettings { get; init; } = ImmutableDictionary<string, ImmutableArray<byte>>.Empty;

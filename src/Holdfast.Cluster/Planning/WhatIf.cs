@@ -3,6 +3,7 @@ using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 
@@ -71,6 +72,7 @@ public static class WhatIf
         var (drained, waiting) = AtRest(draining, heard);
         var quorum = StoreQuorum.Of(view, node);
         var stay = waiting.Where(role => OwnerIn(drained, role.Key) == node && !view.IsSync(role.Key)).ToImmutableSortedDictionary();
+        stay = stay.SetItems(view.RolesServedBy([node]));
         var before = Uncovered(view, heard, []);
         var after = quorum.Holds ? Uncovered(drained, heard, [node]) : [];
         return new(
@@ -100,7 +102,8 @@ public static class WhatIf
     private static WhatIfOutcome Lost(ClusterView view, Observations seen, ImmutableArray<NodeName> lost)
     {
         var (quorum, heard) = (StoreQuorum.Of(view, [.. lost]), AllHeard(view, seen));
-        return OutcomeOf(view, quorum.Holds ? AtRest(Without(view, lost, confirmed: false), heard) : Stopped(view, quorum), quorum);
+        var rest = quorum.Holds ? AtRest(Without(view, lost, confirmed: false), heard) : Stopped(view, quorum);
+        return OutcomeOf(view, rest with { Waiting = rest.Waiting.SetItems(view.RolesServedBy(lost)) }, quorum);
     }
 
     /// <summary>The roles that would wait although these nodes were known to be off.</summary>

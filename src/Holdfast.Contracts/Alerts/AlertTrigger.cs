@@ -133,11 +133,11 @@ public enum AlertTrigger
     [JsonStringEnumMemberName("vault-unreachable")]
     VaultUnreachable,
 
-    /// <summary>No node has a cluster shared volume attached.</summary>
+    /// <summary>No node has a cluster shared volume attached, or a current copy of a replicated disk.</summary>
     [JsonStringEnumMemberName("volume-unavailable")]
     VolumeUnavailable,
 
-    /// <summary>A member cannot mount a cluster shared volume.</summary>
+    /// <summary>A member cannot mount a cluster shared volume, or a replicated disk is not redundant.</summary>
     [JsonStringEnumMemberName("volume-degraded")]
     VolumeDegraded,
 

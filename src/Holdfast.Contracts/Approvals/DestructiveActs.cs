@@ -99,6 +99,15 @@ public static class DestructiveActs
         Repeatable = false,
     };
 
+    /// <summary>Replaces or repairs a copy, or promotes the other one by force.</summary>
+    public static readonly DestructiveAct DiskDiscard = new("disk.discard", "Discard one copy of a replicated disk")
+    {
+        Repeatable = false,
+    };
+
+    /// <summary>Ends the replication of a disk.</summary>
+    public static readonly DestructiveAct DiskDelete = new("disk.delete", "Delete a replicated disk") { Removes = true };
+
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot")
     {

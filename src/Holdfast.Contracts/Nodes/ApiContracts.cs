@@ -93,6 +93,9 @@ public sealed record ClusterStatus
     /// <summary>Gets those that every member mounts, in detail; null when an older build told.</summary>
     public IReadOnlyList<Volumes.ClusterVolume>? ClusterVolumes { get; init; }
 
+    /// <summary>Gets the replicated disks; null from an earlier release.</summary>
+    public IReadOnlyList<ReplicatedDisks.ReplicatedDisk>? ReplicatedDisks { get; init; }
+
     /// <summary>Gets whether <c>cluster stop</c> keeps the roles offline.</summary>
     public bool Stopped { get; init; }
 

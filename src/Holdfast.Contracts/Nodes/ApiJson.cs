@@ -4,7 +4,9 @@ using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.ReplicatedDisks;
 
 namespace Holdfast.Contracts.Nodes;
 
@@ -15,6 +17,8 @@ namespace Holdfast.Contracts.Nodes;
     Converters =
     [
         typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter),
+        typeof(CamelCaseEnum<DiskHealth>), typeof(CamelCaseEnum<ReplicaState>),
+        typeof(CamelCaseEnum<DrbdLink>), typeof(CamelCaseEnum<DrbdDisk>),
         typeof(CamelCaseEnum<Volumes.VolumeState>), typeof(CamelCaseEnum<Volumes.VolumeMountState>),
         typeof(CamelCaseEnum<PlacementPhase>), typeof(CamelCaseEnum<Cluster.Migration.MigrationStage>), typeof(CamelCaseEnum<DesiredState>), typeof(CamelCaseEnum<ChangeKind>), typeof(CamelCaseEnum<NodeKind>), typeof(CamelCaseEnum<NodeIntent>), typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<FindingLevel>), typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<JobStatus>), typeof(CamelCaseEnum<RunStatus>), typeof(CamelCaseEnum<LookKind>), typeof(CamelCaseEnum<SnapshotAct>), typeof(CamelCaseEnum<VaultAct>), typeof(CamelCaseEnum<VaultWorkKind>), typeof(CamelCaseEnum<SharedVolumePlace>),
     ])]
@@ -69,6 +73,11 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(DocumentRevision))]
 [JsonSerializable(typeof(ManagementSecret))]
 [JsonSerializable(typeof(IReadOnlyList<SharedVolumeInfo>))]
+[JsonSerializable(typeof(ReplicatedDiskList))]
+[JsonSerializable(typeof(DiskCreateRequest))]
+[JsonSerializable(typeof(DiskReplaceRequest))]
+[JsonSerializable(typeof(DiskCopyRequest))]
+[JsonSerializable(typeof(DiskScheduleRequest))]
 [JsonSerializable(typeof(Volumes.ClusterVolumeList))]
 [JsonSerializable(typeof(Volumes.VolumeCreateRequest))]
 [JsonSerializable(typeof(Volumes.VolumeCreation))]

@@ -39,7 +39,7 @@ internal static class WriteHazard
                     || !process.HasActiveEffects
                     || (process.AreEffectsSilenced && overdue < UnmountGrace)
                 ),
-            MountUnit mount => !(mount.IsDrained && overdue < UnmountGrace),
+            MountUnit mount => !((mount.IsDrained || mount.IsReplicated) && overdue < UnmountGrace),
             _ => true,
         };
 

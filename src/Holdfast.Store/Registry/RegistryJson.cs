@@ -11,6 +11,7 @@ using Holdfast.Cluster.Json;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
@@ -63,6 +64,7 @@ namespace Holdfast.Store.Registry;
 [JsonSerializable(typeof(NodeServices))]
 [JsonSerializable(typeof(DeviceClaim))]
 [JsonSerializable(typeof(DataRecord))]
+[JsonSerializable(typeof(DiskRecord))]
 public sealed partial class RegistryJson : JsonSerializerContext
 {
     [ThreadStatic]

@@ -25,6 +25,9 @@ public static class RegistryKeys
     /// <summary>Followed by <c>role/resource</c>: which data a resource had.</summary>
     public const string Data = "data/";
 
+    /// <summary>The replicated disks, and which of their copies are current.</summary>
+    public const string Disks = "disks/";
+
     /// <summary>Whom each node trusts to sign certificates.</summary>
     public const string Trusts = "trust/";
     public const string Secrets = "secrets/";

@@ -73,6 +73,8 @@ public sealed record StoreRebirth(NodeName By, int Generation)
             return RegistryJson.Encode(Ended(RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord)), RegistryJson.Default.LeaseRecord);
         if (key.StartsWith(RegistryKeys.Nodes, StringComparison.Ordinal) && RegistryJson.Decode(value, RegistryJson.Default.NodeRecord) is var node && Lost.Contains(node.Name))
             return RegistryJson.Encode(node with { Intent = NodeIntent.Evicted, Voter = false, CertificateFingerprint = "" }, RegistryJson.Default.NodeRecord);
+        if (Lossless && key.StartsWith(RegistryKeys.Disks, StringComparison.Ordinal))
+            return CarriedOverDisk(old, value);
         return Lossless && key.StartsWith(RegistryKeys.Replications, StringComparison.Ordinal) ? CarriedOver(old, value) : value;
     }
 
@@ -82,6 +84,14 @@ public sealed record StoreRebirth(NodeName By, int Generation)
         var record = RegistryJson.Decode(value, RegistryJson.Default.ReplicationRecord);
         var wasCurrent = record.Epoch.Generation == RegistryJson.Decode(old.Records[RegistryKeys.Settings].Value, RegistryJson.Default.ClusterSettings).Generation;
         return wasCurrent ? RegistryJson.Encode(record with { Epoch = record.Epoch with { Generation = Generation } }, RegistryJson.Default.ReplicationRecord) : value;
+    }
+
+    private ReadOnlyMemory<byte> CarriedOverDisk(StoreView old, ReadOnlyMemory<byte> value)
+    {
+        var json = RegistryJson.Default;
+        var settings = RegistryJson.Decode(old.Records[RegistryKeys.Settings].Value, json.ClusterSettings);
+        var disk = RegistryJson.Decode(value, json.DiskRecord).AsOf(settings.Generation);
+        return RegistryJson.Encode(disk with { Generation = Generation }, json.DiskRecord);
     }
 
     // An old record may say of an incarnation that it ended cleanly when a later one, of which the record knows nothing, did not.

@@ -88,6 +88,7 @@ public static class ViewBuilder
             (_, RegistryKeys.Roles) when role is { } its => view with { Roles = AsKnown(view.Roles, known.Roles, its) },
             (_, RegistryKeys.Placements) when role is { } its => view with { Placements = AsKnown(view.Placements, known.Placements, its) },
             (_, RegistryKeys.Replications) when role is { } its => view with { Replications = AsKnown(view.Replications, known.Replications, its) },
+            (_, RegistryKeys.Disks) => view with { Disks = AsKnown(view.Disks, known.Disks, name) },
             // A lease that is not there proves nothing (leases rule 9), and what a node or an owner says of itself it says again.
             _ => Remove(view, key),
         };
@@ -125,6 +126,11 @@ public static class ViewBuilder
             {
                 Data = Set(
                     view.Data, known.Data, name, value, RegistryJson.Default.DataRecord, revision, data => data.Unit()),
+            },
+            RegistryKeys.Disks => view with
+            {
+                Disks = Set(
+                    view.Disks, known.Disks, name, value, RegistryJson.Default.DiskRecord, revision, disk => disk.Name),
             },
             RegistryKeys.Builds => view with { Builds = Set(view.Builds, known.Builds, new NodeName(name), value, RegistryJson.Default.NodeBuild, revision) },
             RegistryKeys.Trusts => view with { Trusts = Set(view.Trusts, known.Trusts, new NodeName(name), value, RegistryJson.Default.NodeTrust, revision) },
@@ -171,6 +177,7 @@ public static class ViewBuilder
             RegistryKeys.SyncEndpoints => view with { SyncEndpoints = view.SyncEndpoints.Remove(name) },
             RegistryKeys.SyncTrials => view with { SyncTrials = view.SyncTrials.Remove(name) },
             RegistryKeys.DeviceClaims => view with { DeviceClaims = view.DeviceClaims.Remove(name) },
+            RegistryKeys.Disks => view with { Disks = view.Disks.Remove(name) },
             RegistryKeys.Data => view with { Data = view.Data.Remove(name) },
             RegistryKeys.Services =>
                 EntityName.IsValid(name) ? view with { Services = view.Services.Remove(new(name)) } : view,

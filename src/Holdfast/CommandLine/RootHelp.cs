@@ -14,7 +14,7 @@ internal static class RootHelp
     [
         ("Set up a cluster", ["dev", "cluster", "node", "appliance"]),
         ("Manage configuration", ["apply", "diff", "config", "delete"]),
-        ("Run highly available services", ["role", "resource", "secret", "volume"]),
+        ("Run highly available services", ["role", "resource", "secret", "disk", "volume"]),
         ("Back up and restore", ["backup", "restore", "database", "vault", "vault-server", "volumes"]),
         ("Maintain a vault (also under 'holdfast vault')", ["init", "check", "forget", "prune", "unlock"]),
         ("Browse snapshots", ["snapshots", "ls", "find", "dump", "stats", "tag"]),

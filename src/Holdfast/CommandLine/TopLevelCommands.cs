@@ -24,6 +24,7 @@ using Holdfast.Cli.Mounts;
 using Holdfast.Cli.Nodes;
 using Holdfast.Cli.Policies;
 using Holdfast.Cli.Recoveries;
+using Holdfast.Cli.ReplicatedDisks;
 using Holdfast.Cli.Resources;
 using Holdfast.Cli.Roles;
 using Holdfast.Cli.Secrets;
@@ -93,6 +94,7 @@ internal static class TopLevelCommands
         new("stats", StatsCommand.Create),
         new("tag", TagCommand.Create),
         new("volumes", VolumesCommand.Create),
+        new("disk", DiskCommands.Create),
         new("volume", VolumeCommands.Create),
         new("volume-worker", VolumeWorkerCommand.Create, IsHidden: true),
         new("mount", MountCommand.Create),

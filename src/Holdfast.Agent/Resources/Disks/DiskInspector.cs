@@ -1,5 +1,7 @@
+using System.ComponentModel;
 using System.Globalization;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
@@ -29,11 +31,14 @@ public static class DiskInspector
             );
         try
         {
+            if (DiskRecords.NameIn(path) is not null && ReadSecondary(path) is { } secondary)
+                return secondary;
+
             // Such a link disappears with the file system.
             var isByContent = Path.GetDirectoryName(path) is "/dev/disk/by-uuid" or "/dev/disk/by-label";
             return await ReadAsync(isByContent ? BlockDevices.Resolve(path) : path, cancellationToken);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException or Win32Exception)
         {
             throw Unreadable(path, error.Message);
         }
@@ -50,6 +55,24 @@ public static class DiskInspector
         using var file = new SafeFileHandle(descriptor, ownsHandle: descriptor >= 0);
         if (descriptor < 0 || LibC.posix_fadvise(file, 0, 0, LibC.DropCachedPages) != 0)
             throw Unreadable(path, "it cannot be opened, or its cache cannot be dropped");
+    }
+
+    // A DRBD secondary is read-only and cannot be opened, but the device below it shows the same file system.
+    private static DiskFacts? ReadSecondary(string path)
+    {
+        var sysfs = $"/sys/dev/block/{BlockNumberOf(path)}";
+        if (Sysfs.Attribute(sysfs, "ro") != "1")
+            return null;
+        var header = Directory.GetFileSystemEntries($"{sysfs}/slaves")
+            .Select(lower => DiskHeader.Read($"/dev/{Path.GetFileName(lower)}"))
+            .FirstOrDefault(header => header.FileSystem is not null);
+        return new(path, long.Parse(Sysfs.Attribute(sysfs, "size")!, CultureInfo.InvariantCulture) * 512)
+        {
+            Content = header?.FileSystem,
+            Uuid = header?.Uuid,
+            IsEncrypted = DiskEncryption.IsEncrypted(sysfs),
+            SectorBytes = BlockDevices.LogicalBlockSize(path),
+        };
     }
 
     private static async Task<DiskFacts> ReadAsync(string path, CancellationToken cancellationToken)

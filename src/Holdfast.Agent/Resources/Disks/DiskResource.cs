@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Holdfast.Agent.Local;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
@@ -19,6 +21,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     private IscsiDisk? Iscsi => field ??= IscsiDisk.LunOf(context.Resource) is { } lun ? new(context, lun, _tools) : null;
 
+    private ReplicaKeeper? Replica => DiskRecords.NameIn(Device) is { } name ? context.Replicas?.Find(name) : null;
+
     private string Device => context.Resource.RequiredText("device");
 
     private string Target => context.Resource.RequiredText("target");
@@ -33,6 +37,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     {
         if (IsBypassed) return;
         var lun = await LogInAsync(cancellationToken);
+        await PromoteAsync(cancellationToken);
         if (IsHeld) await WriteBackAsync(cancellationToken);
 
         var path = lun ?? await BlockDevices.FindAsync(Device, cancellationToken)
@@ -82,14 +87,34 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         }
 
         await LogOutAsync(cancellationToken);
+        if (Replica is { } replica) await replica.DemoteAsync(cancellationToken);
     }
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
         IsBypassed ? null
         : MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
+        : Replica?.Device.Read() is { HasData: false } ? $"neither copy of {Device} can be reached from this node"
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;
+
+    private async Task PromoteAsync(CancellationToken cancellationToken)
+    {
+        if (DiskRecords.NameIn(Device) is not { } name) return;
+        var replica = Replica ?? throw LocalReplicas.NotCurrent(context.Node, name);
+        try
+        {
+            await replica.PromoteAsync(
+                name,
+                command => _tools.RunDrbdAsync(command, cancellationToken),
+                context.ReportWaiting,
+                cancellationToken);
+        }
+        finally
+        {
+            await _tools.CloseAsync();
+        }
+    }
 
     private async Task<string?> LogInAsync(CancellationToken cancellationToken)
     {

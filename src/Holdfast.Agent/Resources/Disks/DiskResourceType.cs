@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
@@ -17,7 +18,7 @@ internal sealed class DiskResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("device", PropertyShape.Text, Required: true, $"The device: UUID=…, a path under /dev, an image file, or {IscsiLun.Form}, to which the role's owner logs in with open-iscsi."),
+        new("device", PropertyShape.Text, Required: true, $"The device: UUID=…, a path under /dev, /dev/holdfast/NAME for a replicated disk, an image file, or {IscsiLun.Form}, to which the role's owner logs in with open-iscsi."),
         new(IscsiDisk.UserKey, PropertyShape.Text, Required: false, "The CHAP user name for an iSCSI device. The default is the login settings in iscsid.conf.", InPlace: true),
         new(IscsiDisk.SecretKey, PropertyShape.Text, Required: false, "A file with the CHAP secret, on every node, or sealed:ID. A change applies from the next login.", InPlace: true),
         new(IscsiDisk.ReplacesKey, PropertyShape.Text, Required: false, "The lost device that an iSCSI device stands in for; set by 'holdfast recover storage'. While it is set, a change back to that device is refused.", InPlace: true),
@@ -31,7 +32,8 @@ internal sealed class DiskResourceType : IResourceType
     ];
 
     /// <summary>Whether, after an owner was lost, a role with this disk must wait for an operator's word (leases rule 15).</summary>
-    public static bool NeedsConfirmedEnd(ResourceSpec disk) => disk.Text("fence") is not ("lease" or "reservation");
+    public static bool NeedsConfirmedEnd(ResourceSpec disk) =>
+        disk.Text("fence") is not ("lease" or "reservation") && DiskRecords.NameIn(disk) is null;
 
     /// <summary>Whether, where the disk is reserved for its owner, that takes the place of the word: the next owner's reservation ends whatever the lost one could write.</summary>
     public static bool TrustsReservation(ResourceSpec disk) => disk is { Type: TypeName } && disk.Text("fence") is null;
@@ -50,6 +52,18 @@ internal sealed class DiskResourceType : IResourceType
         foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, "target")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fsck", "when-dirty", "always", "never")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fence", "reservation", "operator", "power", "lease")) yield return problem;
+
+        if (DiskRecords.NameIn(resource) is not null)
+        {
+            if (resource.Text("fence") is not null)
+                yield return new(
+                    ResourceProperties.PathOf(role, resource, "fence"),
+                    "does not apply to a replicated disk, which needs no fencing; remove this key.");
+            if (role.Mode != RoleMode.Single)
+                yield return new(
+                    ResourceProperties.PathOf(role, resource, "device"),
+                    "is a replicated disk, which only one node can mount; put a shared volume on it.");
+        }
 
         if (resource.Text("target") is "/") yield return new(ResourceProperties.PathOf(role, resource, "target"), "is /, which the node itself needs; choose another directory.");
         if (resource.Text("device") is { } device)
@@ -80,6 +94,7 @@ internal sealed class DiskResourceType : IResourceType
         var (declared, target) = (resource.RequiredText("device"), resource.RequiredText("target"));
         if (File.Exists(target)) problems.Add(new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is a file on node {context.Node}; it must be a directory."));
 
+        if (DiskRecords.NameIn(resource) is not null) return problems; // Only its primary can open it.
         if (IscsiDisk.LunOf(resource) is { } lun)
             return [.. problems, .. RecoveryResourceType.AsProblems(role, resource, await IscsiDisk.CheckOnNodeAsync(resource, lun, context, cancellationToken))];
 

@@ -65,6 +65,15 @@ internal sealed class DiskTools(ResourceContext context)
         return result.TimedOut ? "iscsiadm timed out" : result.ExitCode == 0 ? null : result.Output;
     }
 
+    /// <summary>Runs the promotion of a replicated disk.</summary>
+    public async Task RunDrbdAsync(string[] command, CancellationToken cancellationToken)
+    {
+        var result = await RunCommandAsync(command, ShortCommand, cancellationToken);
+        if (result is { TimedOut: false, ExitCode: 0 }) return;
+        var cause = result.TimedOut ? "it timed out" : ResourceFailure.LastLine(result.Output);
+        throw Drbd.DrbdModule.Failure($"'{string.Join(' ', command)}' failed: {cause}.");
+    }
+
     /// <summary>Ends the unit that the commands ran in, so that nothing of it keeps the epoch from being closed.</summary>
     public Task CloseAsync() => context.Leash.StopAsync(Unit, SignalNames.Kill, TimeSpan.Zero, CancellationToken.None);
 

@@ -20,6 +20,7 @@ public static class ClusterSignals
         [.. DataSignals.Of(cluster.Roles), // The first signal about a subject is the one that is shown.
             .. Nodes(cluster), .. Roles(cluster), .. Store(cluster), .. WriteBackSignals.Of(cluster.Roles),
             .. UnitSignals.Of(cluster.Roles),
+            .. ReplicatedDiskSignals.Of(cluster.ReplicatedDisks ?? []),
             .. VolumeSignals.Of(cluster.ClusterVolumes ?? []),
             .. failures is null ? [] : Redundancy(cluster, failures, isBound)];
 

@@ -1,0 +1,266 @@
+using System.ComponentModel;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Leash.Protocol;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+
+namespace Holdfast.Agent.Resources.Drbd;
+
+/// <summary>Carries out <see cref="ReplicaRules"/> for one DRBD device, one plan at a time.</summary>
+internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDisposable
+{
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan AttachInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SecretLimit = TimeSpan.FromSeconds(3);
+
+    /// <summary>Longer than any profile's kill time, so that the leash has killed the role's processes.</summary>
+    private static readonly TimeSpan KillWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long an error lasts before it is reported. A demotion fails while udev reads the device.</summary>
+    private static readonly TimeSpan ProblemDelay = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly ReplicaVerifier _verifier = new();
+    private (long Incarnation, long SeenAt)? _expiry;
+    private (string Message, long Since)? _problem;
+    private long? _attachedAt;
+    private long _savedBytes;
+    private bool _wasDetachedIntact;
+
+    public DrbdDevice Device { get; } = new(services.Module, port);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var hasActed = false;
+            try
+            {
+                await ExclusivelyAsync(async () => hasActed = await KeepAsync(stop), stop);
+            }
+            catch (StoreUnavailableException)
+            {
+                // The cluster's status reports it. Frozen I/O stays frozen.
+            }
+
+            if (!hasActed)
+                await services.Time.PauseAsync(Poll, stop);
+        }
+    }
+
+    /// <summary>Returns when the device is primary.</summary>
+    /// <param name="run">Runs the promotion through the leash.</param>
+    /// <param name="reportWaiting">Receives the reason for a retry.</param>
+    /// <exception cref="HoldfastException">Code <c>resource.disk-outdated</c>.</exception>
+    public Task PromoteAsync(string name, Func<string[], Task> run, Action<string> reportWaiting, CancellationToken stop) =>
+        ExclusivelyAsync(async () =>
+        {
+            while (true)
+            {
+                var view = services.Store.View;
+                if (Observe(view, ReplicaIntent.Promote) is not { Own.State: ReplicaState.Current } facts)
+                    throw LocalReplicas.NotCurrent(services.Node, name);
+                try
+                {
+                    var mayAct = view.OwnerOfDisk(name) == services.Node;
+                    if (mayAct && IsStale(facts))
+                        await RemoveAsync(stop);
+                    else if (mayAct && ReplicaRules.IsPromoted(facts))
+                        return;
+                    else if (mayAct && ReplicaRules.Next(facts) is { } plan && await ApplyAsync(view, facts, plan, run, stop))
+                        continue;
+                }
+                catch (Exception error) when (IsDeviceError(error) || error is StoreUnavailableException)
+                {
+                    reportWaiting($"promoting replicated disk {name}: {error.Message}");
+                }
+
+                await services.Time.PauseAsync(Poll, stop);
+            }
+        }, stop);
+
+    /// <summary>Demotes an unmounted device, so that the next owner can keep the connection.</summary>
+    public Task DemoteAsync(CancellationToken stop) =>
+        ExclusivelyAsync(async () =>
+        {
+            for (var attempt = 0; attempt < 4 && Device.Read() is { IsPrimary: true, IsSuspended: false }; attempt++)
+            {
+                try
+                {
+                    await Device.DemoteAsync(stop);
+                }
+                catch (Exception error) when (IsDeviceError(error))
+                {
+                    // The loop retries and reports it. The next owner does not depend on it.
+                    await services.Time.PauseAsync(Poll, stop);
+                }
+            }
+        }, stop);
+
+    /// <summary>Runs work on the device while no plan is carried out.</summary>
+    public async Task ExclusivelyAsync(Func<Task> work, CancellationToken stop)
+    {
+        await _turn.WaitAsync(stop);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Takes down a device whose copy was deleted or replaced. The caller has the turn.</summary>
+    public async Task RemoveAsync(CancellationToken stop)
+    {
+        if (Device.CopyId is null)
+            return;
+        await Device.DisconnectAsync(stop);
+        if (Device.Read() is { IsSuspended: true } && await IntentAsync(isOwner: false, stop) == ReplicaIntent.Abandon)
+            await Device.AbortAsync(stop);
+        await Device.DownAsync(stop);
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private static bool IsDeviceError(Exception error) =>
+        error is IOException or UnauthorizedAccessException or Win32Exception
+        || error is HoldfastException { Code: "disk.drbd" or "disk.not-found" or "disk.unreadable" or "secret.sealed" };
+
+    private bool IsStale(ReplicaFacts facts) => facts.Drbd is not null && Device.CopyId != facts.Own.Id;
+
+    private ReplicaFacts? Observe(ClusterView view, ReplicaIntent intent) =>
+        view.AllDisks().FirstOrDefault(disk => disk.Port == port && disk.On(services.Node) is not null) is { } disk
+            ? new(disk, services.Node, Device.Read(), intent)
+            {
+                Now = services.Time.GetUtcNow(),
+                PeerOwnsRole = view.OwnerOfDisk(disk.Name) == disk.PeerOf(services.Node).Node,
+                WasDetachedIntact = _wasDetachedIntact,
+            }
+            : null;
+
+    private async Task<bool> KeepAsync(CancellationToken stop)
+    {
+        var view = services.Store.View;
+        var facts = Observe(view, ReplicaIntent.Release);
+        try
+        {
+            if (facts is not null && !IsStale(facts))
+            {
+                if (await StepAsync(view, facts, stop))
+                    return true;
+            }
+            else if (facts is not null && Device.CopyId is null)
+                throw DrbdModule.Failure($"{Device.DevicePath} was not configured by Holdfast.", "Take it down.");
+            else if (view.Settings is not null && !view.Unreadable.Keys.Any(key => key.StartsWith(RegistryKeys.Disks, StringComparison.Ordinal)))
+                await RemoveAsync(stop);
+        }
+        catch (Exception error) when (IsDeviceError(error))
+        {
+            var message = $"{error.Message} {(error as HoldfastException)?.Hint}".TrimEnd();
+            _problem = (message, _problem?.Since ?? services.Time.GetTimestamp());
+        }
+
+        await ReportProblemAsync(stop);
+        return false;
+    }
+
+    private async Task<bool> StepAsync(ClusterView view, ReplicaFacts facts, CancellationToken stop)
+    {
+        if (facts.Drbd is { IsPrimary: true } or { IsSuspended: true })
+            facts = facts with { Intent = await IntentAsync(view.OwnerOfDisk(facts.Disk.Name) == services.Node, stop) };
+        var verified = _verifier.Observe(facts);
+        var plan = facts.Drbd is { Link: not DrbdLink.StandAlone } && Device.HasOtherPeer(facts.Own, facts.Peer)
+            ? ReplicaPlan.Do(DrbdStep.Disconnect)
+            : ReplicaRules.Next(facts) ?? (verified is null ? null : new(verified));
+        if (plan is not null)
+            return await ApplyAsync(view, facts, plan, command => services.Module.RunAsync(command, stop), stop);
+
+        if (facts.Drbd is { IsMirrored: true } && Device.Bytes is var bytes && bytes != _savedBytes)
+        {
+            await Device.SaveSizeAsync(stop);
+            _savedBytes = bytes;
+        }
+
+        if (ReplicaVerifier.IsDue(facts))
+        {
+            await Device.VerifyAsync(stop);
+            _verifier.Started(facts);
+        }
+
+        _problem = null;
+        return false;
+    }
+
+    private async Task<ReplicaIntent> IntentAsync(bool isOwner, CancellationToken stop)
+    {
+        var leash = await services.Leash.GetStateAsync(stop);
+        if (!leash.Expired)
+        {
+            return isOwner ? ReplicaIntent.Keep
+                : Disks.DiskResourceType.FindMount(Device.DevicePath) is null ? ReplicaIntent.Abandon
+                : ReplicaIntent.Release;
+        }
+
+        if (_expiry?.Incarnation != leash.Incarnation)
+            _expiry = (leash.Incarnation, services.Time.GetTimestamp());
+        return services.Time.GetElapsedTime(_expiry.Value.SeenAt) > KillWait ? ReplicaIntent.Abandon : ReplicaIntent.Release;
+    }
+
+    private async Task<bool> ApplyAsync(ClusterView view, ReplicaFacts facts, ReplicaPlan plan, Func<string[], Task> promote, CancellationToken stop)
+    {
+        if (plan.Steps is [DrbdStep.Attach] && _attachedAt is { } last && services.Time.GetElapsedTime(last) < AttachInterval)
+            return false;
+        if (plan.Record is { } next && !await services.Store.TryCommitAsync(view, next.Name, next, stop))
+            return false;
+        foreach (var step in plan.Steps)
+        {
+            if (step == DrbdStep.Abort)
+                _wasDetachedIntact |= facts.Drbd!.Disk == DrbdDisk.UpToDate;
+            else if (step == DrbdStep.Attach)
+                (_wasDetachedIntact, _attachedAt) = (false, services.Time.GetTimestamp());
+            await (step switch
+            {
+                DrbdStep.Attach => Device.AttachAsync(facts.Disk, facts.Own, stop),
+                DrbdStep.Connect => ConnectAsync(facts, discard: false, stop),
+                DrbdStep.ConnectDiscarding => ConnectAsync(facts, discard: true, stop),
+                DrbdStep.Disconnect => Device.DisconnectAsync(stop),
+                DrbdStep.Promote => Device.PromoteAsync(isAlone: false, promote),
+                DrbdStep.PromoteAlone => Device.PromoteAsync(isAlone: true, promote),
+                DrbdStep.Resume => Device.ResumeAsync(stop),
+                DrbdStep.Abort => Device.AbortAsync(stop),
+                DrbdStep.Demote => Device.DemoteAsync(stop),
+                _ => Device.DownAsync(stop),
+            });
+        }
+
+        // DRBD gives a connection up at once if it cannot use the address.
+        return plan.Steps is not [.., DrbdStep.Connect or DrbdStep.ConnectDiscarding];
+    }
+
+    private async Task ConnectAsync(ReplicaFacts facts, bool discard, CancellationToken stop)
+    {
+        ReplicaSetup.RequireAddress(facts.Own.Address, port: 0);
+        try
+        {
+            var secret = await services.OpenSecret(stop).WaitAsync(SecretLimit, services.Time, stop);
+            await Device.ConnectAsync(facts.Own, facts.Peer, secret, discard, stop);
+        }
+        catch (TimeoutException)
+        {
+            throw new StoreUnavailableException("The replication secret could not be read in time.");
+        }
+    }
+
+    private async Task ReportProblemAsync(CancellationToken stop)
+    {
+        if (_problem is { Since: var since } && services.Time.GetElapsedTime(since) < ProblemDelay)
+            return;
+        var view = services.Store.View;
+        var disk = view.AllDisks().FirstOrDefault(disk => disk.Port == port);
+        if (disk?.On(services.Node) is { } own && own.Problem != _problem?.Message)
+            await services.Store.TryCommitAsync(view, disk.Name, disk.With(own.Node, own with { Problem = _problem?.Message }), stop);
+    }
+}

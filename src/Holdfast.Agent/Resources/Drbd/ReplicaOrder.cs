@@ -1,0 +1,8 @@
+using Holdfast.Cluster.ReplicatedDisks;
+
+namespace Holdfast.Agent.Resources.Drbd;
+
+/// <summary>A request to a node about its copy of a disk.</summary>
+/// <param name="Adopt">Whether the device's file system becomes the disk's content.</param>
+/// <param name="FileSystem">The file system to create as the disk's content.</param>
+internal sealed record ReplicaOrder(DiskRecord Disk, bool Adopt = false, string? FileSystem = null);

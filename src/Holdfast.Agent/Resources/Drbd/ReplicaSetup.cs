@@ -1,0 +1,128 @@
+using System.Net;
+using System.Net.Sockets;
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Store;
+
+namespace Holdfast.Agent.Resources.Drbd;
+
+/// <summary>
+/// Initializes and grows a copy on this node. Only a request does so, never a record, which may come from a backup.
+/// </summary>
+internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keeper)
+{
+    private const long MinimumBytes = 16 << 20;
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
+    private DrbdDevice Device => keeper.Device;
+
+    /// <summary>The size of DRBD's metadata: 36 KiB, and a bit for each 4 KiB in whole blocks.</summary>
+    public static long MetadataBytes(long deviceBytes) => (9 + ((deviceBytes + (1 << 27) - 1) >> 27)) * 4096;
+
+    public static void RequireAddress(string address, int port)
+    {
+        var endpoint = new IPEndPoint(IPAddress.Parse(address), port);
+        try
+        {
+            using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(endpoint);
+        }
+        catch (SocketException error)
+        {
+            throw DrbdModule.Failure($"Cannot replicate on {(port == 0 ? address : endpoint)}: {error.Message}.", "Check the node's addresses and ports.");
+        }
+    }
+
+    /// <summary>Refuses a device that must not be overwritten, or that cannot be adopted.</summary>
+    /// <exception cref="HoldfastException">Code <c>disk.unsuitable</c>.</exception>
+    public static void RequireSuitable(DiskFacts device, long bytes, bool adopt)
+    {
+        var (problem, hint) = device switch
+        {
+            { SectorBytes: null } => ("is not a block device", null),
+            { UsedBy: { } user } => ($"is {user}", "Release it, or choose another device."),
+            { IsReadOnly: true } => ("is read-only", null),
+            { ReadError: { } error } => ($"has an {error}", null),
+            _ when device.Bytes < bytes => ($"has {device.Bytes} bytes, but needs {bytes}", null),
+            { Content: not ("ext4" or "xfs") } when adopt => ($"holds {device.Content ?? "nothing known"}, not ext4 or XFS", null),
+            { Content: not null } or { IsBlank: false } when !adopt => (
+                $"holds data ({device.Content ?? "of an unknown kind"})",
+                $"If that is no longer needed, erase it with 'blkdiscard --force --zeroout {device.Path}'. "
+                    + "To mirror an existing file system, see --adopt."
+            ),
+            _ => default((string?, string?)),
+        };
+        if (problem is not null)
+            throw new HoldfastException(ErrorKind.Conflict, "disk.unsuitable", $"{device.Path} {problem}.", hint ?? "Choose another device.");
+    }
+
+    /// <summary>Checks a new copy's devices, and writes nothing to them.</summary>
+    public async Task<ReplicaSurvey> SurveyAsync(ReplicaOrder order, CancellationToken stop)
+    {
+        var copy = order.Disk.On(services.Node)!;
+        var data = await DiskInspector.InspectAsync(copy.Device, stop);
+        RequireSuitable(data, MinimumBytes, order.Adopt);
+        var metadata = copy.Metadata is null ? null : await DiskInspector.InspectAsync(copy.Metadata, stop);
+        if (metadata is not null)
+        {
+            var isSame = BlockDevices.NumberOf(metadata.Path) == BlockDevices.NumberOf(data.Path);
+            RequireSuitable(isSame ? metadata with { UsedBy = "also the data device" } : metadata, MetadataBytes(data.Bytes) + (1 << 20), adopt: false);
+        }
+
+        await services.Module.LoadAsync(stop);
+        if (order.FileSystem is { } type && CommandCheck.FindProgram($"mkfs.{type}") is null)
+            throw DrbdModule.Failure($"mkfs.{type} is not installed.", "Install it.");
+        if (Device.CopyId is null && Device.Read() is not null)
+            throw DrbdModule.Failure($"{Device.DevicePath} already exists.", "Choose another port.");
+        RequireAddress(copy.Address, Device.CopyId is null ? order.Disk.Port : 0);
+        return new(
+            copy with { Device = data.StablePath ?? data.Path, Metadata = metadata?.StablePath ?? metadata?.Path },
+            metadata is null ? (data.Bytes & ~4095) - MetadataBytes(data.Bytes) : data.Bytes,
+            data.SectorBytes!.Value,
+            data.Uuid
+        );
+    }
+
+    /// <summary>Writes the metadata, and the file system of a first copy.</summary>
+    public Task InitializeAsync(ReplicaOrder order, CancellationToken stop) =>
+        keeper.ExclusivelyAsync(async () =>
+        {
+            var copy = order.Disk.On(services.Node)!;
+            await SurveyAsync(order, stop);
+            await keeper.RemoveAsync(stop);
+            await Device.CreateMetadataAsync(copy, isSource: order.Adopt || order.FileSystem is not null, stop);
+            if (order.FileSystem is not { } type)
+                return;
+            await Device.AttachAsync(order.Disk, copy, stop);
+            await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
+
+            // Discarding a large device can take longer than the request may.
+            string[] keepBlocks = type == "xfs" ? ["-K"] : ["-E", "nodiscard"];
+            await services.Module.RunAsync([$"mkfs.{type}", "-q", .. keepBlocks, Device.DevicePath], stop);
+        }, stop);
+
+    /// <summary>Grows the device and its mounted file system. Repeating it completes an interrupted run.</summary>
+    public async Task GrowAsync(string name, CancellationToken stop)
+    {
+        var mount = DiskResourceType.FindMount(Device.DevicePath)
+            ?? throw DrbdModule.Failure($"Disk {name} is not mounted.", "Start its role.");
+        await keeper.ExclusivelyAsync(async () =>
+        {
+            // The peer is inconsistent while the new space is copied, and DRBD does not freeze for such a peer.
+            var (view, before) = (services.Store.View, Device.Bytes);
+            if (
+                view.FindDisk(name) is not { } disk
+                || disk.Copies.Any(copy => copy.State != ReplicaState.Current)
+                || Device.Read() is not { IsMirrored: true, Link: DrbdLink.Connected, OutOfSyncBytes: 0 }
+                || !await services.Store.TryCommitAsync(view, name, disk.WithOnly(services.Node, services.Time.GetUtcNow()), stop)
+            )
+                throw DrbdModule.Failure($"Disk {name} is not healthy, or is being verified.", "Try again later.");
+            await Device.ResizeAsync(stop);
+            for (var wait = 0; wait < 20 && (Device.Bytes == before || Device.Read() is { IsMirrored: true }); wait++)
+                await services.Time.PauseAsync(Poll, stop);
+        }, stop);
+        await services.Module.RunAsync(mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath], stop);
+    }
+}

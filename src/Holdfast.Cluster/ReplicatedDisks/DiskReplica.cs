@@ -1,0 +1,28 @@
+using Holdfast.Cluster.Naming;
+
+namespace Holdfast.Cluster.ReplicatedDisks;
+
+/// <summary>One of the two copies of a replicated disk.</summary>
+public sealed record DiskReplica
+{
+    public required NodeName Node { get; init; }
+
+    /// <summary>Gets 16 hexadecimal digits, which are also in DRBD's metadata as the device UUID.</summary>
+    public required string Id { get; init; }
+
+    public required string Device { get; init; }
+
+    /// <summary>Gets the device with DRBD's metadata; null if that is at the end of <see cref="Device"/>.</summary>
+    public string? Metadata { get; init; }
+
+    /// <summary>Gets the IP address for replication.</summary>
+    public required string Address { get; init; }
+
+    public ReplicaState State { get; init; }
+
+    /// <summary>Gets when it stopped being current; null while it is, or if it never was.</summary>
+    public DateTimeOffset? CurrentUntil { get; init; }
+
+    /// <summary>Gets the error that keeps its node from running it.</summary>
+    public string? Problem { get; init; }
+}
