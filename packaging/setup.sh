@@ -31,7 +31,7 @@ declare -A package_of=(
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
   [guestfish]=guestfish [mkntfs]=ntfs-3g [hivexsh]=libhivex-bin
-  [podman]=podman [runc]=runc
+  [podman]=podman [runc]=runc [drbdsetup]=drbd-utils [socat]=socat
   [promtool]=prometheus [/usr/lib/x86_64-linux-gnu/Scrt1.o]=libc6-dev
   [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
   [ssh]=openssh-client [sshd]=openssh-server [setfattr]=attr [mkfs.exfat]=exfatprogs [mount.exfat-fuse]=exfat-fuse

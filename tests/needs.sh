@@ -40,6 +40,7 @@ needs_of() {
         needs+=("${shared_volume_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" "${type_needs[@]}")
         needs+=("${console_needs[@]}")
         ;;
+      replicated-disks) needs+=("${machine_needs[@]}" "${console_needs[@]}" drbdsetup socat smbd smbclient) ;;
       disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" cpio sqlite3) ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)
@@ -65,6 +66,7 @@ fetch_for() {
       for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done
     fi
     case $selection in
+      replicated-disks) need_kernel ;;
       resources | backup | sync-shares | instant | images | volume* | disaster-*) need_kernel; need_guest_agent ;;
     esac
   done

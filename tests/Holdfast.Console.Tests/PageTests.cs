@@ -18,6 +18,7 @@ public sealed partial class PageTests(Browser browser)
         ("/new-role", "New role", null),
         ("/new-service-role", "New role from a service", null),
         ("/databases", "Databases", null),
+        ("/disks", "Replicated disks", null),
         ("/shared-volumes", "Shared volumes", null),
         ("/coverage", "Coverage", "Protect…"),
         ("/things", "Protected items", "library"),

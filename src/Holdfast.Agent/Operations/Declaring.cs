@@ -68,8 +68,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (changed.SelectMany(role => syncs.Validate(role.After)).ToList() is { Count: > 0 } unsyncable) throw DeclarationErrors.Of(unsyncable);
         if (ClientOwners.Validate(changed.Select(role => role.After), view).ToList() is { Count: > 0 } misplaced) throw DeclarationErrors.Of(misplaced);
         if (changed.SelectMany(role => DatabaseChanges.Validate(role.Before, role.After, view)).ToList() is { Count: > 0 } refused) throw DeclarationErrors.Of(refused);
-        var unusable = changed.SelectMany(role => ReplicatedDiskRelations.Validate(role.After, view)).ToList();
-        if (unusable.Count > 0) throw DeclarationErrors.Of(unusable);
+        var diskProblems = changed.SelectMany(role => ReplicatedDiskRelations.Validate(role.After, view)).ToList();
+        if (diskProblems.Count > 0) throw DeclarationErrors.Of(diskProblems);
         if (changed.SelectMany(role => VolumeRelations.ValidateChange(role.Before, role.After, view, after.Values)).ToList() is { Count: > 0 } inUse) throw DeclarationErrors.Of(inUse);
         if (changed.SelectMany(role => Resources.Disks.IscsiDisk.ValidateChange(role.Before, role.After)).ToList() is { Count: > 0 } stale) throw DeclarationErrors.Of(stale);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);

@@ -12,6 +12,9 @@ internal static class DiskCommands
 {
     private const string CreateExample = "holdfast disk create data --on a:/dev/sdb --on b:/dev/sdb";
 
+    /// <summary>Writing the metadata and the file system of a large disk takes a while.</summary>
+    private static readonly TimeSpan SetupLimit = TimeSpan.FromMinutes(5);
+
     public static VerbGroup Create() =>
         new("disk", "Mirror local disks between two nodes with DRBD.", CreateExample, "holdfast disk status")
         {
@@ -32,6 +35,7 @@ internal static class DiskCommands
         }.Does(async (run, stop) =>
         {
             var request = new DiskCreateRequest(run.Get(name), where.Read(run, 2), run.Get(adopt), run.Get(type), run.Get(port));
+            run.Agent.AnswerLimit = SetupLimit;
             run.Report.Done(await run.Agent.CallAsync(DiskApi.Create, request, stop));
         });
     }
@@ -40,7 +44,10 @@ internal static class DiskCommands
     {
         var name = Name();
         return new Verb("grow", "Grow a mounted disk and its file system after enlarging both devices.", "holdfast disk grow data") { name }
-            .Does(async (run, stop) => run.Report.Done(await run.Agent.CallAsync(DiskApi.Grow.At(run.Get(name)), stop)));
+            .Does(async (run, stop) => {
+run.Agent.AnswerLimit = SetupLimit;
+run.Report.Done(await run.Agent.CallAsync(DiskApi.Grow.At(run.Get(name)), stop));
+});
     }
 
     private static Verb Verify()
@@ -109,6 +116,7 @@ internal static class DiskCommands
             {
                 var copy = await FindAsync(run, stop);
                 Confirmation.Ask(run, yes, $"{describe(run, copy)} Continue?");
+                run.Agent.AnswerLimit = SetupLimit;
                 run.Report.Done(await call(run, run.Get(name), copy.Node, stop));
             });
 

@@ -20,6 +20,7 @@ const routes: [string, PageOf][] = [
   ['/roles/:role/edit', page(() => import('./pages/RoleEdit'), 'RoleEdit')],
   ['/databases', page(() => import('./pages/Databases'), 'Databases')],
   ['/databases/:role', page(() => import('./pages/Database'), 'Database')],
+  ['/disks', page(() => import('./pages/ReplicatedDisks'), 'ReplicatedDisks')],
   ['/shared-volumes', page(() => import('./pages/SharedVolumes'), 'SharedVolumes')],
   ['/nodes', page(() => import('./pages/Nodes'), 'Nodes')],
   ['/nodes/:node', page(() => import('./pages/Node'), 'Node')],

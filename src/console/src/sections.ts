@@ -34,6 +34,7 @@ export const sections: Section[] = [
         also: ['/new-role', '/new-service-role'],
       },
       { to: '/databases', text: 'Databases', guide: 'replicated-postgresql', needs: 'GET /replicated-databases' },
+      { to: '/disks', text: 'Replicated disks', guide: 'two-servers', needs: 'GET /disks' },
       { to: '/shared-volumes', text: 'Shared volumes', guide: 'shared-volumes', needs: 'GET /shared-volumes' },
     ],
   },

@@ -24,6 +24,7 @@ public sealed class CommandClassificationTests
         console: address
         console second-factor: show
         database: credentials list status
+        disk: status
         fleet: activity env list log ls show snapshots
         fleet authority: show
         fleet token: list
@@ -64,6 +65,7 @@ public sealed class CommandClassificationTests
         console second-factor: set
         coverage: accept protect withdraw
         database: backup dump log prove
+        disk: create grow verify
         fleet: add backup check complete-recovery copy download enroll recover repair
         fleet token: create
         history: move

@@ -68,6 +68,9 @@ public static class Area
     /// <summary>File system stress tools on a shared volume under faults.</summary>
     public const string VolumeCampaigns = "volume-campaigns";
 
+    /// <summary>Replicated disks, with DRBD on two emulated nodes.</summary>
+    public const string ReplicatedDisks = "replicated-disks";
+
     /// <summary>Disaster recovery plans, volume recovery and the appliance.</summary>
     public const string Disaster = "disaster";
 

@@ -67,7 +67,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         var metadata = copy.Metadata is null ? null : await DiskInspector.InspectAsync(copy.Metadata, stop);
         if (metadata is not null)
         {
-            var isSame = BlockDevices.NumberOf(metadata.Path) == BlockDevices.NumberOf(data.Path);
+            var isSame = BlockDevices.Resolve(metadata.Path) == BlockDevices.Resolve(data.Path);
             RequireSuitable(isSame ? metadata with { UsedBy = "also the data device" } : metadata, MetadataBytes(data.Bytes) + (1 << 20), adopt: false);
         }
 

@@ -9,6 +9,7 @@ const kinds: Record<string, [noun: string, page: string]> = {
   vault: ['vault', '/vaults/*'],
   fleet: ['machine', '/fleet/*'],
   postgresql: ['database', '/databases/*'],
+  'replicated-disk': ['the replicated disks', '/disks'],
   'shared-volume': ['the shared volumes', '/shared-volumes'],
   cluster: ['the topology', '/cluster'],
   coverage: ['the coverage', '/coverage'],

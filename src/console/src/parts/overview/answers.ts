@@ -1,3 +1,4 @@
+import { diskTones } from '../../api/disks';
 import { path } from '../../api/client';
 import { isJob, type ClusterStatus } from '../../api/cluster';
 import type { ReplicatedDatabase } from '../../api/databases';
@@ -111,6 +112,12 @@ function clusterChecks(cluster: ClusterStatus): (Check | null)[] {
       '/nodes',
       'up',
       nodes.map((node) => ({ ...node, tone: node.state === 'up' ? 'ok' : 'warn' })),
+    ),
+    tally(
+      'Replicated disks',
+      '/disks',
+      'healthy',
+      (cluster.replicatedDisks ?? []).map(({ name, health }) => ({ name, state: health, tone: diskTones[health] })),
     ),
     tally(
       'Shared volumes',

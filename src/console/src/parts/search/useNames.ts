@@ -25,6 +25,7 @@ function clusterNames(cluster: ClusterStatus): Named[] {
       '/databases/',
       roles.filter(({ members }) => members),
     ),
+    ...named('Replicated disk', '/disks', cluster.replicatedDisks ?? []),
     ...named('Shared volume', '/shared-volumes', cluster.clusterVolumes ?? []),
     ...named('Role', '/roles/', roles),
     ...named('Node', '/nodes/', cluster.nodes),

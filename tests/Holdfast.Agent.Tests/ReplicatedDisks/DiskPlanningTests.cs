@@ -1,0 +1,88 @@
+using Holdfast.Agent.Declarations;
+using Holdfast.Agent.Status;
+using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Cluster.Upgrades;
+using Holdfast.Contracts.ReplicatedDisks;
+
+namespace Holdfast.Agent.Tests.ReplicatedDisks;
+
+[Tier(Tier.Quick), Area(Area.ReplicatedDisks)]
+public sealed class DiskPlanningTests
+{
+    [Theory]
+    [InlineData(ReplicaState.Current, true)]
+    [InlineData(ReplicaState.Unconfirmed, false)]
+    [InlineData(ReplicaState.Outdated, false)]
+    [InlineData(ReplicaState.Failed, false)]
+    public void Only_a_current_copy_takes_over_and_it_needs_no_fencing(ReplicaState peer, bool takesOver)
+    {
+        var scene = DiskScene.With(ReplicaState.Current, peer);
+
+        var outcome = WhatIf.NodesLost(scene.View, scene.Seen, [new("a")]);
+
+        Assert.Equal(takesOver ? "b" : "a", outcome.Placements[new("files")].Owner?.Value);
+        Assert.Equal(takesOver, WhatIf.Reboot(scene.View, scene.Seen, new("a")).Yes);
+        Assert.Equal(takesOver ? DiskHealth.Healthy : DiskHealth.Degraded, DiskStatus.Describe(scene.View, scene.View.FindDisk("data")!).Health);
+    }
+
+    [Fact]
+    public void A_node_that_serves_a_diskless_owner_cannot_be_rebooted()
+    {
+        var scene = DiskScene.With(ReplicaState.Failed, ReplicaState.Current);
+
+        Assert.False(WhatIf.Reboot(scene.View, scene.Seen, new("b")).Yes);
+        Assert.Single(WhatIf.NodesLost(scene.View, scene.Seen, [new("b")]).Waiting);
+    }
+
+    [Fact]
+    public void An_upgrade_waits_for_a_resync_and_the_disk_stays_mounted_in_a_suspension()
+    {
+        var view = DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).View;
+
+        Assert.Single(StandbyReadiness.Pending(view, new("a")));
+        Assert.Empty(StandbyReadiness.Pending(view, new("b")));
+        Assert.Equal(["files/disk"], FailsafeRules.FencedDisks(view));
+    }
+
+    [Fact]
+    public void No_copy_is_current_after_the_store_went_back()
+    {
+        var view = DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).View;
+
+        view = view with { Settings = view.Settings! with { Generation = view.Settings.Generation + 1 } };
+
+        Assert.All(view.FindDisk("data")!.Copies, copy => Assert.Equal(ReplicaState.Unconfirmed, copy.State));
+    }
+
+    [Theory]
+    [InlineData("/dev/holdfast/data", 0)]
+    [InlineData("/dev/sdc", 0)]
+    [InlineData("/dev/holdfast/other", 1)]
+    [InlineData("/dev/sdb", 1)]
+    [InlineData("/dev/drbd7800", 1)]
+    public void A_role_cannot_name_a_missing_disk_or_bypass_replication(string device, int problems)
+    {
+        var view = DiskScene.With(ReplicaState.Current, ReplicaState.Current, device).View;
+
+        Assert.Equal(problems, ReplicatedDiskRelations.Validate(view.Roles[new("files")].Value, view).Count());
+    }
+
+    [Theory]
+    [InlineData(DrbdLink.Verifying, 4096L)]
+    [InlineData(DrbdLink.Connecting, null)]
+    public void Only_an_uninterrupted_comparison_has_a_result(DrbdLink meanwhile, long? differing)
+    {
+        var disk = DiskScene.With(ReplicaState.Current, ReplicaState.Current).View.FindDisk("data")!;
+        var drbd = new DrbdState(DrbdLink.Connected, DrbdDisk.UpToDate, DrbdDisk.UpToDate) { OutOfSyncBytes = 4096 };
+        var facts = new ReplicaFacts(disk with { VerifyDue = DateTimeOffset.MinValue }, new("a"), drbd, default);
+        var verifier = new ReplicaVerifier();
+        Assert.True(ReplicaVerifier.IsDue(facts));
+
+        verifier.Started(facts);
+
+        Assert.Null(verifier.Observe(facts with { Drbd = drbd with { Link = meanwhile } }));
+        Assert.Equal(differing, verifier.Observe(facts)?.DifferingBytes);
+    }
+}

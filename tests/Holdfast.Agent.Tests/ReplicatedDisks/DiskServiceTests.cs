@@ -1,0 +1,156 @@
+using System.Text.Json.Serialization.Metadata;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
+using Holdfast.Agent.ReplicatedDisks;
+using Holdfast.Agent.Resources.Drbd;
+using Holdfast.Cluster;
+using Holdfast.Cluster.Leases;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Cluster.Tests.Planning;
+using Holdfast.Contracts.ReplicatedDisks;
+using Holdfast.Store;
+using Holdfast.Store.Registry;
+using Holdfast.Store.Tests.Memory;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Holdfast.Agent.Tests.ReplicatedDisks;
+
+[Tier(Tier.Quick), Area(Area.ReplicatedDisks)]
+public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
+{
+    private readonly MemoryClusterStore _memory = new();
+    private readonly EventJournal _journal = new(null, NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance);
+    private readonly FakeNodes _nodes = new();
+    private readonly ClusterFeed _feed;
+    private readonly DiskStore _store;
+    private readonly DiskService _disks;
+    private readonly DiskProvisioner _provisioner;
+
+    public DiskServiceTests()
+    {
+        _feed = new(_memory, NodeClock.Instance, TimeProvider.System);
+        _store = new(_memory, _feed, _journal, TimeProvider.System);
+        _disks = new(_store, _nodes, TimeProvider.System);
+        _provisioner = new(_store, _disks, _nodes, TimeProvider.System);
+    }
+
+    public Task InitializeAsync() => LoadAsync(DiskScene.With(ReplicaState.Current, ReplicaState.Outdated));
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _journal.DisposeAsync();
+        await _memory.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_new_disk_is_formatted_on_its_smaller_device_and_gets_a_free_port()
+    {
+        await _provisioner.CreateAsync(new("new", [At("a"), At("b", "/dev/small")]), default);
+
+        Assert.Equal(["b ext4", "a "], _nodes.Initialized);
+        Assert.Equal("a Outdated, b Current", States("new"));
+        Assert.Equal(7801, _store.View.FindDisk("new")!.Port);
+    }
+
+    [Fact]
+    public async Task Nothing_is_initialized_for_a_request_that_cannot_work()
+    {
+        DiskLocation[] adopted = [At("a") with { Metadata = "/dev/m" }, At("b", "/dev/small") with { Metadata = "/dev/m" }];
+
+        await RefusedAsync("already exists", _provisioner.CreateAsync(new("data", [At("a"), At("b")]), default));
+        await RefusedAsync("different nodes", _provisioner.CreateAsync(new("new", [At("a"), At("a")]), default));
+        await RefusedAsync("metadata", _provisioner.CreateAsync(new("new", [At("a"), At("b")], Adopt: true), default));
+        await RefusedAsync("too small", _provisioner.CreateAsync(new("new", adopted, Adopt: true), default));
+        await RefusedAsync("too small", _provisioner.ReplaceAsync("data", new("b", At("b", "/dev/small")), default));
+
+        Assert.Empty(_nodes.Initialized);
+    }
+
+    [Fact]
+    public async Task The_only_current_copy_is_never_given_up()
+    {
+        await RefusedAsync("is not current", _provisioner.ReplaceAsync("data", new("a", At("c")), default));
+        await RefusedAsync("is not current", _disks.RepairAsync("data", "a", default));
+        await RefusedAsync("uses disk", _disks.DeleteAsync("data", default));
+
+        await _provisioner.ReplaceAsync("data", new("b", At("c")), default);
+
+        Assert.Equal("a Current, c Outdated", States("data"));
+    }
+
+    [Fact]
+    public async Task A_promotion_is_forced_only_for_a_consistent_copy_whose_current_peer_is_down()
+    {
+        await RefusedAsync("has a current copy", _disks.PromoteAsync("data", "b", default));
+        await LoadAsync(DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).Lease("a", lease => lease with { State = LeaseState.Ended }));
+        _nodes.Disk = DrbdDisk.Inconsistent;
+        await RefusedAsync("did not finish", _disks.PromoteAsync("data", "b", default));
+        _nodes.Disk = DrbdDisk.Consistent;
+
+        Assert.Contains("are lost", await _disks.PromoteAsync("data", "b", default));
+        Assert.Equal("a Outdated, b Current", States("data"));
+    }
+
+    [Theory]
+    [InlineData("disks/data")]
+    [InlineData("placements/files")]
+    public async Task A_commit_fails_after_the_record_or_the_placement_was_written(string key)
+    {
+        var view = _store.View;
+        var stored = (await _memory.ReadAsync("", default)).Records[key];
+        await _memory.CommitAsync(new([], [new(key, stored.Value)]), default);
+
+        Assert.False(await _store.TryCommitAsync(view, "data", view.FindDisk("data"), default));
+    }
+
+    private static DiskLocation At(string node, string device = "/dev/sdc") => new(node, device, null, $"fd00::{node}");
+
+    private static async Task RefusedAsync(string text, Task request) =>
+        Assert.Contains(text, (await Assert.ThrowsAsync<HoldfastException>(() => request)).Message);
+
+    private string States(string name) =>
+        string.Join(", ", _store.View.FindDisk(name)!.Copies.Select(copy => $"{copy.Node} {copy.State}"));
+
+    private async Task LoadAsync(Scene scene)
+    {
+        var (view, json) = (scene.View, RegistryJson.Default);
+        await _memory.CommitAsync(new([], [
+            Write(RegistryKeys.Settings, view.Settings!, json.ClusterSettings),
+            Write("disks/data", view.FindDisk("data")!, json.DiskRecord),
+            Write("roles/files", view.RoleOfDisk("data")!, json.RoleSpec),
+            Write("placements/files", scene.PlacementOf("files"), json.Placement),
+            .. view.Nodes.Select(node => Write(RegistryKeys.Node(node.Key), node.Value.Value, json.NodeRecord)),
+            .. view.Leases.Select(lease => Write(RegistryKeys.Lease(lease.Key), lease.Value.Value, json.LeaseRecord)),
+        ]), default);
+        await _feed.RefreshAsync(default);
+
+        static StoreWrite Write<T>(string key, T value, JsonTypeInfo<T> type) => new(key, RegistryJson.Encode(value, type));
+    }
+
+    private sealed class FakeNodes : IReplicaNodes
+    {
+        public List<string> Initialized { get; } = [];
+
+        public DrbdDisk Disk { get; set; } = DrbdDisk.UpToDate;
+
+        public Task<ReplicaSurvey> SurveyAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken)
+        {
+            var copy = order.Disk.On(node)!;
+            return Task.FromResult(new ReplicaSurvey(copy, copy.Device == "/dev/small" ? 50 : 100, 512, null));
+        }
+
+        public Task InitializeAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken)
+        {
+            Initialized.Add($"{node} {order.FileSystem}");
+            return Task.CompletedTask;
+        }
+
+        public Task<long> GrowAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task<DiskActivity?> FindActivityAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) =>
+            Task.FromResult<DiskActivity?>(new(false, DrbdLink.Connected, Disk, false, 100, 0, null));
+    }
+}

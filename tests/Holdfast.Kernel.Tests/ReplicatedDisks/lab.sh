@@ -1,0 +1,120 @@
+# shellcheck shell=bash
+# Nodes a and b in VMs, with their files in $LAB. Network 0 is the cluster's, 1 replicates, and 2 is the test's own.
+# To save emulation, the command line and the cluster store, a PostgreSQL server, run on the host.
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+product=$(dirname "$(realpath "${HOLDFAST_PROGRAM:-$here/../../../dist/holdfast}")")
+kernel=$(realpath "${HOLDFAST_KERNEL:-$here/../../../artifacts/kernel}")
+declare -A host=([a]=11 [b]=12)
+# The guests' clocks run this many times slower, or emulated agents could not keep their leases.
+slowdown=${SLOWDOWN:-3}
+# shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/stages.sh
+source "$here/stages.sh"
+
+fail() {
+  echo "FAILED: $*" >&2
+  exit 1
+}
+
+eventually() {
+  local end=$((SECONDS + ${PATIENCE:-400}))
+  until "$@" >/dev/null 2>&1; do
+    ((SECONDS < end)) || fail "timed out: $*"
+    sleep 1
+  done
+}
+
+# on NODE SCRIPT
+on() {
+  local output
+  output=$(printf '(set -e; %s\n) </dev/null; echo "exit $?"\n' "$2" |
+    socat -t "${PATIENCE:-400}" - "TCP:10.9.2.${host[$1]}:23,connect-timeout=5")
+  printf %s "${output%exit *}"
+  [[ $output == *'exit 0' ]]
+}
+
+# holdfast NODE ARGUMENT…
+holdfast() { HOLDFAST_RUN=$LAB/$1 "$product/holdfast" "${@:2}"; }
+
+# api NODE PATH [CURL OPTION…]
+api() { curl -sS --fail-with-body -m 200 --unix-socket "$LAB/$1/agent.sock" "http://node/v1/$2" "${@:3}"; }
+
+# answers NODE PATH CONDITION
+answers() { [[ $(api "$1" "$2" -m 30 | jq "$3") == true ]]; }
+
+# refused TEXT COMMAND…
+refused() {
+  local output
+  if output=$("${@:2}" 2>&1) || [[ $output != *"$1"* ]]; then fail "not refused with '$1': ${*:2}: $output"; fi
+}
+
+# unplug NODE NETWORK…: the node's card keeps its link.
+unplug() { for network in "${@:2}"; do ip link set "tap$1$network" nomaster; done; }
+
+plug() { for network in "${@:2}"; do ip link set "tap$1$network" master "net$network"; done; }
+
+power_on() {
+  local options="-cpu Nehalem -pidfile $LAB/$1/pid -monitor unix:$LAB/$1/monitor,server=on,wait=off" disk network khz
+  for disk in "$1"/vd{a,b,c,d,e} shared; do
+    options+=" -drive if=virtio,format=raw,cache=unsafe,file.locking=off,file=$LAB/$disk"
+  done
+  for network in 0 1 2; do
+    options+=" -netdev tap,id=n$network,ifname=tap$1$network,script=no,downscript=no"
+    options+=" -device virtio-net-pci,netdev=n$network,romfile=,addr=1$network,mac=52:54:00:00:0$network:${host[$1]}"
+  done
+  khz=$(awk -v by="$slowdown" '/^bogomips/ { printf "%d", $3 * 500 * by; exit }' /proc/cpuinfo)
+  sleep infinity | TMPDIR=$LAB HOLDFAST_MACHINE_QEMU=$options \
+    HOLDFAST_MACHINE_BOOT="tsc_early_khz=$khz tsc=reliable no_timer_check cryptomgr.notests HOST=${host[$1]} PRODUCT=$product" \
+    sh "$here/../Machine/boot.sh" "$kernel" "${here%/*}" "$here/node.sh" 2>&1 | cat >>"$LAB/$1/log" &
+}
+
+power_off() {
+  local pid
+  pid=$(<"$LAB/$1/pid")
+  kill -KILL "$pid"
+  eventually test ! -e "/proc/$pid/fd/0"
+}
+
+create_lab() {
+  local node network postgres=(/usr/lib/postgresql/*/bin) as=(setpriv --reuid postgres --regid postgres --clear-groups)
+  cd "$LAB" || exit
+  chmod 755 .
+  ip link set lo up
+  for network in 0 1 2; do
+    ip link add "net$network" address "52:54:00:00:0$network:01" up type bridge
+    ip address add "10.9.$network.1/24" dev "net$network"
+  done
+  mkfs.ext4 -q shared 32M >/dev/null
+  for node in a b; do
+    mkdir $node
+    mkfs.ext4 -q $node/vda 1G >/dev/null
+    truncate -s 48M $node/vd{b,c}
+    truncate -s 32M $node/vd{d,e}
+    for network in 0 1 2; do
+      ip tuntap add "tap$node$network" mode tap
+      ip link set "tap$node$network" up master "net$network"
+    done
+    power_on $node
+    socat UNIX-LISTEN:$node/agent.sock,fork "TCP:10.9.2.${host[$node]}:24,connect-timeout=5" 2>/dev/null &
+  done
+  socat -u UDP-RECV:25 OPEN:acknowledged,creat,append &
+  install -d -o postgres store
+  "${as[@]}" "${postgres[0]}/initdb" --no-sync --no-locale -A trust -D store >/dev/null
+  echo 'host all all 10.9.0.0/24 trust' >>store/pg_hba.conf
+  "${as[@]}" "${postgres[0]}/postgres" -D store -h 10.9.0.1 -k '' >store.log 2>&1 &
+}
+
+create_cluster() {
+  local node
+  for node in a b; do eventually curl -sm 30 --unix-socket "$LAB/$node/agent.sock" http://node/v1/cluster; done
+  holdfast a cluster create office --node a --address 10.9.0.11 --profile wan --no-management \
+    --store 'postgres://postgres@10.9.0.1/postgres?sslmode=disable'
+  holdfast b node join --node b --address 10.9.0.12 --token "$(holdfast a cluster token --json | jq -r .token)"
+}
+
+diagnose() {
+  for node in a b; do
+    tail -n 50 "$LAB/$node/log"
+    PATIENCE=20 on $node 'cat /proc/drbd; dmesg | tail -n 25' || true
+    api $node disks -m 20 || true
+  done
+}

@@ -1,0 +1,243 @@
+# shellcheck shell=bash disable=SC2154
+# After create_disk and start_writer, each stage starts and ends with a healthy disk and the writer running.
+
+owner() { api a disks/data | jq -r .owner; }
+other() { tr ab ba <<<"$1"; }
+acknowledged() { wc -l <"$LAB/acknowledged"; }
+writer_run() { tail -n 1 "$LAB/acknowledged" | cut -d ' ' -f 1; }
+has_more() { (($(acknowledged) > $1)); }
+has_restarted() { [[ $(writer_run) != "$1" ]]; }
+writes() { eventually has_more $(($(acknowledged) + 5)); }
+apply() { holdfast a apply -f - <<<"$1"; }
+
+# copy_is ASKED NODE STATE
+copy_is() { eventually answers "$1" disks/data ".copies[] | select(.node == \"$2\").state == \"$3\""; }
+
+healthy() {
+  eventually answers a "disks/${1:-data}" '.health == "healthy" and all(.copies[]; .activity.link == "connected")'
+}
+
+# has_every_record NODE
+has_every_record() {
+  sort "$LAB/acknowledged" >"$LAB/expected"
+  on "$1" 'cat /srv/data/records' | sort | comm -13 - "$LAB/expected" >"$LAB/lost"
+  [[ ! -s $LAB/lost ]] || fail "$(wc -l <"$LAB/lost") acknowledged records are lost"
+  echo "$1 has all $(wc -l <"$LAB/expected") acknowledged records" >&2
+}
+
+# settled [RUN]: with RUN, the writer must not have been restarted.
+settled() {
+  healthy
+  writes
+  if (($#)) && has_restarted "$1"; then fail 'the writer was restarted'; fi
+  has_every_record "$(owner)"
+  if grep -i 'split.brain' "$LAB"/?/log; then fail 'DRBD saw a split brain'; fi
+}
+
+create_disk() {
+  refused 'holds data' holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/vdf
+  holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/dm-0 --address a:10.9.1.11 --address b:10.9.1.12
+  healthy
+  holdfast b disk status
+}
+
+# start_writer [KEYS OF THE DISK]
+start_writer() {
+  apply "roles: { writer: { resources: {
+    disk: { type: disk, ${1:-device: /dev/holdfast/data}, target: /srv/data },
+    main: { type: process, depends-on: [disk], user: root, command: [/usr/bin/perl, $here/writer.pl, /srv/data/records] }
+  } } }"
+  writes
+}
+
+move() {
+  local run
+  run=$(writer_run)
+  holdfast a role move writer --to "$(other "$(owner)")"
+  eventually has_restarted "$run"
+  settled
+}
+
+cut_replication() {
+  local primary secondary run
+  primary=$(owner) secondary=$(other "$primary") run=$(writer_run)
+  unplug a 1
+  copy_is a "$secondary" outdated
+  writes
+  refused 'no current copy' holdfast a role move writer --to "$secondary"
+  refused 'has a current copy' holdfast a disk promote data "$secondary" --force
+  refused 'no current copy' holdfast a can-i-reboot "$primary"
+  plug a 1
+  settled "$run"
+}
+
+stall_network() {
+  local run before
+  run=$(writer_run)
+  unplug a 0 1
+  unplug b 0 1
+  sleep "$slowdown"
+  before=$(acknowledged)
+  sleep $((9 * slowdown))
+  if has_more "$before"; then fail 'a write completed without the peer and the store'; fi
+  plug a 0 1
+  plug b 0 1
+  settled "$run"
+}
+
+# The former primary is frozen with writes of its own, and must rejoin without a reset.
+isolate_primary() {
+  local primary run
+  primary=$(owner) run=$(writer_run)
+  unplug "$primary" 0 1
+  eventually has_restarted "$run"
+  writes
+  run=$(writer_run)
+  plug "$primary" 0 1
+  settled "$run"
+}
+
+cut_primary_power() {
+  local primary run
+  primary=$(owner) run=$(writer_run)
+  power_off "$primary"
+  power_on "$primary"
+  eventually has_restarted "$run"
+  settled
+}
+
+cut_secondary_power() {
+  local primary secondary run
+  primary=$(owner) secondary=$(other "$primary") run=$(writer_run)
+  power_off "$secondary"
+  power_on "$secondary"
+  copy_is "$primary" "$secondary" outdated
+  writes
+  settled "$run"
+}
+
+cut_all_power() {
+  power_off a
+  power_off b
+  power_on a
+  power_on b
+  settled
+}
+
+set_table() { on "$1" "dmsetup load data --table '$2'; dmsetup --noudevsync resume --nolockfs data"; }
+
+fail_primary_disk() {
+  local primary run
+  primary=$(owner) run=$(writer_run)
+  set_table "$primary" '0 65536 error'
+  copy_is a "$primary" failed
+  writes
+  if has_restarted "$run"; then fail 'a failed disk restarted the writer'; fi
+  refused 'only current copy' holdfast a can-i-reboot "$(other "$primary")"
+  holdfast a role move writer
+  eventually has_restarted "$run"
+  holdfast a disk replace data "$primary" --on "$primary:/dev/vdc"
+  settled
+}
+
+verify() {
+  local before
+  before=$(api a disks/data | jq .verifiedAt)
+  holdfast a disk verify data
+  eventually answers a disks/data ".verifiedAt != $before"
+}
+
+repair() {
+  local secondary run
+  secondary=$(other "$(owner)") run=$(writer_run)
+  dd if=/dev/urandom of="$LAB/$secondary/vdb" bs=4k seek=7000 count=1 conv=notrunc status=none
+  verify
+  answers a disks/data '.differingBytes == 4096 and .health == "degraded"' || fail 'not exactly one block differs'
+  holdfast a disk repair data "$secondary"
+  settled "$run"
+}
+
+grow() {
+  local run
+  run=$(writer_run)
+  set_table a '0 98304 linear /dev/vdb 0'
+  set_table b '0 98304 linear /dev/vdb 0'
+  holdfast a disk grow data
+  (($(on "$(owner)" 'df --output=size /srv/data | tail -n 1') > 36000)) || fail 'the file system did not grow'
+  settled "$run"
+}
+
+# Stops the writer, and compares the two images without DRBD.
+compare_copies() {
+  local images
+  holdfast a role stop writer
+  eventually answers a disks/data 'all(.copies[]; .activity.isPrimary == false)'
+  mapfile -t images < <(api a disks/data | jq -r '.copies[] | .node + (.device | ltrimstr("/dev") | sub("dm-0"; "vdb"))')
+  cmp -n "$(api a disks/data | jq '.copies[0].activity.bytes')" "$LAB/${images[0]}" "$LAB/${images[1]}"
+  e2fsck -fn "$LAB/${images[0]}"
+}
+
+adopt() {
+  mkdir -p "$LAB/old/public"
+  echo adopted >"$LAB/old/public/file"
+  mkfs.ext4 -q -d "$LAB/old" "$LAB/a/vdd"
+  holdfast b disk create old --adopt --on a:/dev/vdd --on b:/dev/vdd --metadata a:/dev/vde --metadata b:/dev/vde
+  healthy old
+}
+
+is_shared() { [[ $(smbclient -N //10.9.0.45/public -E -c 'get file -') == *adopted* ]]; }
+
+# After adopt.
+share_files() {
+  apply 'roles: { files: { preferred-owners: [b], resources: {
+    disk: { type: disk, device: /dev/holdfast/old, target: /srv/files },
+    address: { type: ip-address, address: 10.9.0.45/24 },
+    public: { type: file-share, depends-on: [disk, address], protocol: smb, path: /srv/files/public,
+      state: /srv/files/.samba }
+  } } }'
+  eventually is_shared
+  refused 'uses disk old' holdfast a disk delete old
+  holdfast a role move files --to a
+  eventually answers a disks/old '.owner == "a"'
+  eventually is_shared
+  holdfast a role delete files
+  eventually answers a disks/old '.role == null'
+}
+
+# After adopt.
+share_volume() {
+  holdfast a volume create old --device /dev/holdfast/old --path /srv/old
+  eventually on a 'grep adopted /srv/old/public/file'
+  eventually on b 'grep adopted /srv/old/public/file; echo new >/srv/old/new; sync /srv/old/new'
+  holdfast a volume move old --wait --timeout 5m
+  on a 'grep new /srv/old/new'
+  holdfast a role delete old
+  eventually answers a disks/old '.role == null'
+}
+
+delete_adopted() {
+  holdfast a disk delete old
+  eventually on a 'test ! -e /dev/drbd7801'
+  eventually on b 'test ! -e /dev/drbd7801'
+  cmp "$LAB"/{a,b}/vdd
+}
+
+# The only stage that loses records, on request.
+force_promotion() {
+  local primary secondary run
+  primary=$(owner) secondary=$(other "$primary") run=$(writer_run)
+  cp "$LAB/acknowledged" "$LAB/mirrored"
+  unplug "$primary" 1
+  copy_is a "$secondary" outdated
+  writes
+  unplug "$primary" 0
+  eventually answers "$secondary" disks/data '.health == "unavailable"'
+  refused 'are lost' holdfast "$secondary" disk promote data "$secondary"
+  if has_restarted "$run"; then fail 'an outdated copy took over'; fi
+  cat "$LAB/mirrored" >"$LAB/acknowledged"
+  holdfast "$secondary" disk promote data "$secondary" --force
+  eventually has_restarted "$run"
+  plug "$primary" 0 1
+  healthy
+  has_every_record "$secondary"
+}
