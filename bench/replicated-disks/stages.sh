@@ -23,7 +23,7 @@ compare_writes() {
 
 measure_writes() {
   apply 'roles: { writer: { preferred-owners: [a], resources: {
-    disk: { type: disk, device: /dev/holdfast/data, target: /srv/data } } } }'
+    disk: { type: disk, device: /dev/drbd/holdfast/data, target: /srv/data } } } }'
   configure_manually
   eventually on a 'mountpoint /srv/data'
   compare_writes '16 MiB' 'bs=1M count=16 oflag=direct'

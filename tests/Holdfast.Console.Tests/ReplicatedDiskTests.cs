@@ -27,9 +27,23 @@ public sealed class ReplicatedDiskTests(Browser browser)
             new("a", "/dev/sdb", null, "10.0.1.11", ReplicaState.Current, null),
             new("b", "/dev/sdb", null, "10.0.1.12", ReplicaState.Outdated, "All writes since noon are lost.", resync),
         ];
-        var disk = new ReplicatedDisk("data", "/dev/holdfast/data", 7800, DiskHealth.Unavailable, "files", null, copies, ["Node a is down."], null, null, 0);
+        var disk = new ReplicatedDisk(
+            "data",
+            "/dev/drbd/holdfast/data",
+            7900,
+            DiskHealth.Unavailable,
+            "files",
+            null,
+            copies,
+            ["Node a is down."],
+            null,
+            null,
+            0
+        );
         var body = JsonSerializer.Serialize(new([disk]), ApiJson.Default.ReplicatedDiskList);
-        await window.Page.RouteAsync("**/api/v1/disks", route => route.FulfillAsync(new() { ContentType = "application/json", Body = body }));
+        await window.Page.RouteAsync("**/api/v1/disks", route =>
+            route.FulfillAsync(new() { ContentType = "application/json", Body = body })
+        );
 
         await window.SeesAsync("Secondary, resync target (42%)");
         await window.CheckPageAsync("disk-list");

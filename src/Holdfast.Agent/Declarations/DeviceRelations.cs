@@ -13,7 +13,12 @@ internal static class DeviceRelations
 {
     private const string Advice = "two owners would destroy its file system. Choose another device.";
 
-    private static readonly string[] GlobalPaths = ["/dev/disk/by-id/", "/dev/disk/by-partuuid/", DiskRecords.DevicePrefix];
+    private static readonly string[] GlobalPaths =
+    [
+        "/dev/disk/by-id/",
+        "/dev/disk/by-partuuid/",
+        DiskRecords.DevicePrefix,
+    ];
 
     /// <summary>Compares the devices as they are declared.</summary>
     public static IEnumerable<SpecProblem> Validate(RoleSpec role, IEnumerable<RoleSpec> all) =>

@@ -19,17 +19,29 @@ internal static class ReplicatedDiskRelations
     {
         if (DiskRecords.NameIn(resource) is { } name)
         {
-            var disks = role.Resources.Select(DiskRecords.NameIn).OfType<string>().Select(view.FindDisk).OfType<DiskRecord>();
-            return view.FindDisk(name) is not { } disk ? $"there is no replicated disk {name}; create it with 'holdfast disk create'."
-                : disk.Copies.Any(copy => view.MayOwn(role, copy.Node) && disks.All(other => other.On(copy.Node) is not null)) ? null
+            var disks = role
+                .Resources.Select(DiskRecords.NameIn)
+                .OfType<string>()
+                .Select(view.FindDisk)
+                .OfType<DiskRecord>();
+            return view.FindDisk(name) is not { } disk
+                    ? $"there is no replicated disk {name}; create it with 'holdfast disk create'."
+                : disk.Copies.Any(copy =>
+                    view.MayOwn(role, copy.Node) && disks.All(other => other.On(copy.Node) is not null)
+                )
+                    ? null
                 : "no possible owner has a copy of each replicated disk of this role; see 'holdfast disk status'.";
         }
 
         var device = RoleDisks.DeviceOf(resource);
-        var bypassed = view.AllDisks().FirstOrDefault(disk =>
-            device == $"/dev/drbd{disk.Port}"
-            || device == $"UUID={disk.AdoptedUuid}"
-            || disk.Copies.Any(copy => copy.Device == device && view.MayOwn(role, copy.Node)));
-        return bypassed is null ? null : $"{device} belongs to a replicated disk; use {DiskRecords.DevicePrefix}{bypassed.Name}.";
+        var bypassed = view.AllDisks()
+            .FirstOrDefault(disk =>
+                device == $"/dev/drbd{disk.Port}"
+                || device == $"UUID={disk.AdoptedUuid}"
+                || disk.Copies.Any(copy => copy.Device == device && view.MayOwn(role, copy.Node))
+            );
+        return bypassed is null
+            ? null
+            : $"{device} belongs to a replicated disk; use {DiskRecords.DevicePrefix}{bypassed.Name}.";
     }
 }

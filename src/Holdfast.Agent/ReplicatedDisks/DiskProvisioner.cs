@@ -13,7 +13,7 @@ namespace Holdfast.Agent.ReplicatedDisks;
 /// <summary>Creates disks and replaces copies. A new copy is recorded as failed until it is initialized.</summary>
 internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IReplicaNodes nodes, TimeProvider time)
 {
-    private const int FirstPort = 7800;
+    private const int FirstPort = 7900;
     private static readonly TimeSpan VerifyEvery = TimeSpan.FromDays(30);
 
     public async Task<string> CreateAsync(DiskCreateRequest request, CancellationToken stop)
@@ -21,7 +21,12 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
         var (disk, fileSystem) = (Declare(request), request.Adopt ? null : request.FileSystem ?? "ext4");
         var source = await nodes.SurveyAsync(disk.Copies[0].Node, new(disk, request.Adopt, fileSystem), stop);
         var target = await nodes.SurveyAsync(disk.Copies[1].Node, new(disk, FileSystem: fileSystem), stop);
-        disk = disk with { Copies = [source.Copy, target.Copy], AdoptedUuid = source.Uuid, SectorBytes = source.SectorBytes };
+        disk = disk with
+        {
+            Copies = [source.Copy, target.Copy],
+            AdoptedUuid = source.Uuid,
+            SectorBytes = source.SectorBytes,
+        };
         if (!request.Adopt && target.Bytes < source.Bytes)
             (source, target) = (target, source);
         RequireFit(disk, target, source.Bytes);
@@ -62,11 +67,15 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             throw DiskService.Refused($"Node {kept.Node} cannot read its copy of disk {name}.", "Bring it back first.");
         RequireFit(disk, survey, source.Bytes);
 
-        await disks.UpdateAsync(name, (view, present) =>
-        {
-            DiskService.RequireDispensable(view, present, RequireSame(present, old));
-            return disk = present.With(old.Node, survey.Copy);
-        }, stop);
+        await disks.UpdateAsync(
+            name,
+            (view, present) =>
+            {
+                DiskService.RequireDispensable(view, present, RequireSame(present, old));
+                return disk = present.With(old.Node, survey.Copy);
+            },
+            stop
+        );
         await InitializeTargetAsync(disk, survey.Copy, stop);
         return $"Disk {name} is being copied from {kept.Node} to {survey.Copy.Device} on {copy.Node}.";
     }
@@ -78,16 +87,27 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
     private static void RequireUnused(ClusterView view, DiskRecord disk)
     {
         if (view.AllDisks().FirstOrDefault(other => other.Name == disk.Name || other.Port == disk.Port) is { } used)
-            throw new HoldfastException(ErrorKind.Conflict, "disk.exists", $"Disk {used.Name} already exists, on port {used.Port}.", "Choose another name or port.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "disk.exists",
+                $"Disk {used.Name} already exists, on port {used.Port}.",
+                "Choose another name or port."
+            );
     }
 
     private static void RequireFit(DiskRecord disk, ReplicaSurvey target, long bytes)
     {
         var device = $"{target.Copy.Device} on {target.Copy.Node}";
         if (target.Bytes < bytes)
-            throw DiskService.Refused($"{device} is {bytes - target.Bytes} bytes too small.", "Choose a larger device.");
+            throw DiskService.Refused(
+                $"{device} is {bytes - target.Bytes} bytes too small.",
+                "Choose a larger device."
+            );
         if (target.SectorBytes != disk.SectorBytes)
-            throw DiskService.Refused($"{device} has another sector size than the other copy.", "Compare 'lsblk --topology' on both nodes.");
+            throw DiskService.Refused(
+                $"{device} has another sector size than the other copy.",
+                "Compare 'lsblk --topology' on both nodes."
+            );
     }
 
     private static void RequirePair(DiskReplica one, DiskReplica other)
@@ -133,7 +153,9 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
         if (isAdopted != location.Metadata is not null)
             throw DiskService.Invalid("Each copy of an adopted disk needs a metadata device, and no other has one.");
         if (!IPAddress.TryParse(location.Address ?? node.Address, out var address))
-            throw DiskService.Invalid($"'{location.Address ?? node.Address}' is not an IP address; give one for {node.Name}.");
+            throw DiskService.Invalid(
+                $"'{location.Address ?? node.Address}' is not an IP address; give one for {node.Name}."
+            );
         return new()
         {
             Node = node.Name,

@@ -19,7 +19,12 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
 
     public static DiskRecord Find(ClusterView view, string name) =>
         view.FindDisk(name)
-        ?? throw new HoldfastException(ErrorKind.NotFound, "disk.not-found", $"There is no replicated disk {name}.", "See 'holdfast disk status'.");
+        ?? throw new HoldfastException(
+            ErrorKind.NotFound,
+            "disk.not-found",
+            $"There is no replicated disk {name}.",
+            "See 'holdfast disk status'."
+        );
 
     public static DiskReplica CopyOn(DiskRecord disk, string? node) =>
         disk.Copies.FirstOrDefault(copy => copy.Node.Value == node)
@@ -30,9 +35,15 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
     {
         var other = disk.PeerOf(copy.Node);
         if (other.State != ReplicaState.Current)
-            throw Refused($"The other copy of disk {disk.Name}, on {other.Node}, is not current.", $"See 'holdfast disk status {disk.Name}'.");
+            throw Refused(
+                $"The other copy of disk {disk.Name}, on {other.Node}, is not current.",
+                $"See 'holdfast disk status {disk.Name}'."
+            );
         if (view.OwnerOfDisk(disk.Name) == copy.Node)
-            throw Refused($"Disk {disk.Name} is in use on {copy.Node}.", $"First run 'holdfast role move {view.RoleOfDisk(disk.Name)!.Name} --to {other.Node}'.");
+            throw Refused(
+                $"Disk {disk.Name} is in use on {copy.Node}.",
+                $"First run 'holdfast role move {view.RoleOfDisk(disk.Name)!.Name} --to {other.Node}'."
+            );
     }
 
     public async Task<ReplicatedDiskList> ListAsync(CancellationToken stop) =>
@@ -60,29 +71,47 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
     {
         var now = time.GetUtcNow();
         await UpdateAsync(name, (_, disk) => disk.VerifyDue <= now ? disk : disk with { VerifyDue = now }, stop);
-        return $"The copies of disk {name} are compared as soon as both are current. See 'holdfast disk status {name}'.";
+        return $"The copies of disk {name} are compared once both are current. See 'holdfast disk status {name}'.";
     }
 
     public async Task<string> ScheduleAsync(string name, string? text, CancellationToken stop)
     {
-        TimeSpan? every = text == "never" ? null
-            : Durations.TryParse(text ?? "", out var interval) && interval is { TotalHours: >= 1, TotalDays: <= 366 } ? interval
+        TimeSpan? every =
+            text == "never" ? null
+            : Durations.TryParse(text ?? "", out var interval) && interval is { TotalHours: >= 1, TotalDays: <= 366 }
+                ? interval
             : throw Invalid($"The interval is '{text}'; it must be a duration from 1h to 366d, or never.");
-        await UpdateAsync(name, (_, disk) => disk with { VerifyEvery = every, VerifyDue = time.GetUtcNow() + every }, stop);
+        await UpdateAsync(
+            name,
+            (_, disk) => disk with { VerifyEvery = every, VerifyDue = time.GetUtcNow() + every },
+            stop
+        );
         return $"The copies of disk {name} are compared {(every is null ? "only on request" : $"every {text}")}.";
     }
 
     public async Task<string> RepairAsync(string name, string? node, CancellationToken stop)
     {
         var status = await DescribeAsync(name, stop);
-        await UpdateAsync(name, (view, disk) =>
-        {
-            var copy = CopyOn(disk, node);
-            RequireDispensable(view, disk, copy);
-            if (disk.DifferingBytes == 0 || status.Copies.Any(one => one.Activity is not { Link: DrbdLink.Connected, Disk: DrbdDisk.UpToDate }))
-                throw Refused($"The copies of disk {name} are not known to differ, or are not connected and idle.", $"See 'holdfast disk status {name}'.");
-            return disk.WithOnly(disk.PeerOf(copy.Node).Node, time.GetUtcNow());
-        }, stop);
+        await UpdateAsync(
+            name,
+            (view, disk) =>
+            {
+                var copy = CopyOn(disk, node);
+                RequireDispensable(view, disk, copy);
+                if (
+                    disk.DifferingBytes == 0
+                    || status.Copies.Any(one =>
+                        one.Activity is not { Link: DrbdLink.Connected, Disk: DrbdDisk.UpToDate }
+                    )
+                )
+                    throw Refused(
+                        $"The copies of disk {name} are not known to differ, or are not connected and idle.",
+                        $"See 'holdfast disk status {name}'."
+                    );
+                return disk.WithOnly(disk.PeerOf(copy.Node).Node, time.GetUtcNow());
+            },
+            stop
+        );
         return $"The differing blocks of disk {name} on {node} are being overwritten from the other copy.";
     }
 
@@ -96,35 +125,54 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
             throw Refused($"The copy of disk {name} on {node} is already current.", hint);
 
         // A failed copy is not attached. DRBD itself refuses to promote it if it turns out to be inconsistent.
-        var isUsable = copy.State == ReplicaState.Failed
-            ? copy.CurrentUntil is not null && store.View.IsThere(copy.Node)
-            : await nodes.FindActivityAsync(copy.Node, judged, stop) is { Disk: >= DrbdDisk.Consistent };
+        var isUsable =
+            copy.State == ReplicaState.Failed
+                ? copy.CurrentUntil is not null && store.View.IsThere(copy.Node)
+                : await nodes.FindActivityAsync(copy.Node, judged, stop) is { Disk: >= DrbdDisk.Consistent };
         if (!isUsable)
-            throw Refused($"The copy of disk {name} on {node} is unreachable, or its last resync did not finish.", "Bring the other copy back, or restore a backup.");
+            throw Refused(
+                $"The copy of disk {name} on {node} is unreachable, or its last resync did not finish.",
+                "Bring the other copy back, or restore a backup."
+            );
         var rival = await nodes.FindActivityAsync(other.Node, judged, stop);
         var isRivalBroken = rival is null ? other.Problem is not null : rival.Disk < DrbdDisk.Consistent;
-        await UpdateAsync(name, (view, disk) =>
-        {
-            if (!disk.Copies.SequenceEqual(judged.Copies))
-                throw Refused($"The copies of disk {name} changed meanwhile.", hint);
-            if (other.State == ReplicaState.Current && view.IsThere(other.Node) && !isRivalBroken)
-                throw Refused($"Node {other.Node} is up and has a current copy of disk {name}.", hint);
-            return disk.WithOnly(copy.Node, time.GetUtcNow());
-        }, stop);
+        await UpdateAsync(
+            name,
+            (view, disk) =>
+            {
+                if (!disk.Copies.SequenceEqual(judged.Copies))
+                    throw Refused($"The copies of disk {name} changed meanwhile.", hint);
+                if (other.State == ReplicaState.Current && view.IsThere(other.Node) && !isRivalBroken)
+                    throw Refused($"Node {other.Node} is up and has a current copy of disk {name}.", hint);
+                return disk.WithOnly(copy.Node, time.GetUtcNow());
+            },
+            stop
+        );
         return $"The copy of disk {name} on {node} is now current. {DiskStatus.PromotionLoss(judged, copy)}";
     }
 
     public async Task<string> DeleteAsync(string name, CancellationToken stop)
     {
-        await UpdateAsync(name, (view, _) =>
-            view.RoleOfDisk(name) is { } role
-                ? throw Refused($"Role {role.Name} uses disk {name}.", "Delete the role or change its device first.")
-                : null, stop);
+        await UpdateAsync(
+            name,
+            (view, _) =>
+                view.RoleOfDisk(name) is { } role
+                    ? throw Refused(
+                        $"Role {role.Name} uses disk {name}.",
+                        "Delete the role or change its device first."
+                    )
+                    : null,
+            stop
+        );
         return $"Deleted disk {name}. Its devices keep their data.";
     }
 
     /// <summary>Changes a record, or removes it if the change returns null.</summary>
-    public async Task UpdateAsync(string name, Func<ClusterView, DiskRecord, DiskRecord?> change, CancellationToken stop)
+    public async Task UpdateAsync(
+        string name,
+        Func<ClusterView, DiskRecord, DiskRecord?> change,
+        CancellationToken stop
+    )
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {

@@ -20,26 +20,48 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
         new("survey", () => ReplicaJson.Default.ReplicaSurvey, (order, stop) => Setup(order).SurveyAsync(order, stop));
 
     private Operation<bool> Initialize =>
-        new("initialize", () => ReplicaJson.Default.Boolean, async (order, stop) =>
-        {
-            await Setup(order).InitializeAsync(order, stop);
-            return true;
-        });
+        new(
+            "initialize",
+            () => ReplicaJson.Default.Boolean,
+            async (order, stop) =>
+            {
+                await Setup(order).InitializeAsync(order, stop);
+                return true;
+            }
+        );
 
     private Operation<long> Grow =>
-        new("grow", () => ReplicaJson.Default.Int64, async (order, stop) =>
-        {
-            await Setup(order).GrowAsync(order.Disk.Name, stop);
-            return local.At(order.Disk.Port).Device.Bytes;
-        });
+        new(
+            "grow",
+            () => ReplicaJson.Default.Int64,
+            async (order, stop) =>
+            {
+                await Setup(order).GrowAsync(order.Disk.Name, stop);
+                return local.At(order.Disk.Port).Device.Bytes;
+            }
+        );
 
     private Operation<DiskActivity> Activity =>
-        new("activity", () => ReplicaJson.Default.DiskActivity, (order, _) =>
-        {
-            var device = local.At(order.Disk.Port).Device;
-            var drbd = device.Read() ?? throw DrbdModule.Failure($"{device.DevicePath} is not configured.");
-            return Task.FromResult(new DiskActivity(drbd.IsPrimary, drbd.Link, drbd.Disk, drbd.IsSuspended, device.Bytes, drbd.OutOfSyncBytes, drbd.Percent));
-        });
+        new(
+            "activity",
+            () => ReplicaJson.Default.DiskActivity,
+            (order, _) =>
+            {
+                var device = local.At(order.Disk.Port).Device;
+                var drbd = device.Read() ?? throw DrbdModule.Failure($"{device.DevicePath} is not configured.");
+                return Task.FromResult(
+                    new DiskActivity(
+                        drbd.IsPrimary,
+                        drbd.Link,
+                        drbd.Disk,
+                        drbd.IsSuspended,
+                        device.Bytes,
+                        drbd.OutOfSyncBytes,
+                        drbd.Percent
+                    )
+                );
+            }
+        );
 
     public void MapEndpoints(NodeRoutes routes)
     {
@@ -50,7 +72,10 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
 
         void Map<T>(Operation<T> operation) =>
             routes.MapPeer($"POST /{Root}/{operation.Name}", operation.Answer, async http =>
-                await operation.Run(await NodeApi.BodyAsync(http, ReplicaJson.Default.ReplicaOrder), http.RequestAborted)
+                await operation.Run(
+                    await NodeApi.BodyAsync(http, ReplicaJson.Default.ReplicaOrder),
+                    http.RequestAborted
+                )
             );
     }
 
@@ -63,11 +88,17 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
     public Task<long> GrowAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) =>
         CallAsync(node, Grow, new(disk), cancellationToken);
 
-    public async Task<DiskActivity?> FindActivityAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken)
+    public async Task<DiskActivity?> FindActivityAsync(
+        NodeName node,
+        DiskRecord disk,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return local.Services.Store.View.IsThere(node) ? await CallAsync(node, Activity, new(disk), cancellationToken) : null;
+            return local.Services.Store.View.IsThere(node)
+                ? await CallAsync(node, Activity, new(disk), cancellationToken)
+                : null;
         }
         catch (HoldfastException)
         {
@@ -77,7 +108,12 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
 
     private ReplicaSetup Setup(ReplicaOrder order) => new(local.Services, local.At(order.Disk.Port));
 
-    private async Task<T> CallAsync<T>(NodeName node, Operation<T> operation, ReplicaOrder order, CancellationToken stop)
+    private async Task<T> CallAsync<T>(
+        NodeName node,
+        Operation<T> operation,
+        ReplicaOrder order,
+        CancellationToken stop
+    )
     {
         try
         {
@@ -93,5 +129,9 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
         }
     }
 
-    private sealed record Operation<T>(string Name, Func<JsonTypeInfo<T>> Answer, Func<ReplicaOrder, CancellationToken, Task<T>> Run);
+    private sealed record Operation<T>(
+        string Name,
+        Func<JsonTypeInfo<T>> Answer,
+        Func<ReplicaOrder, CancellationToken, Task<T>> Run
+    );
 }

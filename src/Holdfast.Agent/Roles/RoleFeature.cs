@@ -24,7 +24,6 @@ using Holdfast.Agent.Secrets;
 using Holdfast.Agent.Vaults;
 using Holdfast.Contracts.Helpers.Volumes;
 using Holdfast.Leash.Protocol;
-
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Roles;

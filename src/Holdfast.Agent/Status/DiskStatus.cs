@@ -16,18 +16,34 @@ internal static class DiskStatus
         if (problems.Count == 0 && activities.Any(activity => activity?.Link < DrbdLink.Connected))
             problems.Add($"The copies are not connected. Check TCP port {disk.Port} between their addresses.");
         if (disk.DifferingBytes > 0)
-            problems.Add($"The copies differ in {ByteSize.Describe(disk.DifferingBytes)}. Check both devices, then run 'holdfast disk repair'.");
+            problems.Add(
+                $"The copies differ in {ByteSize.Describe(disk.DifferingBytes)}. "
++ "Check both devices, then run 'holdfast disk repair'."
+            );
         if (!isAvailable)
             problems.Add("No current copy is available. If the missing one is lost, see 'holdfast disk promote'.");
         return new(
             disk.Name,
             DiskRecords.DevicePrefix + disk.Name,
             disk.Port,
-            !isAvailable ? DiskHealth.Unavailable : problems.Count > 0 ? DiskHealth.Degraded : DiskHealth.Healthy,
+            !isAvailable ? DiskHealth.Unavailable
+                : problems.Count > 0 ? DiskHealth.Degraded
+                : DiskHealth.Healthy,
             view.RoleOfDisk(disk.Name)?.Name.Value,
             view.OwnerOfDisk(disk.Name)?.Value,
             [
-                .. disk.Copies.Select((copy, index) => new ReplicatedDiskCopy(copy.Node.Value, copy.Device, copy.Metadata, copy.Address, copy.State, PromotionLoss(disk, copy), activities.ElementAtOrDefault(index))),
+                .. disk.Copies.Select(
+                    (copy, index) =>
+                        new ReplicatedDiskCopy(
+                            copy.Node.Value,
+                            copy.Device,
+                            copy.Metadata,
+                            copy.Address,
+                            copy.State,
+                            PromotionLoss(disk, copy),
+                            activities.ElementAtOrDefault(index)
+                        )
+                ),
             ],
             problems,
             disk.VerifiedAt,
@@ -43,8 +59,9 @@ internal static class DiskStatus
         {
             { State: ReplicaState.Current } => null,
             { CurrentUntil: null } => $"Any writes that reached only {other} are lost; how many is not known.",
-            { State: ReplicaState.Unconfirmed } => $"Writes are lost only if the device on {copy.Node} failed just before the outage, "
-                + "or if the cluster store was restored since.",
+            { State: ReplicaState.Unconfirmed } =>
+                $"Writes are lost only if the device on {copy.Node} failed just before the outage, "
+                    + "or if the cluster store was restored since.",
             _ => $"All writes since about {Phrases.Instant(copy.CurrentUntil.Value)} are lost.",
         };
         return loss is null ? null : $"{loss} The copy on {other} is overwritten when it returns.";
@@ -53,11 +70,13 @@ internal static class DiskStatus
     private static string? ProblemOf(ClusterView view, DiskRecord disk, DiskReplica copy) =>
         copy switch
         {
-            { State: ReplicaState.Failed } => $"{copy.Device} on {copy.Node} has failed or is not initialized. To replace it: "
-                + $"holdfast disk replace {disk.Name} {copy.Node} --on NODE:DEVICE",
+            { State: ReplicaState.Failed } =>
+                $"{copy.Device} on {copy.Node} has failed or is not initialized. To replace it: "
+                    + $"holdfast disk replace {disk.Name} {copy.Node} --on NODE:DEVICE",
             _ when !view.IsThere(copy.Node) => $"Node {copy.Node} is down.",
             { Problem: { } problem } => $"Node {copy.Node}: {problem}",
-            { State: ReplicaState.Outdated } => $"The copy on {copy.Node} is outdated until it has resynchronized over TCP port {disk.Port}.",
+            { State: ReplicaState.Outdated } =>
+                $"The copy on {copy.Node} is outdated until it has resynchronized over TCP port {disk.Port}.",
             { State: ReplicaState.Unconfirmed } => $"The copy on {copy.Node} must be compared with the other one.",
             _ => null,
         };

@@ -75,7 +75,7 @@ public sealed record DiskRecord
         return peer.State == ReplicaState.Failed ? next : next.With(peer.Node, ReplicaState.Outdated, now);
     }
 
-    /// <summary>A store that went back may have missed a takeover, so its states prove nothing (leases rule 17).</summary>
+    /// <summary>A store that went back may have missed a takeover, so it proves nothing (leases rule 17).</summary>
     public DiskRecord AsOf(int generation) =>
         generation == Generation
             ? this

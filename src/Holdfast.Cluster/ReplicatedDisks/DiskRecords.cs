@@ -9,7 +9,7 @@ namespace Holdfast.Cluster.ReplicatedDisks;
 public static class DiskRecords
 {
     /// <summary>Followed by a disk's name: the device that a <c>disk</c> resource declares.</summary>
-    public const string DevicePrefix = "/dev/holdfast/";
+    public const string DevicePrefix = "/dev/drbd/holdfast/";
 
     /// <summary>The name of the replicated disk that a resource mounts, if any.</summary>
     public static string? NameIn(ResourceSpec resource) =>
@@ -66,5 +66,8 @@ public static class DiskRecords
         from disk in view.DisksOnlyOn(node)
         where view.OwnerOfDisk(disk.Name) is { } owner && owner != node
         let role = view.RoleOfDisk(disk.Name)!.Name
-        select KeyValuePair.Create(role, Because.Of("only-copy", $"{role} needs the only current copy of {disk.Name}, on {node}."));
+        select KeyValuePair.Create(
+            role,
+            Because.Of("only-copy", $"{role} needs the only current copy of {disk.Name}, on {node}.")
+        );
 }

@@ -19,7 +19,8 @@ public sealed record DrbdState(DrbdLink Link, DrbdDisk Disk, DrbdDisk PeerDisk)
 
     /// <summary>Gets whether every write reaches two complete copies.</summary>
     public bool IsMirrored =>
-        this is { Link: DrbdLink.Connected or DrbdLink.Verifying, Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.UpToDate };
+        this
+            is { Link: DrbdLink.Connected or DrbdLink.Verifying, Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.UpToDate };
 
     public bool HasData => Disk == DrbdDisk.UpToDate || PeerDisk == DrbdDisk.UpToDate;
 }

@@ -41,15 +41,25 @@ public static class ReplicaRules
             return null;
         return (own.State, peer.State, drbd) switch
         {
-            (ReplicaState.Current, _, { Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.Diskless }) =>
-                disk.With(peer.Node, ReplicaState.Failed, now),
-            (ReplicaState.Current, ReplicaState.Outdated, { IsPrimary: true, Disk: DrbdDisk.Diskless, HasData: true }) =>
-                disk.WithOnly(peer.Node, now).With(own.Node, ReplicaState.Failed, now),
-            (ReplicaState.Current, ReplicaState.Outdated, { IsMirrored: true, OutOfSyncBytes: 0 }) =>
-                BothCurrent() with { DifferingBytes = 0 },
+            (ReplicaState.Current, _, { Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.Diskless }) => disk.With(
+                peer.Node,
+                ReplicaState.Failed,
+                now
+            ),
+            (
+                ReplicaState.Current,
+                ReplicaState.Outdated,
+                { IsPrimary: true, Disk: DrbdDisk.Diskless, HasData: true }
+            ) => disk.WithOnly(peer.Node, now).With(own.Node, ReplicaState.Failed, now),
+            (ReplicaState.Current, ReplicaState.Outdated, { IsMirrored: true, OutOfSyncBytes: 0 }) => BothCurrent() with
+            {
+                DifferingBytes = 0,
+            },
             (ReplicaState.Unconfirmed, ReplicaState.Unconfirmed, { IsMirrored: true }) => BothCurrent(),
-            (>= ReplicaState.Unconfirmed, >= ReplicaState.Unconfirmed, { Link: DrbdLink.SyncSource }) =>
-                disk.WithOnly(own.Node, now),
+            (>= ReplicaState.Unconfirmed, >= ReplicaState.Unconfirmed, { Link: DrbdLink.SyncSource }) => disk.WithOnly(
+                own.Node,
+                now
+            ),
             (ReplicaState.Current, ReplicaState.Current, { IsMirrored: true, IsPrimary: false })
                 when disk.Primary == own.Node => BothCurrent(),
             _ => null,
@@ -58,7 +68,10 @@ public static class ReplicaRules
         DiskRecord BothCurrent() =>
             disk.With(own.Node, ReplicaState.Current, now).With(peer.Node, ReplicaState.Current, now) with
             {
-                Primary = drbd.IsPrimary ? own.Node : drbd.IsPeerPrimary ? peer.Node : null,
+                Primary =
+                    drbd.IsPrimary ? own.Node
+                    : drbd.IsPeerPrimary ? peer.Node
+                    : null,
             };
     }
 
@@ -66,7 +79,9 @@ public static class ReplicaRules
     private static ReplicaPlan? Serve(ReplicaFacts facts, DrbdState drbd)
     {
         if (facts.Own.State != ReplicaState.Current || drbd.Disk != DrbdDisk.UpToDate)
-            return facts.Intent == ReplicaIntent.Promote ? Release(facts with { Intent = ReplicaIntent.Abandon }, drbd) : null;
+            return facts.Intent == ReplicaIntent.Promote
+                ? Release(facts with { Intent = ReplicaIntent.Abandon }, drbd)
+                : null;
         var hasLostPeer = drbd.IsSuspended || (!drbd.IsConnected && facts.Peer.State >= ReplicaState.Unconfirmed);
 
         // A thaw during a handshake would complete writes that no resync follows, hence the disconnection.
@@ -99,7 +114,9 @@ public static class ReplicaRules
             (ReplicaState.Current, _) when facts.Peer.State == ReplicaState.Unconfirmed => new(
                 facts.Disk.With(facts.Node, ReplicaState.Unconfirmed, facts.Now)
             ),
-            (_, DrbdLink.StandAlone) when facts.Peer.State >= ReplicaState.Unconfirmed => ReplicaPlan.Do(DrbdStep.Connect),
+            (_, DrbdLink.StandAlone) when facts.Peer.State >= ReplicaState.Unconfirmed => ReplicaPlan.Do(
+                DrbdStep.Connect
+            ),
             _ => null,
         };
     }
@@ -113,7 +130,8 @@ public static class ReplicaRules
             if (peer == ReplicaState.Unconfirmed || NeedsResync(facts, drbd))
                 return ReplicaPlan.Do(DrbdStep.Disconnect);
             return !isStarting ? null
-                : drbd is { IsConnected: true, IsPeerPrimary: false } ? new(disk with { Primary = facts.Node }, DrbdStep.Promote)
+                : drbd is { IsConnected: true, IsPeerPrimary: false }
+                    ? new(disk with { Primary = facts.Node }, DrbdStep.Promote)
                 : ReplicaPlan.Do(DrbdStep.Disconnect);
         }
 

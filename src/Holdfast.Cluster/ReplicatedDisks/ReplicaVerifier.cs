@@ -20,7 +20,12 @@ public sealed class ReplicaVerifier
         if (facts.Drbd is not { IsMirrored: true } || _started?.Due != facts.Disk.VerifyDue)
             _started = null;
         return _started is { At: var at } && facts.Drbd is { Link: DrbdLink.Connected } drbd
-            ? facts.Disk with { VerifiedAt = facts.Now, VerifyDue = at + facts.Disk.VerifyEvery, DifferingBytes = drbd.OutOfSyncBytes }
+            ? facts.Disk with
+            {
+                VerifiedAt = facts.Now,
+                VerifyDue = at + facts.Disk.VerifyEvery,
+                DifferingBytes = drbd.OutOfSyncBytes,
+            }
             : null;
     }
 }

@@ -106,7 +106,10 @@ public static class DestructiveActs
     };
 
     /// <summary>Ends the replication of a disk.</summary>
-    public static readonly DestructiveAct DiskDelete = new("disk.delete", "Delete a replicated disk") { Removes = true };
+    public static readonly DestructiveAct DiskDelete = new("disk.delete", "Delete a replicated disk")
+    {
+        Removes = true,
+    };
 
     /// <summary>Forgets a snapshot.</summary>
     public static readonly DestructiveAct SnapshotForget = new("snapshot.forget", "Forget a snapshot")

@@ -18,10 +18,22 @@ public static class DiskApi
         new(Group, "POST /disks", Effect.Configures, [], "Creates a replicated disk. It writes only to blank devices.");
 
     public static Contract<DiskReplaceRequest, Done> Replace =>
-        new(Group, "POST /disks/{disk}/replace", Effect.Deletes, [DestructiveActs.DiskDiscard], "Replaces one copy with a blank device on the same or another node.");
+        new(
+            Group,
+            "POST /disks/{disk}/replace",
+            Effect.Deletes,
+            [DestructiveActs.DiskDiscard],
+            "Replaces one copy with a blank device on the same or another node."
+        );
 
     public static Contract<Done> Grow =>
-        new(Group, "POST /disks/{disk}/grow", Effect.Configures, [], "Grows a mounted disk and its file system to the size of its devices.");
+        new(
+            Group,
+            "POST /disks/{disk}/grow",
+            Effect.Configures,
+            [],
+            "Grows a mounted disk and its file system to the size of its devices."
+        );
 
     public static Contract<Done> Verify =>
         new(Group, "POST /disks/{disk}/verify", Effect.Controls, [], "Starts an online comparison of the copies.");
@@ -30,11 +42,29 @@ public static class DiskApi
         new(Group, "POST /disks/{disk}/schedule", Effect.Configures, [], "Sets the interval between comparisons.");
 
     public static Contract<DiskCopyRequest, Done> Repair =>
-        new(Group, "POST /disks/{disk}/repair", Effect.Overwrites, [DestructiveActs.DiskDiscard], "Overwrites the blocks that differ in one node's copy.");
+        new(
+            Group,
+            "POST /disks/{disk}/repair",
+            Effect.Overwrites,
+            [DestructiveActs.DiskDiscard],
+            "Overwrites the blocks that differ in one node's copy."
+        );
 
     public static Contract<DiskCopyRequest, Done> Promote =>
-        new(Group, "POST /disks/{disk}/promote", Effect.Overwrites, [DestructiveActs.DiskDiscard], "Makes a copy current although it may lack acknowledged writes.");
+        new(
+            Group,
+            "POST /disks/{disk}/promote",
+            Effect.Overwrites,
+            [DestructiveActs.DiskDiscard],
+            "Makes a copy current although it may lack acknowledged writes."
+        );
 
     public static Contract<Done> Delete =>
-        new(Group, "DELETE /disks/{disk}", Effect.Deletes, [DestructiveActs.DiskDelete], "Stops replicating a disk that no role uses. The devices keep their data.");
+        new(
+            Group,
+            "DELETE /disks/{disk}",
+            Effect.Deletes,
+            [DestructiveActs.DiskDelete],
+            "Stops replicating a disk that no role uses. The devices keep their data."
+        );
 }

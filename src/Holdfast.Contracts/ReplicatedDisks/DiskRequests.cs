@@ -9,7 +9,7 @@ public sealed record DiskLocation(string Node, string Device, string? Metadata =
 /// <param name="Copies">Two locations on different members.</param>
 /// <param name="Adopt">Mirror the existing file system of the first location.</param>
 /// <param name="FileSystem">The file system to create: ext4 (the default) or xfs.</param>
-/// <param name="Port">The TCP port on both nodes. The default is the first free one from 7800.</param>
+/// <param name="Port">The TCP port on both nodes. The default is the first free one from 7900.</param>
 public sealed record DiskCreateRequest(
     string Name,
     IReadOnlyList<DiskLocation> Copies,

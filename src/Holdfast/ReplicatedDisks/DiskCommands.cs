@@ -18,7 +18,14 @@ internal static class DiskCommands
     public static VerbGroup Create() =>
         new("disk", "Mirror local disks between two nodes with DRBD.", CreateExample, "holdfast disk status")
         {
-            CreateDisk(), DiskStatusCommand.Create(), Replace(), Grow(), Verify(), Repair(), Promote(), Delete(),
+            CreateDisk(),
+            DiskStatusCommand.Create(),
+            Replace(),
+            Grow(),
+            Verify(),
+            Repair(),
+            Promote(),
+            Delete(),
         };
 
     private static Argument<string> Name() => new("NAME") { Description = "The replicated disk." };
@@ -26,99 +33,192 @@ internal static class DiskCommands
     private static Verb CreateDisk()
     {
         var (name, where) = (Name(), new DiskLocationOptions());
-        var adopt = new Option<bool>("--adopt") { Description = "Mirror the unmounted file system of the first --on. Needs --metadata for both nodes." };
+        var adopt = new Option<bool>("--adopt")
+        {
+            Description = "Mirror the unmounted file system of the first --on. Needs --metadata for both nodes.",
+        };
         var type = Arguments.Text("--filesystem", "The file system to create: ext4 (the default) or xfs.", "TYPE");
-        var port = new Option<int?>("--port") { Description = "The TCP port on both nodes. The default is the first free one from 7800.", HelpName = "PORT" };
+        var port = new Option<int?>("--port")
+        {
+            Description = "The TCP port on both nodes. The default is the first free one from 7900.",
+            HelpName = "PORT",
+        };
         return new Verb("create", "Create a replicated disk from two blank devices.", CreateExample)
         {
-            name, where.On, where.Address, type, port, adopt, where.Metadata,
-        }.Does(async (run, stop) =>
-        {
-            var request = new DiskCreateRequest(run.Get(name), where.Read(run, 2), run.Get(adopt), run.Get(type), run.Get(port));
-            run.Agent.AnswerLimit = SetupLimit;
-            run.Report.Done(await run.Agent.CallAsync(DiskApi.Create, request, stop));
-        });
+            name,
+            where.On,
+            where.Address,
+            type,
+            port,
+            adopt,
+            where.Metadata,
+        }.Does(
+            async (run, stop) =>
+            {
+                var request = new DiskCreateRequest(
+                    run.Get(name),
+                    where.Read(run, 2),
+                    run.Get(adopt),
+                    run.Get(type),
+                    run.Get(port)
+                );
+                run.Agent.AnswerLimit = SetupLimit;
+                run.Report.Done(await run.Agent.CallAsync(DiskApi.Create, request, stop));
+            }
+        );
     }
 
     private static Verb Grow()
     {
         var name = Name();
-        return new Verb("grow", "Grow a mounted disk and its file system after enlarging both devices.", "holdfast disk grow data") { name }
-            .Does(async (run, stop) => {
-run.Agent.AnswerLimit = SetupLimit;
-run.Report.Done(await run.Agent.CallAsync(DiskApi.Grow.At(run.Get(name)), stop));
-});
+        return new Verb(
+            "grow",
+            "Grow a mounted disk and its file system after enlarging both devices.",
+            "holdfast disk grow data"
+        )
+        {
+            name,
+        }.Does(
+            async (run, stop) =>
+            {
+                run.Agent.AnswerLimit = SetupLimit;
+                run.Report.Done(await run.Agent.CallAsync(DiskApi.Grow.At(run.Get(name)), stop));
+            }
+        );
     }
 
     private static Verb Verify()
     {
         var name = Name();
         var every = Arguments.Text("--every", "Only set the interval, which is 30d at first, or never.", "INTERVAL");
-        return new Verb("verify", "Compare the two copies in the background, while the disk is in use.", "holdfast disk verify data", "holdfast disk verify data --every 7d") { name, every }
-            .Does(async (run, stop) => run.Report.Done(
-                run.Get(every) is { } interval
-                    ? await run.Agent.CallAsync(DiskApi.Schedule.At(run.Get(name)), new(interval), stop)
-                    : await run.Agent.CallAsync(DiskApi.Verify.At(run.Get(name)), stop)));
+        return new Verb(
+            "verify",
+            "Compare the two copies in the background, while the disk is in use.",
+            "holdfast disk verify data",
+            "holdfast disk verify data --every 7d"
+        )
+        {
+            name,
+            every,
+        }.Does(
+            async (run, stop) =>
+                run.Report.Done(
+                    run.Get(every) is { } interval
+                        ? await run.Agent.CallAsync(DiskApi.Schedule.At(run.Get(name)), new(interval), stop)
+                        : await run.Agent.CallAsync(DiskApi.Verify.At(run.Get(name)), stop)
+                )
+        );
     }
 
     private static Verb Replace()
     {
         var where = new DiskLocationOptions();
         return OnCopy(
-            new("replace", "Replace a node's copy with a blank device on the same or another node.", "holdfast disk replace data b --on b:/dev/sdc") { where.On, where.Address, where.Metadata },
-            (run, copy) => $"Would give up {copy.Device} on {copy.Node}, and copy the disk to {where.Read(run, 1)[0].Device}.",
-            (run, disk, node, stop) => run.Agent.CallAsync(DiskApi.Replace.At(disk), new(node, where.Read(run, 1)[0]), stop));
+            new(
+                "replace",
+                "Replace a node's copy with a blank device on the same or another node.",
+                "holdfast disk replace data b --on b:/dev/sdc"
+            )
+            {
+                where.On,
+                where.Address,
+                where.Metadata,
+            },
+            (run, copy) =>
+                $"Would give up {copy.Device} on {copy.Node}, and copy the disk to {where.Read(run, 1)[0].Device}.",
+            (run, disk, node, stop) =>
+                run.Agent.CallAsync(DiskApi.Replace.At(disk), new(node, where.Read(run, 1)[0]), stop)
+        );
     }
 
     private static Verb Repair() =>
         OnCopy(
-            new("repair", "Overwrite the blocks of a node's copy that 'verify' found to differ.", "holdfast disk repair data b"),
+            new(
+                "repair",
+                "Overwrite the blocks of a node's copy that 'verify' found to differ.",
+                "holdfast disk repair data b"
+            ),
             (_, copy) => $"Would overwrite the differing blocks of {copy.Device} on {copy.Node} from the other copy.",
-            (run, disk, node, stop) => run.Agent.CallAsync(DiskApi.Repair.At(disk), new(node), stop));
+            (run, disk, node, stop) => run.Agent.CallAsync(DiskApi.Repair.At(disk), new(node), stop)
+        );
 
     private static Verb Promote()
     {
         var force = new Option<bool>("--force") { Description = "Accept the loss. Without it, nothing is changed." };
         return OnCopy(
-            new("promote", "Use a copy that may lack acknowledged writes, when the current one is lost.", "holdfast disk promote data b --dry-run", "holdfast disk promote data b --force") { force },
-            (run, copy) => copy.PromotionLoss is not { } loss ? $"The copy on {copy.Node} is already current."
+            new(
+                "promote",
+                "Use a copy that may lack acknowledged writes, when the current one is lost.",
+                "holdfast disk promote data b --dry-run",
+                "holdfast disk promote data b --force"
+            )
+            {
+                force,
+            },
+            (run, copy) =>
+                copy.PromotionLoss is not { } loss ? $"The copy on {copy.Node} is already current."
                 : run.Get(force) || run.IsDryRun ? $"Would make the copy on {copy.Node} current. {loss}"
                 : throw new UsageException("invalid", $"A promotion needs --force. {loss}"),
-            (run, disk, node, stop) => run.Get(force)
-                ? run.Agent.CallAsync(DiskApi.Promote.At(disk), new(node), stop)
-                : Task.FromResult(new Done($"The copy on {node} is already current.")));
+            (run, disk, node, stop) =>
+                run.Get(force)
+                    ? run.Agent.CallAsync(DiskApi.Promote.At(disk), new(node), stop)
+                    : Task.FromResult(new Done($"The copy on {node} is already current."))
+        );
     }
 
     private static Verb Delete()
     {
         var (name, yes) = (Name(), Confirmation.Option());
-        return new Verb("delete", "Stop replicating a disk that no role uses. Its devices keep their data.", "holdfast disk delete data") { name, yes }
-            .Destructive(async (run, stop) =>
-                await run.Agent.CallAsync(DiskApi.Get.At(run.Get(name)), stop) is { Role: { } role }
-                    ? throw new HoldfastException(ErrorKind.Conflict, "disk.refused", $"Role {role} uses disk {run.Get(name)}.", "Delete the role or change its device first.")
-                    : [$"Would stop replicating disk {run.Get(name)}. Its devices keep their data."])
-            .Does(async (run, stop) =>
-            {
-                Confirmation.Ask(run, yes, $"Delete disk {run.Get(name)}?");
-                run.Report.Done(await run.Agent.CallAsync(DiskApi.Delete.At(run.Get(name)), stop));
-            });
+        return new Verb(
+            "delete",
+            "Stop replicating a disk that no role uses. Its devices keep their data.",
+            "holdfast disk delete data"
+        )
+        {
+            name,
+            yes,
+        }
+            .Destructive(
+                async (run, stop) =>
+                    await run.Agent.CallAsync(DiskApi.Get.At(run.Get(name)), stop) is { Role: { } role }
+                        ? throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "disk.refused",
+                            $"Role {role} uses disk {run.Get(name)}.",
+                            "Delete the role or change its device first."
+                        )
+                        : [$"Would stop replicating disk {run.Get(name)}. Its devices keep their data."]
+            )
+            .Does(
+                async (run, stop) =>
+                {
+                    Confirmation.Ask(run, yes, $"Delete disk {run.Get(name)}?");
+                    run.Report.Done(await run.Agent.CallAsync(DiskApi.Delete.At(run.Get(name)), stop));
+                }
+            );
     }
 
     /// <summary>Completes a command that describes its effect on one copy, asks, and then calls the agent.</summary>
-    private static Verb OnCopy(Verb verb, Func<Invocation, ReplicatedDiskCopy, string> describe, Func<Invocation, string, string, CancellationToken, Task<Done>> call)
+    private static Verb OnCopy(
+        Verb verb,
+        Func<Invocation, ReplicatedDiskCopy, string> describe,
+        Func<Invocation, string, string, CancellationToken, Task<Done>> call
+    )
     {
         var (name, node, yes) = (Name(), Arguments.Node(), Confirmation.Option());
         verb.Add(name);
         verb.Add(node);
         verb.Add(yes);
         return verb.Destructive(async (run, stop) => [describe(run, await FindAsync(run, stop))])
-            .Does(async (run, stop) =>
-            {
-                var copy = await FindAsync(run, stop);
-                Confirmation.Ask(run, yes, $"{describe(run, copy)} Continue?");
-                run.Agent.AnswerLimit = SetupLimit;
-                run.Report.Done(await call(run, run.Get(name), copy.Node, stop));
-            });
+            .Does(
+                async (run, stop) =>
+                {
+                    var copy = await FindAsync(run, stop);
+                    Confirmation.Ask(run, yes, $"{describe(run, copy)} Continue?");
+                    run.Agent.AnswerLimit = SetupLimit;
+                    run.Report.Done(await call(run, run.Get(name), copy.Node, stop));
+                }
+            );
 
         async Task<ReplicatedDiskCopy> FindAsync(Invocation run, CancellationToken stop)
         {

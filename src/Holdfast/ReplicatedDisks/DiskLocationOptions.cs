@@ -23,7 +23,15 @@ internal sealed class DiskLocationOptions
             throw new UsageException("invalid", $"Give --on NODE:DEVICE {(count == 1 ? "once" : "twice")}.");
         if (metadata.Keys.Concat(addresses.Keys).Except(devices.Keys).FirstOrDefault() is { } stray)
             throw new UsageException("invalid", $"--metadata or --address names node {stray}, but --on does not.");
-        return [.. devices.Select(on => new DiskLocation(on.Key, on.Value, metadata.GetValueOrDefault(on.Key), addresses.GetValueOrDefault(on.Key)))];
+        return
+        [
+            .. devices.Select(on => new DiskLocation(
+                on.Key,
+                on.Value,
+                metadata.GetValueOrDefault(on.Key),
+                addresses.GetValueOrDefault(on.Key)
+            )),
+        ];
     }
 
     private static OrderedDictionary<string, string> Pairs(Invocation run, Option<string[]> option)

@@ -13,11 +13,25 @@ internal static class DiskStatusCommand
 {
     public static Verb Create()
     {
-        var name = new Argument<string?>("NAME") { Description = "The replicated disk. The default is all.", Arity = ArgumentArity.ZeroOrOne };
-        return new Verb("status", "Show the copies of replicated disks, and the progress of a resync.", "holdfast disk status", "holdfast disk status data --json") { name }.Does(
-            (run, stop) => run.Get(name) is { } one
-                ? run.ShowAsync(DiskApi.Get.At(one), disk => Write([disk], run.Report), stop)
-                : run.ShowAsync(DiskApi.List, list => Write(list.Disks, run.Report), stop));
+        var name = new Argument<string?>("NAME")
+        {
+            Description = "The replicated disk. The default is all.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        return new Verb(
+            "status",
+            "Show the copies of replicated disks, and the progress of a resync.",
+            "holdfast disk status",
+            "holdfast disk status data --json"
+        )
+        {
+            name,
+        }.Does(
+            (run, stop) =>
+                run.Get(name) is { } one
+                    ? run.ShowAsync(DiskApi.Get.At(one), disk => Write([disk], run.Report), stop)
+                    : run.ShowAsync(DiskApi.List, list => Write(list.Disks, run.Report), stop)
+        );
     }
 
     private static void Write(IReadOnlyList<ReplicatedDisk> disks, Report report)
@@ -26,7 +40,9 @@ internal static class DiskStatusCommand
             report.Line("No replicated disks. Create one: holdfast disk create NAME --on NODE:DEVICE --on NODE:DEVICE");
         foreach (var disk in disks)
         {
-            var size = disk.Copies.Max(copy => copy.Activity?.Bytes) is { } bytes ? $", {ByteSize.Describe(bytes)}" : "";
+            var size = disk.Copies.Max(copy => copy.Activity?.Bytes) is { } bytes
+                ? $", {ByteSize.Describe(bytes)}"
+                : "";
             var user = disk.Role is null ? "no role" : $"role {disk.Role}";
             report.Line($"Disk {disk.Name} is {Phrases.Word(disk.Health)}: {disk.Device}{size}, used by {user}.");
             var table = new TextTable("NODE", "DEVICE", "COPY", "DRBD");
@@ -53,6 +69,6 @@ internal static class DiskStatusCommand
             DrbdLink.Verifying => $"verifying {drbd.Percent ?? 0:0}%",
             _ => Phrases.Word(drbd.Link),
         };
-        return $"{(drbd.IsPrimary ? "Primary" : "Secondary")}, {drbd.Disk}, {link}{(drbd.IsSuspended ? ", I/O frozen" : "")}";
+        return $"{(drbd.IsPrimary ? "Primary" : "Secondary")}, {drbd.Disk}, {link}" + (drbd.IsSuspended ? ", I/O frozen" : "");
     }
 }

@@ -24,7 +24,10 @@ public sealed class DiskPlanningTests
 
         Assert.Equal(takesOver ? "b" : "a", outcome.Placements[new("files")].Owner?.Value);
         Assert.Equal(takesOver, WhatIf.Reboot(scene.View, scene.Seen, new("a")).Yes);
-        Assert.Equal(takesOver ? DiskHealth.Healthy : DiskHealth.Degraded, DiskStatus.Describe(scene.View, scene.View.FindDisk("data")!).Health);
+        Assert.Equal(
+            takesOver ? DiskHealth.Healthy : DiskHealth.Degraded,
+            DiskStatus.Describe(scene.View, scene.View.FindDisk("data")!).Health
+        );
     }
 
     [Fact]
@@ -57,11 +60,11 @@ public sealed class DiskPlanningTests
     }
 
     [Theory]
-    [InlineData("/dev/holdfast/data", 0)]
+    [InlineData("/dev/drbd/holdfast/data", 0)]
     [InlineData("/dev/sdc", 0)]
-    [InlineData("/dev/holdfast/other", 1)]
+    [InlineData("/dev/drbd/holdfast/other", 1)]
     [InlineData("/dev/sdb", 1)]
-    [InlineData("/dev/drbd7800", 1)]
+    [InlineData("/dev/drbd7900", 1)]
     public void A_role_cannot_name_a_missing_disk_or_bypass_replication(string device, int problems)
     {
         var view = DiskScene.With(ReplicaState.Current, ReplicaState.Current, device).View;

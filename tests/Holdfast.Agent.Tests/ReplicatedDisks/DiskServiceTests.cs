@@ -20,7 +20,12 @@ namespace Holdfast.Agent.Tests.ReplicatedDisks;
 public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
 {
     private readonly MemoryClusterStore _memory = new();
-    private readonly EventJournal _journal = new(null, NodeClock.Instance, TimeProvider.System, NullLogger<EventJournal>.Instance);
+    private readonly EventJournal _journal = new(
+        null,
+        NodeClock.Instance,
+        TimeProvider.System,
+        NullLogger<EventJournal>.Instance
+    );
     private readonly FakeNodes _nodes = new();
     private readonly ClusterFeed _feed;
     private readonly DiskStore _store;
@@ -52,13 +57,23 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal(["b ext4", "a "], _nodes.Initialized);
         Assert.Equal("a Outdated, b Current", States("new"));
-        Assert.Equal(7801, _store.View.FindDisk("new")!.Port);
+        Assert.Equal(7901, _store.View.FindDisk("new")!.Port);
     }
 
     [Fact]
     public async Task Nothing_is_initialized_for_a_request_that_cannot_work()
     {
-        DiskLocation[] adopted = [At("a") with { Metadata = "/dev/m" }, At("b", "/dev/small") with { Metadata = "/dev/m" }];
+        DiskLocation[] adopted =
+        [
+            At("a") with
+            {
+                Metadata = "/dev/m",
+            },
+            At("b", "/dev/small") with
+            {
+                Metadata = "/dev/m",
+            },
+        ];
 
         await RefusedAsync("already exists", _provisioner.CreateAsync(new("data", [At("a"), At("b")]), default));
         await RefusedAsync("different nodes", _provisioner.CreateAsync(new("new", [At("a"), At("a")]), default));
@@ -85,7 +100,11 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
     public async Task A_promotion_is_forced_only_for_a_consistent_copy_whose_current_peer_is_down()
     {
         await RefusedAsync("has a current copy", _disks.PromoteAsync("data", "b", default));
-        await LoadAsync(DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).Lease("a", lease => lease with { State = LeaseState.Ended }));
+        await LoadAsync(
+            DiskScene
+                .With(ReplicaState.Current, ReplicaState.Outdated)
+                .Lease("a", lease => lease with { State = LeaseState.Ended })
+        );
         _nodes.Disk = DrbdDisk.Inconsistent;
         await RefusedAsync("did not finish", _disks.PromoteAsync("data", "b", default));
         _nodes.Disk = DrbdDisk.Consistent;
@@ -117,17 +136,26 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
     private async Task LoadAsync(Scene scene)
     {
         var (view, json) = (scene.View, RegistryJson.Default);
-        await _memory.CommitAsync(new([], [
-            Write(RegistryKeys.Settings, view.Settings!, json.ClusterSettings),
-            Write("disks/data", view.FindDisk("data")!, json.DiskRecord),
-            Write("roles/files", view.RoleOfDisk("data")!, json.RoleSpec),
-            Write("placements/files", scene.PlacementOf("files"), json.Placement),
-            .. view.Nodes.Select(node => Write(RegistryKeys.Node(node.Key), node.Value.Value, json.NodeRecord)),
-            .. view.Leases.Select(lease => Write(RegistryKeys.Lease(lease.Key), lease.Value.Value, json.LeaseRecord)),
-        ]), default);
+        await _memory.CommitAsync(
+            new(
+                [],
+                [
+                    Write(RegistryKeys.Settings, view.Settings!, json.ClusterSettings),
+                    Write("disks/data", view.FindDisk("data")!, json.DiskRecord),
+                    Write("roles/files", view.RoleOfDisk("data")!, json.RoleSpec),
+                    Write("placements/files", scene.PlacementOf("files"), json.Placement),
+                    .. view.Nodes.Select(node => Write(RegistryKeys.Node(node.Key), node.Value.Value, json.NodeRecord)),
+                    .. view.Leases.Select(lease =>
+                        Write(RegistryKeys.Lease(lease.Key), lease.Value.Value, json.LeaseRecord)
+                    ),
+                ]
+            ),
+            default
+        );
         await _feed.RefreshAsync(default);
 
-        static StoreWrite Write<T>(string key, T value, JsonTypeInfo<T> type) => new(key, RegistryJson.Encode(value, type));
+        static StoreWrite Write<T>(string key, T value, JsonTypeInfo<T> type) =>
+            new(key, RegistryJson.Encode(value, type));
     }
 
     private sealed class FakeNodes : IReplicaNodes
@@ -148,9 +176,13 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
             return Task.CompletedTask;
         }
 
-        public Task<long> GrowAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public Task<long> GrowAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public Task<DiskActivity?> FindActivityAsync(NodeName node, DiskRecord disk, CancellationToken cancellationToken) =>
-            Task.FromResult<DiskActivity?>(new(false, DrbdLink.Connected, Disk, false, 100, 0, null));
+        public Task<DiskActivity?> FindActivityAsync(
+            NodeName node,
+            DiskRecord disk,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<DiskActivity?>(new(false, DrbdLink.Connected, Disk, false, 100, 0, null));
     }
 }

@@ -25,9 +25,19 @@ public sealed class DrbdTests
     [Fact]
     public void The_states_of_each_device_are_read()
     {
-        Assert.Equal(new(DrbdLink.StandAlone, DrbdDisk.UpToDate, DrbdDisk.Unknown) { IsPrimary = true, IsSuspended = true }, ProcDrbd.Parse(Proc, 701));
+        Assert.Equal(
+            new(DrbdLink.StandAlone, DrbdDisk.UpToDate, DrbdDisk.Unknown) { IsPrimary = true, IsSuspended = true },
+            ProcDrbd.Parse(Proc, 701)
+        );
         Assert.Equal(DrbdDisk.Diskless, ProcDrbd.Parse(Proc, 702)!.Disk);
-        Assert.Equal(new(DrbdLink.SyncSource, DrbdDisk.UpToDate, DrbdDisk.Inconsistent) { Percent = 12.5, OutOfSyncBytes = (32 << 20) - ReplicaSetup.MetadataBytes(32 << 20) }, ProcDrbd.Parse(Proc, 703));
+        Assert.Equal(
+            new(DrbdLink.SyncSource, DrbdDisk.UpToDate, DrbdDisk.Inconsistent)
+            {
+                Percent = 12.5,
+                OutOfSyncBytes = (32 << 20) - ReplicaSetup.MetadataBytes(32 << 20),
+            },
+            ProcDrbd.Parse(Proc, 703)
+        );
         Assert.Null(ProcDrbd.Parse(Proc, 3));
     }
 
@@ -41,7 +51,13 @@ public sealed class DrbdTests
     [InlineData(null, true, null, true, false)]
     public void Only_a_blank_device_is_overwritten(string? content, bool isBlank, string? user, bool adopt, bool suits)
     {
-        var device = new DiskFacts("/dev/sdb", 100) { SectorBytes = 512, Content = content, IsBlank = isBlank, UsedBy = user };
+        var device = new DiskFacts("/dev/sdb", 100)
+        {
+            SectorBytes = 512,
+            Content = content,
+            IsBlank = isBlank,
+            UsedBy = user,
+        };
 
         var error = Record.Exception(() => ReplicaSetup.RequireSuitable(device, 100, adopt));
 
@@ -54,7 +70,10 @@ public sealed class DrbdTests
     [InlineData("/dev/sdb", 5, true)]
     public void The_leash_gives_the_agent_time_to_fail_frozen_writes(string device, int overdueSeconds, bool resets)
     {
-        var unit = new MountUnit(new("files/disk", new("files", 1, default), device, "/srv", "ext4", "", "")) { Phase = UnitPhase.Ending };
+        var unit = new MountUnit(new("files/disk", new("files", 1, default), device, "/srv", "ext4", "", ""))
+        {
+            Phase = UnitPhase.Ending,
+        };
 
         Assert.Equal(resets, WriteHazard.CanWrite(unit, TimeSpan.FromSeconds(overdueSeconds)));
     }

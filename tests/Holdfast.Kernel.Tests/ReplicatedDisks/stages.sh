@@ -44,7 +44,7 @@ create_disk() {
 # start_writer [KEYS OF THE DISK]
 start_writer() {
   apply "roles: { writer: { resources: {
-    disk: { type: disk, ${1:-device: /dev/holdfast/data}, target: /srv/data },
+    disk: { type: disk, ${1:-device: /dev/drbd/holdfast/data}, target: /srv/data },
     main: { type: process, depends-on: [disk], user: root, command: [/usr/bin/perl, $here/writer.pl, /srv/data/records] }
   } } }"
   writes
@@ -190,7 +190,7 @@ is_shared() { [[ $(smbclient -N //10.9.0.45/public -E -c 'get file -') == *adopt
 # After adopt.
 share_files() {
   apply 'roles: { files: { preferred-owners: [b], resources: {
-    disk: { type: disk, device: /dev/holdfast/old, target: /srv/files },
+    disk: { type: disk, device: /dev/drbd/holdfast/old, target: /srv/files },
     address: { type: ip-address, address: 10.9.0.45/24 },
     public: { type: file-share, depends-on: [disk, address], protocol: smb, path: /srv/files/public,
       state: /srv/files/.samba }
@@ -206,7 +206,7 @@ share_files() {
 
 # After adopt.
 share_volume() {
-  holdfast a volume create old --device /dev/holdfast/old --path /srv/old
+  holdfast a volume create old --device /dev/drbd/holdfast/old --path /srv/old
   eventually on a 'grep adopted /srv/old/public/file'
   eventually on b 'grep adopted /srv/old/public/file; echo new >/srv/old/new; sync /srv/old/new'
   holdfast a volume move old --wait --timeout 5m
@@ -217,8 +217,8 @@ share_volume() {
 
 delete_adopted() {
   holdfast a disk delete old
-  eventually on a 'test ! -e /dev/drbd7801'
-  eventually on b 'test ! -e /dev/drbd7801'
+  eventually on a 'test ! -e /dev/drbd7901'
+  eventually on b 'test ! -e /dev/drbd7901'
   cmp "$LAB"/{a,b}/vdd
 }
 

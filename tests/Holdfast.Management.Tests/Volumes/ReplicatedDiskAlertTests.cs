@@ -16,12 +16,26 @@ public sealed class ReplicatedDiskAlertTests
     public void A_disk_that_is_not_redundant_opens_an_alert(DiskHealth health, string expected)
     {
         var world = new AlertWorld { Settings = new(DefaultAlertRules.All, ["admins"], []) };
-        var disk = new ReplicatedDisk("data", "/dev/holdfast/data", 7800, health, null, null, [], [], null, null, 0);
+        var disk = new ReplicatedDisk(
+            "data",
+            "/dev/drbd/holdfast/data",
+            7900,
+            health,
+            null,
+            null,
+            [],
+            [],
+            null,
+            null,
+            0
+        );
 
         world.See([.. ClusterSignals.Of(MachineSamples.Cluster() with { ReplicatedDisks = [disk] }, null, _ => false)]);
         world.Pass(2);
 
-        var open = world.State.Alerts.Values.Where(alert => alert is { Status: AlertStatus.Open, Signal.Subject: "replicated-disk:data" });
+        var open = world.State.Alerts.Values.Where(alert =>
+            alert is { Status: AlertStatus.Open, Signal.Subject: "replicated-disk:data" }
+        );
         Assert.Equal(expected, string.Join(' ', open.Select(alert => alert.Rule)));
     }
 }

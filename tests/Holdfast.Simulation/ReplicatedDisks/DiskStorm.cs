@@ -5,7 +5,7 @@ using Holdfast.Simulation.Engine;
 namespace Holdfast.Simulation.ReplicatedDisks;
 
 /// <summary>
-/// Runs <see cref="ReplicaRules"/> on <see cref="DrbdModel"/> under random faults. Views are stale, commits arrive late,
+/// Runs <see cref="ReplicaRules"/> on <see cref="DrbdModel"/> under random faults. Views are stale, commits are late,
 /// and anything can happen between two steps of a plan. No lease stops a former owner from writing.
 /// </summary>
 public sealed class DiskStorm
@@ -28,8 +28,24 @@ public sealed class DiskStorm
     {
         (_random, _mistake, _drbd) = (new(seed), mistake, new(Acknowledge));
         _hosts = [new(new("a"), _drbd.Devices[0]), new(new("b"), _drbd.Devices[1])];
-        var copies = _hosts.Select(host => new DiskReplica { Node = host.Name, Id = "", Device = "", Address = "", State = ReplicaState.Current });
-        _store = new(new() { Name = "data", Port = 7800, Generation = 1, Copies = [.. copies] }, null);
+        var copies = _hosts.Select(host => new DiskReplica
+        {
+            Node = host.Name,
+            Id = "",
+            Device = "",
+            Address = "",
+            State = ReplicaState.Current,
+        });
+        _store = new(
+            new()
+            {
+                Name = "data",
+                Port = 7900,
+                Generation = 1,
+                Copies = [.. copies],
+            },
+            null
+        );
     }
 
     /// <summary>Returns the number of acknowledged writes.</summary>
@@ -93,10 +109,17 @@ public sealed class DiskStorm
 
     private void Decide(Host host, Stored view)
     {
-        var intent = view.Owner != host ? host.IsWriting ? ReplicaIntent.Release : ReplicaIntent.Abandon
-            : host.IsWriting ? ReplicaIntent.Keep
-            : view.Disk.On(host.Name)!.State == ReplicaState.Current || _mistake == DiskMistake.PromoteOutdatedCopy ? ReplicaIntent.Promote
-            : ReplicaIntent.Abandon;
+        var intent =
+            view.Owner != host
+                ? host.IsWriting
+                    ? ReplicaIntent.Release
+                    : ReplicaIntent.Abandon
+                : host.IsWriting
+                    ? ReplicaIntent.Keep
+                    : view.Disk.On(host.Name)!.State == ReplicaState.Current
+                    || _mistake == DiskMistake.PromoteOutdatedCopy
+                        ? ReplicaIntent.Promote
+                        : ReplicaIntent.Abandon;
         var facts = new ReplicaFacts(view.Disk, host.Name, host.Device.State, intent)
         {
             PeerOwnsRole = view.Owner is not null && view.Owner != host,
@@ -120,7 +143,9 @@ public sealed class DiskStorm
         }
         else if (plan.Steps is [var step, .. var rest] && !(step == DrbdStep.Demote && host.IsWriting))
         {
-            host.WasDetachedIntact = step != DrbdStep.Attach && (host.WasDetachedIntact || (step == DrbdStep.Abort && host.Seen!.Disk == DrbdDisk.UpToDate));
+            host.WasDetachedIntact =
+                step != DrbdStep.Attach
+                && (host.WasDetachedIntact || (step == DrbdStep.Abort && host.Seen!.Disk == DrbdDisk.UpToDate));
             _history.Add((host.Name, step));
             if (_drbd.Run(host.Device, step) && !rest.IsEmpty)
                 host.Plan = ReplicaPlan.Do(rest);
@@ -176,9 +201,15 @@ public sealed class DiskStorm
     // The limit in ADR 160: the only copy that the store calls current, or is about to, fails while it is mirrored.
     private bool MayBreak(Host host) =>
         _random.Next(3) == 0
-        && (host.Device.State is not { IsPrimary: true, IsMirrored: true }
-            || _late.Where(late => ReferenceEquals(late.Judged, _store)).Select(late => late.Next).Append(_store.Disk).Append(host.Plan?.Record)
-                .All(disk => disk is null || disk.PeerOf(host.Name).State == ReplicaState.Current));
+        && (
+            host.Device.State is not { IsPrimary: true, IsMirrored: true }
+            || _late
+                .Where(late => ReferenceEquals(late.Judged, _store))
+                .Select(late => late.Next)
+                .Append(_store.Disk)
+                .Append(host.Plan?.Record)
+                .All(disk => disk is null || disk.PeerOf(host.Name).State == ReplicaState.Current)
+        );
 
     /// <summary>Ends all faults. The only manual step is to replace a failed device.</summary>
     private void Recover()
@@ -191,7 +222,10 @@ public sealed class DiskStorm
         {
             Require(step < 3_000, $"The disk {NoRecovery}");
             var host = _hosts[_random.Next(2)];
-            if (StateOf(host) == ReplicaState.Current && (_store.Owner is null || StateOf(_store.Owner) != ReplicaState.Current))
+            if (
+                StateOf(host) == ReplicaState.Current
+                && (_store.Owner is null || StateOf(_store.Owner) != ReplicaState.Current)
+            )
                 _store = _store with { Owner = host };
             host.IsWriting &= _store.Owner == host && host.Device.State is { HasData: true };
             if (StateOf(host) == ReplicaState.Failed && host is { Device.State: null, Plan: null })
@@ -208,15 +242,28 @@ public sealed class DiskStorm
     }
 
     private bool IsHealthy() =>
-        _store.Owner is { IsWriting: true, Device.State.IsMirrored: true } && _hosts.All(host => StateOf(host) == ReplicaState.Current);
+        _store.Owner is { IsWriting: true, Device.State.IsMirrored: true }
+        && _hosts.All(host => StateOf(host) == ReplicaState.Current);
 
     private void Require(bool holds, string violation)
     {
         if (!holds)
-            throw new SimulationException($"{violation}.\n{_hosts[0].Device.State}\n{_hosts[1].Device.State}\n{string.Join(' ', _history.TakeLast(50))}");
+            throw new SimulationException(
+                $"{violation}.\n{_hosts[0].Device.State}\n{_hosts[1].Device.State}\n" + string.Join(' ', _history.TakeLast(50))
+            );
     }
 
-    private enum Fault { Link, Store, LateCommit, Takeover, Kill, Power, Agent, Disk }
+    private enum Fault
+    {
+        Link,
+        Store,
+        LateCommit,
+        Takeover,
+        Kill,
+        Power,
+        Agent,
+        Disk,
+    }
 
     /// <summary>The disk's record and the role's placement. Each instance is a revision.</summary>
     private sealed record Stored(DiskRecord Disk, Host? Owner);

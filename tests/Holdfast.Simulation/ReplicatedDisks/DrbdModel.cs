@@ -16,7 +16,11 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
         switch (step, device.State)
         {
             case (DrbdStep.Attach, null) when !device.IsBroken:
-                device.State = new(DrbdLink.StandAlone, device.IsInconsistent ? DrbdDisk.Inconsistent : DrbdDisk.Consistent, DrbdDisk.Unknown);
+                device.State = new(
+                    DrbdLink.StandAlone,
+                    device.IsInconsistent ? DrbdDisk.Inconsistent : DrbdDisk.Consistent,
+                    DrbdDisk.Unknown
+                );
                 break;
             case (DrbdStep.Connect or DrbdStep.ConnectDiscarding, { Link: DrbdLink.StandAlone } state):
                 (device.State, device.Discards) = (state with { Link = DrbdLink.Connecting }, step != DrbdStep.Connect);
@@ -122,8 +126,13 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
     private void Handshake()
     {
         var source = Devices.All(device => device.IsAttached) ? FindSource() : null;
-        var isRefused = Devices.All(device => device.State!.IsPrimary)
-            || (source is null ? Devices.All(device => device.IsAttached && device.IsAhead) : PeerOf(source).State!.IsPrimary)
+        var isRefused =
+            Devices.All(device => device.State!.IsPrimary)
+            || (
+                source is null
+                    ? Devices.All(device => device.IsAttached && device.IsAhead)
+                    : PeerOf(source).State!.IsPrimary
+            )
             || Devices.Any(device => device is { IsAttached: false, State.IsPrimary: true });
         foreach (var device in Devices)
             device.Discards = false;
@@ -148,8 +157,14 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
                 (device.IsInconsistent, device.IsAhead, source.IsAhead) = (true, false, true);
             device.State = device.State! with
             {
-                Link = source is null ? DrbdLink.Connected : source == device ? DrbdLink.SyncSource : DrbdLink.SyncTarget,
-                Disk = !device.IsAttached ? DrbdDisk.Diskless : device.IsInconsistent ? DrbdDisk.Inconsistent : DrbdDisk.UpToDate,
+                Link =
+                    source is null ? DrbdLink.Connected
+                    : source == device ? DrbdLink.SyncSource
+                    : DrbdLink.SyncTarget,
+                Disk =
+                    !device.IsAttached ? DrbdDisk.Diskless
+                    : device.IsInconsistent ? DrbdDisk.Inconsistent
+                    : DrbdDisk.UpToDate,
                 IsSuspended = false,
             };
         }
@@ -164,7 +179,8 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
         if ((Only(device => !device.IsInconsistent) ?? Only(device => device.IsAhead)) is { } newer)
             return newer;
         return Devices[0].IsAhead ? Only(device => !device.Discards)
-            : Devices.FirstOrDefault(device => device.CrashedAsPrimary) is { } crashed ? Only(device => device.State!.IsPrimary) ?? crashed
+            : Devices.FirstOrDefault(device => device.CrashedAsPrimary) is { } crashed
+                ? Only(device => device.State!.IsPrimary) ?? crashed
             : null;
 
         ModelDevice? Only(Func<ModelDevice, bool> holds) => Devices.Where(holds).ToList() is [var one] ? one : null;
@@ -190,7 +206,9 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
         {
             var peer = PeerOf(device).State!;
             device.State = device.State! with { PeerDisk = peer.Disk, IsPeerPrimary = peer.IsPrimary };
-            device.IsAhead |= device.State is { Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.Diskless } && (device.State.IsPrimary || peer.IsPrimary);
+            device.IsAhead |=
+                device.State is { Disk: DrbdDisk.UpToDate, PeerDisk: DrbdDisk.Diskless }
+                && (device.State.IsPrimary || peer.IsPrimary);
         }
     }
 }

@@ -38,7 +38,8 @@ public static class DiskInspector
             var isByContent = Path.GetDirectoryName(path) is "/dev/disk/by-uuid" or "/dev/disk/by-label";
             return await ReadAsync(isByContent ? BlockDevices.Resolve(path) : path, cancellationToken);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException or Win32Exception)
+        catch (Exception error)
+            when (error is IOException or UnauthorizedAccessException or NotSupportedException or Win32Exception)
         {
             throw Unreadable(path, error.Message);
         }
@@ -63,7 +64,8 @@ public static class DiskInspector
         var sysfs = $"/sys/dev/block/{BlockNumberOf(path)}";
         if (Sysfs.Attribute(sysfs, "ro") != "1")
             return null;
-        var header = Directory.GetFileSystemEntries($"{sysfs}/slaves")
+        var header = Directory
+            .GetFileSystemEntries($"{sysfs}/slaves")
             .Select(lower => DiskHeader.Read($"/dev/{Path.GetFileName(lower)}"))
             .FirstOrDefault(header => header.FileSystem is not null);
         return new(path, long.Parse(Sysfs.Attribute(sysfs, "size")!, CultureInfo.InvariantCulture) * 512)

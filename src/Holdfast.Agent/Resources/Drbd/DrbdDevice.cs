@@ -13,19 +13,29 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
 
     private static readonly string[] DiskOptions =
     [
-        "--fencing=resource-and-stonith", "--on-io-error=detach", "--c-fill-target=1M", "--c-min-rate=4M",
+        "--fencing=resource-and-stonith",
+        "--on-io-error=detach",
+        "--c-fill-target=1M",
+        "--c-min-rate=4M",
     ];
 
     // A silent peer is given up after 4 s. The two timeouts are in tenths of a second.
     private static readonly string[] NetOptions =
     [
-        "--protocol=C", "--cram-hmac-alg=sha256", "--verify-alg=sha256", "--max-buffers=8000",
-        "--ping-int=1", "--connect-int=2", "--ping-timeout=30", "--socket-check-timeout=5",
+        "--protocol=C",
+        "--cram-hmac-alg=sha256",
+        "--verify-alg=sha256",
+        "--max-buffers=8000",
+        "--ping-int=1",
+        "--connect-int=2",
+        "--ping-timeout=30",
+        "--socket-check-timeout=5",
     ];
 
     public string DevicePath => $"/dev/drbd{Minor}";
 
-    public long Bytes => long.Parse(Sysfs.Attribute($"/sys/block/drbd{Minor}", "size") ?? "0", CultureInfo.InvariantCulture) * 512;
+    public long Bytes =>
+        long.Parse(Sysfs.Attribute($"/sys/block/drbd{Minor}", "size") ?? "0", CultureInfo.InvariantCulture) * 512;
 
     /// <summary>Gets the ID of the copy that is configured here, if any.</summary>
     public string? CopyId => ReadNote("copy");
@@ -74,7 +84,14 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     {
         File.Delete(Path.Join(Notes, "peer-outdated")); // An agent that was killed during a promotion leaves it.
         WriteNote("endpoints", Endpoints(own, peer));
-        string[] connect = ["connect", Resource, .. Endpoints(own, peer).Split(' '), .. NetOptions, $"--shared-secret={secret}"];
+        string[] connect =
+        [
+            "connect",
+            Resource,
+            .. Endpoints(own, peer).Split(' '),
+            .. NetOptions,
+            $"--shared-secret={secret}",
+        ];
         return SetupAsync(discard ? [.. connect, "--discard-my-data"] : connect, stop);
     }
 
@@ -161,7 +178,12 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     }
 
     private string Endpoints(params DiskReplica[] copies) =>
-        string.Join(' ', copies.Select(copy => copy.Address.Contains(':') ? $"ipv6:[{copy.Address}]:{Minor}" : $"ipv4:{copy.Address}:{Minor}"));
+        string.Join(
+            ' ',
+            copies.Select(copy =>
+                copy.Address.Contains(':') ? $"ipv6:[{copy.Address}]:{Minor}" : $"ipv4:{copy.Address}:{Minor}"
+            )
+        );
 
     private string? ReadNote(string name) =>
         File.Exists(Path.Join(Notes, name)) ? File.ReadAllText(Path.Join(Notes, name)) : null;

@@ -18,18 +18,18 @@ internal sealed class DrbdModule(string stateDirectory, string runDirectory, Tim
     // The second argument is a resource or minor-N. Exit code 4 says that the peer is outdated; 1 leaves I/O frozen.
     private string Helper =>
         $$"""
-        #!/bin/sh
-        device='{{Devices.Replace("'", @"'\''", StringComparison.Ordinal)}}'/${2#*-}
-        case $2 in
-          holdfast-*) ;;
-          minor-*) [ -d "$device" ] || exec drbdadm "$@" ;;
-          *) exec drbdadm "$@" ;;
-        esac
-        [ "$1" = fence-peer ] || exit 0
-        [ -e "$device/peer-outdated" ] && exit 4
-        exit 1
+            #!/bin/sh
+            device='{{Devices.Replace("'", @"'\''", StringComparison.Ordinal)}}'/${2#*-}
+            case $2 in
+              holdfast-*) ;;
+              minor-*) [ -d "$device" ] || exec drbdadm "$@" ;;
+              *) exec drbdadm "$@" ;;
+            esac
+            [ "$1" = fence-peer ] || exit 0
+            [ -e "$device/peer-outdated" ] && exit 4
+            exit 1
 
-        """;
+            """;
 
     public static HoldfastException Failure(string message, string? hint = null) =>
         new(ErrorKind.Conflict, "disk.drbd", message, hint ?? "See the kernel log on that node.");
@@ -49,7 +49,11 @@ internal sealed class DrbdModule(string stateDirectory, string runDirectory, Tim
         lock (_gate)
         {
             if (!File.Exists(path) || File.ReadAllText(path) != Helper)
-                DurableFile.Write(path, Encoding.UTF8.GetBytes(Helper), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+                DurableFile.Write(
+                    path,
+                    Encoding.UTF8.GetBytes(Helper),
+                    UnixFileMode.UserRead | UnixFileMode.UserExecute
+                );
             File.WriteAllText(HelperParameter, path);
         }
     }

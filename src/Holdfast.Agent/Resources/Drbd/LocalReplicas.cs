@@ -25,16 +25,20 @@ internal sealed class LocalReplicas(ReplicaServices services, ClusterFeed feed)
 
     public ReplicaKeeper? Find(string name) => feed.Current?.View.FindDisk(name) is { } disk ? At(disk.Port) : null;
 
-    /// <summary>Runs until cancelled or until a keeper fails. The others go on, and the next call restarts it.</summary>
+    /// <summary>Runs until cancelled or a keeper fails. The others go on, and the next call restarts it.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        var configured = Directory.Exists(services.Module.Devices) ? Directory.GetDirectories(services.Module.Devices) : [];
+        var configured = Directory.Exists(services.Module.Devices)
+            ? Directory.GetDirectories(services.Module.Devices)
+            : [];
         var inherited = configured.Select(path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture));
         while (true)
         {
             var state = feed.Current;
             var own = state?.View.AllDisks().Where(disk => disk.On(services.Node) is not null) ?? [];
-            foreach (var port in own.Select(disk => disk.Port).Union(inherited).Where(port => !_running.ContainsKey(port)))
+            foreach (
+                var port in own.Select(disk => disk.Port).Union(inherited).Where(port => !_running.ContainsKey(port))
+            )
                 _running[port] = At(port).RunAsync(stop);
 
             var ended = await Task.WhenAny([feed.WaitForNewsAsync(state, stop), .. _running.Values]);

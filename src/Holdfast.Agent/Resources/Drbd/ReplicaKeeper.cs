@@ -53,50 +53,69 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
     /// <param name="run">Runs the promotion through the leash.</param>
     /// <param name="reportWaiting">Receives the reason for a retry.</param>
     /// <exception cref="HoldfastException">Code <c>resource.disk-outdated</c>.</exception>
-    public Task PromoteAsync(string name, Func<string[], Task> run, Action<string> reportWaiting, CancellationToken stop) =>
-        ExclusivelyAsync(async () =>
-        {
-            while (true)
+    public Task PromoteAsync(
+        string name,
+        Func<string[], Task> run,
+        Action<string> reportWaiting,
+        CancellationToken stop
+    ) =>
+        ExclusivelyAsync(
+            async () =>
             {
-                var view = services.Store.View;
-                if (Observe(view, ReplicaIntent.Promote) is not { Own.State: ReplicaState.Current } facts)
-                    throw LocalReplicas.NotCurrent(services.Node, name);
-                try
+                while (true)
                 {
-                    var mayAct = view.OwnerOfDisk(name) == services.Node;
-                    if (mayAct && IsStale(facts))
-                        await RemoveAsync(stop);
-                    else if (mayAct && ReplicaRules.IsPromoted(facts))
-                        return;
-                    else if (mayAct && ReplicaRules.Next(facts) is { } plan && await ApplyAsync(view, facts, plan, run, stop))
-                        continue;
-                }
-                catch (Exception error) when (IsDeviceError(error) || error is StoreUnavailableException)
-                {
-                    reportWaiting($"promoting replicated disk {name}: {error.Message}");
-                }
+                    var view = services.Store.View;
+                    if (Observe(view, ReplicaIntent.Promote) is not { Own.State: ReplicaState.Current } facts)
+                        throw LocalReplicas.NotCurrent(services.Node, name);
+                    try
+                    {
+                        var mayAct = view.OwnerOfDisk(name) == services.Node;
+                        if (mayAct && IsStale(facts))
+                            await RemoveAsync(stop);
+                        else if (mayAct && ReplicaRules.IsPromoted(facts))
+                            return;
+                        else if (
+                            mayAct
+                            && ReplicaRules.Next(facts) is { } plan
+                            && await ApplyAsync(view, facts, plan, run, stop)
+                        )
+                            continue;
+                    }
+                    catch (Exception error) when (IsDeviceError(error) || error is StoreUnavailableException)
+                    {
+                        reportWaiting($"promoting replicated disk {name}: {error.Message}");
+                    }
 
-                await services.Time.PauseAsync(Poll, stop);
-            }
-        }, stop);
+                    await services.Time.PauseAsync(Poll, stop);
+                }
+            },
+            stop
+        );
 
     /// <summary>Demotes an unmounted device, so that the next owner can keep the connection.</summary>
     public Task DemoteAsync(CancellationToken stop) =>
-        ExclusivelyAsync(async () =>
-        {
-            for (var attempt = 0; attempt < 4 && Device.Read() is { IsPrimary: true, IsSuspended: false }; attempt++)
+        ExclusivelyAsync(
+            async () =>
             {
-                try
+                for (
+                    var attempt = 0;
+                    attempt < 4 && Device.Read() is { IsPrimary: true, IsSuspended: false };
+                    attempt++
+                )
                 {
-                    await Device.DemoteAsync(stop);
+                    try
+                    {
+                        await Device.DemoteAsync(stop);
+                    }
+                    catch (Exception error) when (IsDeviceError(error))
+                    {
+                        // The loop retries and reports it. The next owner does not depend on it.
+                        await services.Time.PauseAsync(Poll, stop);
+                    }
                 }
-                catch (Exception error) when (IsDeviceError(error))
-                {
-                    // The loop retries and reports it. The next owner does not depend on it.
-                    await services.Time.PauseAsync(Poll, stop);
-                }
-            }
-        }, stop);
+            },
+            stop
+        );
 
     /// <summary>Runs work on the device while no plan is carried out.</summary>
     public async Task ExclusivelyAsync(Func<Task> work, CancellationToken stop)
@@ -154,7 +173,10 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
             }
             else if (facts is not null && Device.CopyId is null)
                 throw DrbdModule.Failure($"{Device.DevicePath} was not configured by Holdfast.", "Take it down.");
-            else if (view.Settings is not null && !view.Unreadable.Keys.Any(key => key.StartsWith(RegistryKeys.Disks, StringComparison.Ordinal)))
+            else if (
+                view.Settings is not null
+                && !view.Unreadable.Keys.Any(key => key.StartsWith(RegistryKeys.Disks, StringComparison.Ordinal))
+            )
                 await RemoveAsync(stop);
         }
         catch (Exception error) when (IsDeviceError(error))
@@ -172,9 +194,10 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         if (facts.Drbd is { IsPrimary: true } or { IsSuspended: true })
             facts = facts with { Intent = await IntentAsync(view.OwnerOfDisk(facts.Disk.Name) == services.Node, stop) };
         var verified = _verifier.Observe(facts);
-        var plan = facts.Drbd is { Link: not DrbdLink.StandAlone } && Device.HasOtherPeer(facts.Own, facts.Peer)
-            ? ReplicaPlan.Do(DrbdStep.Disconnect)
-            : ReplicaRules.Next(facts) ?? (verified is null ? null : new(verified));
+        var plan =
+            facts.Drbd is { Link: not DrbdLink.StandAlone } && Device.HasOtherPeer(facts.Own, facts.Peer)
+                ? ReplicaPlan.Do(DrbdStep.Disconnect)
+                : ReplicaRules.Next(facts) ?? (verified is null ? null : new(verified));
         if (plan is not null)
             return await ApplyAsync(view, facts, plan, command => services.Module.RunAsync(command, stop), stop);
 
@@ -206,12 +229,24 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
 
         if (_expiry?.Incarnation != leash.Incarnation)
             _expiry = (leash.Incarnation, services.Time.GetTimestamp());
-        return services.Time.GetElapsedTime(_expiry.Value.SeenAt) > KillWait ? ReplicaIntent.Abandon : ReplicaIntent.Release;
+        return services.Time.GetElapsedTime(_expiry.Value.SeenAt) > KillWait
+            ? ReplicaIntent.Abandon
+            : ReplicaIntent.Release;
     }
 
-    private async Task<bool> ApplyAsync(ClusterView view, ReplicaFacts facts, ReplicaPlan plan, Func<string[], Task> promote, CancellationToken stop)
+    private async Task<bool> ApplyAsync(
+        ClusterView view,
+        ReplicaFacts facts,
+        ReplicaPlan plan,
+        Func<string[], Task> promote,
+        CancellationToken stop
+    )
     {
-        if (plan.Steps is [DrbdStep.Attach] && _attachedAt is { } last && services.Time.GetElapsedTime(last) < AttachInterval)
+        if (
+            plan.Steps is [DrbdStep.Attach]
+            && _attachedAt is { } last
+            && services.Time.GetElapsedTime(last) < AttachInterval
+        )
             return false;
         if (plan.Record is { } next && !await services.Store.TryCommitAsync(view, next.Name, next, stop))
             return false;
@@ -221,19 +256,21 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                 _wasDetachedIntact |= facts.Drbd!.Disk == DrbdDisk.UpToDate;
             else if (step == DrbdStep.Attach)
                 (_wasDetachedIntact, _attachedAt) = (false, services.Time.GetTimestamp());
-            await (step switch
-            {
-                DrbdStep.Attach => Device.AttachAsync(facts.Disk, facts.Own, stop),
-                DrbdStep.Connect => ConnectAsync(facts, discard: false, stop),
-                DrbdStep.ConnectDiscarding => ConnectAsync(facts, discard: true, stop),
-                DrbdStep.Disconnect => Device.DisconnectAsync(stop),
-                DrbdStep.Promote => Device.PromoteAsync(isAlone: false, promote),
-                DrbdStep.PromoteAlone => Device.PromoteAsync(isAlone: true, promote),
-                DrbdStep.Resume => Device.ResumeAsync(stop),
-                DrbdStep.Abort => Device.AbortAsync(stop),
-                DrbdStep.Demote => Device.DemoteAsync(stop),
-                _ => Device.DownAsync(stop),
-            });
+            await (
+                step switch
+                {
+                    DrbdStep.Attach => Device.AttachAsync(facts.Disk, facts.Own, stop),
+                    DrbdStep.Connect => ConnectAsync(facts, discard: false, stop),
+                    DrbdStep.ConnectDiscarding => ConnectAsync(facts, discard: true, stop),
+                    DrbdStep.Disconnect => Device.DisconnectAsync(stop),
+                    DrbdStep.Promote => Device.PromoteAsync(isAlone: false, promote),
+                    DrbdStep.PromoteAlone => Device.PromoteAsync(isAlone: true, promote),
+                    DrbdStep.Resume => Device.ResumeAsync(stop),
+                    DrbdStep.Abort => Device.AbortAsync(stop),
+                    DrbdStep.Demote => Device.DemoteAsync(stop),
+                    _ => Device.DownAsync(stop),
+                }
+            );
         }
 
         // DRBD gives a connection up at once if it cannot use the address.
@@ -261,6 +298,11 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         var view = services.Store.View;
         var disk = view.AllDisks().FirstOrDefault(disk => disk.Port == port);
         if (disk?.On(services.Node) is { } own && own.Problem != _problem?.Message)
-            await services.Store.TryCommitAsync(view, disk.Name, disk.With(own.Node, own with { Problem = _problem?.Message }), stop);
+            await services.Store.TryCommitAsync(
+                view,
+                disk.Name,
+                disk.With(own.Node, own with { Problem = _problem?.Message }),
+                stop
+            );
     }
 }

@@ -31,7 +31,10 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         }
         catch (SocketException error)
         {
-            throw DrbdModule.Failure($"Cannot replicate on {(port == 0 ? address : endpoint)}: {error.Message}.", "Check the node's addresses and ports.");
+            throw DrbdModule.Failure(
+                $"Cannot replicate on {(port == 0 ? address : endpoint)}: {error.Message}.",
+                "Check the node's addresses and ports."
+            );
         }
     }
 
@@ -46,7 +49,10 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             { IsReadOnly: true } => ("is read-only", null),
             { ReadError: { } error } => ($"has an {error}", null),
             _ when device.Bytes < bytes => ($"has {device.Bytes} bytes, but needs {bytes}", null),
-            { Content: not ("ext4" or "xfs") } when adopt => ($"holds {device.Content ?? "nothing known"}, not ext4 or XFS", null),
+            { Content: not ("ext4" or "xfs") } when adopt => (
+                $"holds {device.Content ?? "nothing known"}, not ext4 or XFS",
+                null
+            ),
             { Content: not null } or { IsBlank: false } when !adopt => (
                 $"holds data ({device.Content ?? "of an unknown kind"})",
                 $"If that is no longer needed, erase it with 'blkdiscard --force --zeroout {device.Path}'. "
@@ -55,7 +61,12 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             _ => default((string?, string?)),
         };
         if (problem is not null)
-            throw new HoldfastException(ErrorKind.Conflict, "disk.unsuitable", $"{device.Path} {problem}.", hint ?? "Choose another device.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "disk.unsuitable",
+                $"{device.Path} {problem}.",
+                hint ?? "Choose another device."
+            );
     }
 
     /// <summary>Checks a new copy's devices, and writes nothing to them.</summary>
@@ -68,7 +79,11 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         if (metadata is not null)
         {
             var isSame = BlockDevices.Resolve(metadata.Path) == BlockDevices.Resolve(data.Path);
-            RequireSuitable(isSame ? metadata with { UsedBy = "also the data device" } : metadata, MetadataBytes(data.Bytes) + (1 << 20), adopt: false);
+            RequireSuitable(
+                isSame ? metadata with { UsedBy = "also the data device" } : metadata,
+                MetadataBytes(data.Bytes) + (1 << 20),
+                adopt: false
+            );
         }
 
         await services.Module.LoadAsync(stop);
@@ -78,7 +93,11 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             throw DrbdModule.Failure($"{Device.DevicePath} already exists.", "Choose another port.");
         RequireAddress(copy.Address, Device.CopyId is null ? order.Disk.Port : 0);
         return new(
-            copy with { Device = data.StablePath ?? data.Path, Metadata = metadata?.StablePath ?? metadata?.Path },
+            copy with
+            {
+                Device = data.StablePath ?? data.Path,
+                Metadata = metadata?.StablePath ?? metadata?.Path,
+            },
             metadata is null ? (data.Bytes & ~4095) - MetadataBytes(data.Bytes) : data.Bytes,
             data.SectorBytes!.Value,
             data.Uuid
@@ -87,42 +106,60 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
 
     /// <summary>Writes the metadata, and the file system of a first copy.</summary>
     public Task InitializeAsync(ReplicaOrder order, CancellationToken stop) =>
-        keeper.ExclusivelyAsync(async () =>
-        {
-            var copy = order.Disk.On(services.Node)!;
-            await SurveyAsync(order, stop);
-            await keeper.RemoveAsync(stop);
-            await Device.CreateMetadataAsync(copy, isSource: order.Adopt || order.FileSystem is not null, stop);
-            if (order.FileSystem is not { } type)
-                return;
-            await Device.AttachAsync(order.Disk, copy, stop);
-            await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
+        keeper.ExclusivelyAsync(
+            async () =>
+            {
+                var copy = order.Disk.On(services.Node)!;
+                await SurveyAsync(order, stop);
+                await keeper.RemoveAsync(stop);
+                await Device.CreateMetadataAsync(copy, isSource: order.Adopt || order.FileSystem is not null, stop);
+                if (order.FileSystem is not { } type)
+                    return;
+                await Device.AttachAsync(order.Disk, copy, stop);
+                await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
 
-            // Discarding a large device can take longer than the request may.
-            string[] keepBlocks = type == "xfs" ? ["-K"] : ["-E", "nodiscard"];
-            await services.Module.RunAsync([$"mkfs.{type}", "-q", .. keepBlocks, Device.DevicePath], stop);
-        }, stop);
+                // Discarding a large device can take longer than the request may.
+                string[] keepBlocks = type == "xfs" ? ["-K"] : ["-E", "nodiscard"];
+                await services.Module.RunAsync([$"mkfs.{type}", "-q", .. keepBlocks, Device.DevicePath], stop);
+            },
+            stop
+        );
 
     /// <summary>Grows the device and its mounted file system. Repeating it completes an interrupted run.</summary>
     public async Task GrowAsync(string name, CancellationToken stop)
     {
         var mount = DiskResourceType.FindMount(Device.DevicePath)
             ?? throw DrbdModule.Failure($"Disk {name} is not mounted.", "Start its role.");
-        await keeper.ExclusivelyAsync(async () =>
-        {
-            // The peer is inconsistent while the new space is copied, and DRBD does not freeze for such a peer.
-            var (view, before) = (services.Store.View, Device.Bytes);
-            if (
-                view.FindDisk(name) is not { } disk
-                || disk.Copies.Any(copy => copy.State != ReplicaState.Current)
-                || Device.Read() is not { IsMirrored: true, Link: DrbdLink.Connected, OutOfSyncBytes: 0 }
-                || !await services.Store.TryCommitAsync(view, name, disk.WithOnly(services.Node, services.Time.GetUtcNow()), stop)
-            )
-                throw DrbdModule.Failure($"Disk {name} is not healthy, or is being verified.", "Try again later.");
-            await Device.ResizeAsync(stop);
-            for (var wait = 0; wait < 20 && (Device.Bytes == before || Device.Read() is { IsMirrored: true }); wait++)
-                await services.Time.PauseAsync(Poll, stop);
-        }, stop);
-        await services.Module.RunAsync(mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath], stop);
+        await keeper.ExclusivelyAsync(
+            async () =>
+            {
+                // The peer is inconsistent while the new space is copied, and DRBD does not freeze for such a peer.
+                var (view, before) = (services.Store.View, Device.Bytes);
+                if (
+                    view.FindDisk(name) is not { } disk
+                    || disk.Copies.Any(copy => copy.State != ReplicaState.Current)
+                    || Device.Read() is not { IsMirrored: true, Link: DrbdLink.Connected, OutOfSyncBytes: 0 }
+                    || !await services.Store.TryCommitAsync(
+                        view,
+                        name,
+                        disk.WithOnly(services.Node, services.Time.GetUtcNow()),
+                        stop
+                    )
+                )
+                    throw DrbdModule.Failure($"Disk {name} is not healthy, or is being verified.", "Try again later.");
+                await Device.ResizeAsync(stop);
+                for (
+                    var wait = 0;
+                    wait < 20 && (Device.Bytes == before || Device.Read() is { IsMirrored: true });
+                    wait++
+                )
+                    await services.Time.PauseAsync(Poll, stop);
+            },
+            stop
+        );
+        await services.Module.RunAsync(
+            mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath],
+            stop
+        );
     }
 }

@@ -20,13 +20,37 @@ export function CopyActions({ disk, copy }: { disk: ReplicatedDisk; copy: Replic
   return (
     <Group gap="xs" wrap="nowrap">
       {dispensable && (
-        <Act needs="POST /disks/{disk}/replace" {...common} body={{ node, with: location }} label={`Replace ${subject}`} confirm={{ ...question('Replace'), children: fields }}>Replace…</Act>
+        <Act
+          needs="POST /disks/{disk}/replace"
+          {...common}
+          body={{ node, with: location }}
+          label={`Replace ${subject}`}
+          confirm={{ ...question('Replace'), children: fields }}
+        >
+          Replace…
+        </Act>
       )}
       {dispensable && disk.differingBytes > 0 && (
-        <Act needs="POST /disks/{disk}/repair" {...common} body={{ node }} label={`Repair ${subject}`} confirm={{ ...question('Repair'), children: 'Its differing blocks are overwritten from the other copy.' }}>Repair…</Act>
+        <Act
+          needs="POST /disks/{disk}/repair"
+          {...common}
+          body={{ node }}
+          label={`Repair ${subject}`}
+          confirm={{ ...question('Repair'), children: 'Its differing blocks are overwritten from the other copy.' }}
+        >
+          Repair…
+        </Act>
       )}
       {disk.health === 'unavailable' && copy.promotionLoss && (
-        <Act needs="POST /disks/{disk}/promote" {...common} body={{ node }} label={`Promote ${subject}`} confirm={{ ...question('Promote'), typed: disk.name, children: copy.promotionLoss }}>Promote…</Act>
+        <Act
+          needs="POST /disks/{disk}/promote"
+          {...common}
+          body={{ node }}
+          label={`Promote ${subject}`}
+          confirm={{ ...question('Promote'), typed: disk.name, children: copy.promotionLoss }}
+        >
+          Promote…
+        </Act>
       )}
     </Group>
   );

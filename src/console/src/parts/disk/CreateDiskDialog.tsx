@@ -26,11 +26,25 @@ export function CreateDiskDialog({ onClose }: { onClose: () => void }) {
   };
   return (
     <ConfirmDialog title="New replicated disk" verb="Create" onConfirm={submit} onClose={onClose}>
-      <TextInput label="Name" placeholder="data" required data-autofocus value={name} onChange={(event) => setName(event.currentTarget.value)} />
-      <NativeSelect label="Content" data={contents} value={content} onChange={(event) => setContent(event.currentTarget.value)} />
+      <TextInput
+        label="Name"
+        placeholder="data"
+        required
+        data-autofocus
+        value={name}
+        onChange={(event) => setName(event.currentTarget.value)}
+      />
+      <NativeSelect
+        label="Content"
+        data={contents}
+        value={content}
+        onChange={(event) => setContent(event.currentTarget.value)}
+      />
       <LocationFields name="First" value={first} adopted={adopt} onChange={setFirst} />
       <LocationFields name="Second" value={second} adopted={adopt} onChange={setSecond} />
-      <Text size="sm">Only blank devices are overwritten. Replication is not encrypted, so give it its own network or a tunnel.</Text>
+      <Text size="sm">
+        Only blank devices are overwritten. Replication is not encrypted, so give it its own network or a tunnel.
+      </Text>
     </ConfirmDialog>
   );
 }

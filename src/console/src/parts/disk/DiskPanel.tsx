@@ -12,7 +12,14 @@ import { When } from '../When';
 import { CopyActions } from './CopyActions';
 
 const copyTones = { current: 'ok', unconfirmed: 'warn', outdated: 'warn', failed: 'bad' } as const;
-const links = { standAlone: 'disconnected', connecting: 'connecting', connected: 'connected', verifying: 'verifying', syncSource: 'resync source', syncTarget: 'resync target' };
+const links = {
+  standAlone: 'disconnected',
+  connecting: 'connecting',
+  connected: 'connected',
+  verifying: 'verifying',
+  syncSource: 'resync source',
+  syncTarget: 'resync target',
+};
 
 function describe({ isPrimary, link, percent, isSuspended }: DiskActivity) {
   const progress = typeof percent === 'number' ? ` (${Math.floor(percent)}%)` : '';
@@ -27,14 +34,24 @@ export function DiskPanel({ disk }: { disk: ReplicatedDisk }) {
           <Group gap="xs">
             <State of={disk.health} tone={diskTones[disk.health]} />
             <Text size="sm">
-              <span className="mono">{disk.device}</span> · {disk.role ? <Link to={path`/roles/${disk.role}`}>Role {disk.role}</Link> : 'not in use'} · last verified {disk.verifiedAt ? <When at={disk.verifiedAt} /> : 'never'}
+              <span className="mono">{disk.device}</span> ·{' '}
+              {disk.role ? <Link to={path`/roles/${disk.role}`}>Role {disk.role}</Link> : 'not in use'} · last verified{' '}
+              {disk.verifiedAt ? <When at={disk.verifiedAt} /> : 'never'}
             </Text>
           </Group>
           <DiskActions disk={disk} />
         </Group>
-        {disk.problems.map((problem) => <Text key={problem} size="sm" c="var(--bad)">{problem}</Text>)}
+        {disk.problems.map((problem) => (
+          <Text key={problem} size="sm" c="var(--bad)">
+            {problem}
+          </Text>
+        ))}
       </Stack>
-      <DataTable label={`Copies of ${disk.name}`} rows={disk.copies} rowKey={(row) => row.node} empty="No copies."
+      <DataTable
+        label={`Copies of ${disk.name}`}
+        rows={disk.copies}
+        rowKey={(row) => row.node}
+        empty="No copies."
         columns={[
           { title: 'Node', cell: (row) => <NodeLink name={row.node} />, look: 'tight' },
           { title: 'Copy', cell: (row) => <State of={row.state} tone={copyTones[row.state]} />, look: 'tight' },
@@ -52,12 +69,34 @@ function DiskActions({ disk: { name, owner, role } }: { disk: ReplicatedDisk }) 
   const common = { params: { disk: name }, touches };
   return (
     <Group gap="xs">
-      <Act needs="POST /disks/{disk}/verify" {...common} label={`Verify ${name}`}>Verify</Act>
+      <Act needs="POST /disks/{disk}/verify" {...common} label={`Verify ${name}`}>
+        Verify
+      </Act>
       {owner && (
-        <Act needs="POST /disks/{disk}/grow" {...common} label={`Grow ${name}`} confirm={{ title: `Grow ${name}`, verb: 'Grow', children: 'Enlarge the devices on both nodes first.' }}>Grow…</Act>
+        <Act
+          needs="POST /disks/{disk}/grow"
+          {...common}
+          label={`Grow ${name}`}
+          confirm={{ title: `Grow ${name}`, verb: 'Grow', children: 'Enlarge the devices on both nodes first.' }}
+        >
+          Grow…
+        </Act>
       )}
       {!role && (
-        <Act needs="DELETE /disks/{disk}" {...common} label={`Delete ${name}`} confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, danger: true, children: 'Replication stops. The devices keep their data.' }}>Delete…</Act>
+        <Act
+          needs="DELETE /disks/{disk}"
+          {...common}
+          label={`Delete ${name}`}
+          confirm={{
+            title: `Delete ${name}`,
+            verb: 'Delete',
+            typed: name,
+            danger: true,
+            children: 'Replication stops. The devices keep their data.',
+          }}
+        >
+          Delete…
+        </Act>
       )}
     </Group>
   );
