@@ -11,7 +11,7 @@ mount -t ext4 /dev/vda /var/lib/holdfast
 dmsetup --noudevsync create data --table '0 65536 linear /dev/vdb 0' # /dev/dm-0, which can fail and grow.
 socat -t 900 "TCP-LISTEN:23,bind=10.9.2.$HOST,fork" EXEC:'bash -s',stderr &
 socat "TCP-LISTEN:24,bind=10.9.2.$HOST,fork" UNIX-CONNECT:/run/holdfast/agent.sock 2>/dev/null &
-export HOLDFAST_LISTEN=none DOTNET_EnableWriteXorExecute=0
+export HOLDFAST_LISTEN=none DOTNET_ROOT=$PRODUCT/runtime DOTNET_EnableWriteXorExecute=0
 export DOTNET_TC_CallCountThreshold=0xffff DOTNET_EnableDiagnostics=0
 "$PRODUCT/holdfast-leash" --reset-when-stuck --no-standby-agent --state /var/lib/holdfast --run /run/holdfast -- \
   "$PRODUCT/holdfast" agent --state /var/lib/holdfast --run-dir /run/holdfast

@@ -43,7 +43,7 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
                 device.State = device.State with { IsSuspended = false };
                 CompletePending(device); // Also after a forced detach: the local write had succeeded.
                 break;
-            case (DrbdStep.Demote, { } state):
+            case (DrbdStep.Demote, { } state) when device.Pending is null: // A pending write keeps it open.
                 device.State = state with { IsPrimary = false };
                 break;
             case (DrbdStep.Down, not null):
