@@ -18,7 +18,7 @@ internal static class DiskStatus
         if (disk.DifferingBytes > 0)
             problems.Add(
                 $"The copies differ in {ByteSize.Describe(disk.DifferingBytes)}. "
-+ "Check both devices, then run 'holdfast disk repair'."
+                    + "Check both devices, then run 'holdfast disk repair'."
             );
         if (!isAvailable)
             problems.Add("No current copy is available. If the missing one is lost, see 'holdfast disk promote'.");

@@ -48,10 +48,16 @@ public static class DiskRecords
         {
             if (NameIn(resource) is not { } name)
                 continue;
-            if (view.FindDisk(name)?.On(node) is not { } copy)
+            if (view.FindDisk(name) is not { } disk || disk.On(node) is not { } copy)
                 return $"has no copy of replicated disk {name}";
             if (copy.State != ReplicaState.Current)
                 return $"has no current copy of replicated disk {name}";
+            if (
+                copy.Problem is not null
+                && disk.PeerOf(node) is { State: ReplicaState.Current, Problem: null } peer
+                && view.IsThere(peer.Node)
+            )
+                return $"cannot run its copy of replicated disk {name}";
         }
 
         return null;

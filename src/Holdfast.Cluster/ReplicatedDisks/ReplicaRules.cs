@@ -142,7 +142,7 @@ public static class ReplicaRules
             return ReplicaPlan.Do(DrbdStep.Connect);
         return peer == ReplicaState.Failed || (peer == ReplicaState.Current && facts.PeerOwnsRole)
             ? null
-            : new(alone, DrbdStep.PromoteAlone, DrbdStep.Demote, DrbdStep.Connect);
+            : new(alone, DrbdStep.PromoteAlone, DrbdStep.Connect, DrbdStep.Demote);
     }
 
     // DRBD copies the blocks that a comparison has marked only after the next handshake.

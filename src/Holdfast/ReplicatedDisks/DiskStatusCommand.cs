@@ -69,6 +69,7 @@ internal static class DiskStatusCommand
             DrbdLink.Verifying => $"verifying {drbd.Percent ?? 0:0}%",
             _ => Phrases.Word(drbd.Link),
         };
-        return $"{(drbd.IsPrimary ? "Primary" : "Secondary")}, {drbd.Disk}, {link}" + (drbd.IsSuspended ? ", I/O frozen" : "");
+        return $"{(drbd.IsPrimary ? "Primary" : "Secondary")}, {drbd.Disk}, {link}"
+            + (drbd.IsSuspended ? ", I/O frozen" : "");
     }
 }

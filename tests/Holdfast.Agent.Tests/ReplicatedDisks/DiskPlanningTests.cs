@@ -49,6 +49,22 @@ public sealed class DiskPlanningTests
         Assert.Equal(["files/disk"], FailsafeRules.FencedDisks(view));
     }
 
+    [Theory]
+    [InlineData(LeaseState.Live, false)]
+    [InlineData(LeaseState.Ended, true)]
+    public void A_copy_with_a_problem_is_the_last_resort(LeaseState peer, bool isEligible)
+    {
+        var view = DiskScene
+            .With(ReplicaState.Current, ReplicaState.Current)
+            .Lease("a", lease => lease with { State = peer })
+            .View;
+        var disk = view.FindDisk("data")!;
+        disk = disk.With(new("b"), disk.Copies[1] with { Problem = "No such device." });
+        view = view with { Disks = view.Disks.SetItem("data", new(disk, 2)) };
+
+        Assert.Equal(isEligible, view.WhyNotCurrent(view.RoleOfDisk("data")!, new("b")) is null);
+    }
+
     [Fact]
     public void No_copy_is_current_after_the_store_went_back()
     {

@@ -54,6 +54,7 @@ plug() { for network in "${@:2}"; do ip link set "tap$1$network" master "net$net
 
 power_on() {
   local options="-cpu Nehalem -pidfile $LAB/$1/pid -monitor unix:$LAB/$1/monitor,server=on,wait=off" disk network khz
+  local boot="no_timer_check cryptomgr.notests HOST=${host[$1]} PRODUCT=$product"
   for disk in "$1"/vd{a,b,c,d,e} shared; do
     options+=" -drive if=virtio,format=raw,cache=unsafe,file.locking=off,file=$LAB/$disk"
   done
@@ -63,7 +64,7 @@ power_on() {
   done
   khz=$(awk -v by="$slowdown" '/^bogomips/ { printf "%d", $3 * 500 * by; exit }' /proc/cpuinfo)
   sleep infinity | TMPDIR=$LAB HOLDFAST_MACHINE_QEMU=$options \
-    HOLDFAST_MACHINE_BOOT="tsc_early_khz=$khz tsc=reliable no_timer_check cryptomgr.notests HOST=${host[$1]} PRODUCT=$product" \
+    HOLDFAST_MACHINE_BOOT="tsc_early_khz=$khz tsc=reliable $boot" \
     sh "$here/../Machine/boot.sh" "$kernel" "${here%/*}" "$here/node.sh" 2>&1 | cat >>"$LAB/$1/log" &
 }
 

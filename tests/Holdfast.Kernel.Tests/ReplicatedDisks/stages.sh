@@ -45,7 +45,8 @@ create_disk() {
 start_writer() {
   apply "roles: { writer: { resources: {
     disk: { type: disk, ${1:-device: /dev/drbd/holdfast/data}, target: /srv/data },
-    main: { type: process, depends-on: [disk], user: root, command: [/usr/bin/perl, $here/writer.pl, /srv/data/records] }
+    main: { type: process, depends-on: [disk], user: root,
+      command: [/usr/bin/perl, $here/writer.pl, /srv/data/records] }
   } } }"
   writes
 }
@@ -172,7 +173,8 @@ compare_copies() {
   local images
   holdfast a role stop writer
   eventually answers a disks/data 'all(.copies[]; .activity.isPrimary == false)'
-  mapfile -t images < <(api a disks/data | jq -r '.copies[] | .node + (.device | ltrimstr("/dev") | sub("dm-0"; "vdb"))')
+  mapfile -t images < <(api a disks/data |
+    jq -r '.copies[] | .node + (.device | ltrimstr("/dev") | sub("dm-0"; "vdb"))')
   cmp -n "$(api a disks/data | jq '.copies[0].activity.bytes')" "$LAB/${images[0]}" "$LAB/${images[1]}"
   e2fsck -fn "$LAB/${images[0]}"
 }
@@ -183,6 +185,9 @@ adopt() {
   mkfs.ext4 -q -d "$LAB/old" "$LAB/a/vdd"
   holdfast b disk create old --adopt --on a:/dev/vdd --on b:/dev/vdd --metadata a:/dev/vde --metadata b:/dev/vde
   healthy old
+  # As 'recover volume' does while the role is offline.
+  api b nodes/b/inspect-disk --json '{"device": "/dev/drbd/holdfast/old"}' |
+    jq -e '.content == "ext4" and (.isReadOnly | not)'
 }
 
 is_shared() { [[ $(smbclient -N //10.9.0.45/public -E -c 'get file -') == *adopted* ]]; }

@@ -249,7 +249,8 @@ public sealed class DiskStorm
     {
         if (!holds)
             throw new SimulationException(
-                $"{violation}.\n{_hosts[0].Device.State}\n{_hosts[1].Device.State}\n" + string.Join(' ', _history.TakeLast(50))
+                $"{violation}.\n{_hosts[0].Device.State}\n{_hosts[1].Device.State}\n"
+                    + string.Join(' ', _history.TakeLast(50))
             );
     }
 

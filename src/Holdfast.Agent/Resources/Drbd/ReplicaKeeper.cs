@@ -248,6 +248,8 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
             && services.Time.GetElapsedTime(last) < AttachInterval
         )
             return false;
+        if (plan.Steps.Any(IsConnect))
+            ReplicaSetup.RequireAddress(facts.Own.Address, port: 0);
         if (plan.Record is { } next && !await services.Store.TryCommitAsync(view, next.Name, next, stop))
             return false;
         foreach (var step in plan.Steps)
@@ -273,13 +275,14 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
             );
         }
 
-        // DRBD gives a connection up at once if it cannot use the address.
-        return plan.Steps is not [.., DrbdStep.Connect or DrbdStep.ConnectDiscarding];
+        // DRBD gives a connection up at once if it cannot use the port, so the loop pauses.
+        return !plan.Steps.Any(IsConnect);
+
+        static bool IsConnect(DrbdStep step) => step is DrbdStep.Connect or DrbdStep.ConnectDiscarding;
     }
 
     private async Task ConnectAsync(ReplicaFacts facts, bool discard, CancellationToken stop)
     {
-        ReplicaSetup.RequireAddress(facts.Own.Address, port: 0);
         try
         {
             var secret = await services.OpenSecret(stop).WaitAsync(SecretLimit, services.Time, stop);
