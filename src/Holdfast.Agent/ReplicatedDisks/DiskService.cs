@@ -144,7 +144,7 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
                     throw Refused($"The copies of disk {name} changed meanwhile.", hint);
                 if (other.State == ReplicaState.Current && view.IsThere(other.Node) && !isRivalBroken)
                     throw Refused($"Node {other.Node} is up and has a current copy of disk {name}.", hint);
-                return disk.WithOnly(copy.Node, time.GetUtcNow());
+                return disk.WithOnly(copy.Node, time.GetUtcNow()) with { Primary = null };
             },
             stop
         );

@@ -13,6 +13,12 @@ public sealed record ReplicaFacts(DiskRecord Disk, NodeName Node, DrbdState? Drb
     /// <summary>Gets whether this agent detached the copy itself, while it was disconnected and up to date.</summary>
     public bool WasDetachedIntact { get; init; }
 
+    /// <summary>
+    /// Gets whether the metadata has a data generation that no finished resync has given to the peer. It is read only
+    /// if <see cref="ReplicaRules.NeedsMetadata"/>.
+    /// </summary>
+    public bool IsAhead { get; init; }
+
     public DiskReplica Own => Disk.On(Node)!;
 
     public DiskReplica Peer => Disk.PeerOf(Node);

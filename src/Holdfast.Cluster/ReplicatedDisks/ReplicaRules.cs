@@ -15,16 +15,24 @@ public static class ReplicaRules
     public static bool IsPromoted(ReplicaFacts facts) =>
         facts is { Own.State: ReplicaState.Current, Drbd: { IsPrimary: true, IsSuspended: false, HasData: true } };
 
-    // Rule 5.
+    /// <summary>Whether the plan depends on <see cref="ReplicaFacts.IsAhead"/>.</summary>
+    public static bool NeedsMetadata(ReplicaFacts facts) =>
+        facts is { Drbd: null, Own.State: ReplicaState.Current, Peer.State: ReplicaState.Outdated }
+        && facts.Disk.Primary == facts.Node
+        && !facts.WasDetachedIntact;
+
+    // Rules 5 and 9.
     private static ReplicaPlan? Attach(ReplicaFacts facts)
     {
         if (facts.Own.State == ReplicaState.Failed)
             return null;
+        var unconfirmed = facts.Disk.With(facts.Node, ReplicaState.Unconfirmed, facts.Now);
+        if (NeedsMetadata(facts) && !facts.IsAhead)
+            return new(unconfirmed.With(facts.Peer.Node, ReplicaState.Unconfirmed, facts.Now), DrbdStep.Attach);
         var mayHaveMissedWrites =
             facts is { Own.State: ReplicaState.Current, Disk.Primary: not null, WasDetachedIntact: false }
             && facts.Peer.State >= ReplicaState.Unconfirmed;
-        var next = mayHaveMissedWrites ? facts.Disk.With(facts.Node, ReplicaState.Unconfirmed, facts.Now) : facts.Disk;
-        return new(next, DrbdStep.Attach);
+        return new(mayHaveMissedWrites ? unconfirmed : facts.Disk, DrbdStep.Attach);
     }
 
     // Rule 6.

@@ -16,4 +16,5 @@ public enum DiskMistake
     AbortBeforeKill,
     ConnectUnconfirmedCopy,
     ConnectWithoutNewGeneration,
+    TrustCopyThatIsNotAhead,
 }

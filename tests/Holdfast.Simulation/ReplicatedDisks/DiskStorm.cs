@@ -124,6 +124,7 @@ public sealed class DiskStorm
         {
             PeerOwnsRole = view.Owner is not null && view.Owner != host,
             WasDetachedIntact = host.WasDetachedIntact,
+            IsAhead = host.Device.IsAhead,
         };
         if (intent == ReplicaIntent.Promote && ReplicaRules.IsPromoted(facts))
             host.IsWriting = true;
@@ -190,26 +191,13 @@ public sealed class DiskStorm
             case Fault.Agent:
                 (host.Plan, host.View, host.WasDetachedIntact) = (null, null, false);
                 break;
-            case Fault.Disk when host.Device.IsBroken || MayBreak(host):
+            case Fault.Disk when host.Device.IsBroken || _random.Next(3) == 0:
                 host.Device.IsBroken = !host.Device.IsBroken;
                 if (host.Device.IsBroken)
                     _drbd.Detach(host.Device);
                 break;
         }
     }
-
-    // The limit in ADR 160: the only copy that the store calls current, or is about to, fails while it is mirrored.
-    private bool MayBreak(Host host) =>
-        _random.Next(3) == 0
-        && (
-            host.Device.State is not { IsPrimary: true, IsMirrored: true }
-            || _late
-                .Where(late => ReferenceEquals(late.Judged, _store))
-                .Select(late => late.Next)
-                .Append(_store.Disk)
-                .Append(host.Plan?.Record)
-                .All(disk => disk is null || disk.PeerOf(host.Name).State == ReplicaState.Current)
-        );
 
     /// <summary>Ends all faults. The only manual step is to replace a failed device.</summary>
     private void Recover()

@@ -15,6 +15,7 @@ internal static class MistakenRules
                     Disk = facts.Disk.With(facts.Node, ReplicaState.Current, default),
                 },
                 (DiskMistake.TrustRestartedCopy, _) => facts with { WasDetachedIntact = true },
+                (DiskMistake.TrustCopyThatIsNotAhead, _) => facts with { IsAhead = true },
                 (DiskMistake.AbortBeforeKill, { Intent: ReplicaIntent.Release }) => facts with
                 {
                     Intent = ReplicaIntent.Abandon,

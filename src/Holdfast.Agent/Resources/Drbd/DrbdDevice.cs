@@ -63,6 +63,15 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
             await MetaAsync(copy, ["set-gi", $"{copy.Id}:0:0:0:1:1", "--force"], stop);
     }
 
+    /// <summary>Whether a detached copy has a bitmap UUID, which DRBD keeps until its peer has caught up.</summary>
+    public async Task<bool> IsAheadAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
+    {
+        await module.LoadAsync(stop);
+        await RequireOwnDevicesAsync(disk, copy, stop);
+        var generations = await MetaAsync(copy, ["get-gi"], stop);
+        return generations.Split(':') is [_, var bitmap, ..] && bitmap.Any(digit => digit != '0');
+    }
+
     public async Task AttachAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
     {
         await module.LoadAsync(stop);

@@ -76,7 +76,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                             return;
                         else if (
                             mayAct
-                            && ReplicaRules.Next(facts) is { } plan
+                            && await PlanAsync(facts, stop) is { } plan
                             && await ApplyAsync(view, facts, plan, run, stop)
                         )
                             continue;
@@ -197,7 +197,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         var plan =
             facts.Drbd is { Link: not DrbdLink.StandAlone } && Device.HasOtherPeer(facts.Own, facts.Peer)
                 ? ReplicaPlan.Do(DrbdStep.Disconnect)
-                : ReplicaRules.Next(facts) ?? (verified is null ? null : new(verified));
+                : await PlanAsync(facts, stop) ?? (verified is null ? null : new(verified));
         if (plan is not null)
             return await ApplyAsync(view, facts, plan, command => services.Module.RunAsync(command, stop), stop);
 
@@ -213,8 +213,19 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
             _verifier.Started(facts);
         }
 
-        _problem = null;
+        if (facts.Drbd is not null || facts.Own.State == ReplicaState.Failed)
+            _problem = null;
         return false;
+    }
+
+    private async Task<ReplicaPlan?> PlanAsync(ReplicaFacts facts, CancellationToken stop)
+    {
+        if (facts.Drbd is null && _attachedAt is { } last && services.Time.GetElapsedTime(last) < AttachInterval)
+            return null;
+        if (!ReplicaRules.NeedsMetadata(facts))
+            return ReplicaRules.Next(facts);
+        _attachedAt = services.Time.GetTimestamp();
+        return ReplicaRules.Next(facts with { IsAhead = await Device.IsAheadAsync(facts.Disk, facts.Own, stop) });
     }
 
     private async Task<ReplicaIntent> IntentAsync(bool isOwner, CancellationToken stop)
@@ -242,12 +253,6 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         CancellationToken stop
     )
     {
-        if (
-            plan.Steps is [DrbdStep.Attach]
-            && _attachedAt is { } last
-            && services.Time.GetElapsedTime(last) < AttachInterval
-        )
-            return false;
         if (plan.Steps.Any(IsConnect))
             ReplicaSetup.RequireAddress(facts.Own.Address, port: 0);
         if (plan.Record is { } next && !await services.Store.TryCommitAsync(view, next.Name, next, stop))
