@@ -48,6 +48,7 @@ internal sealed class ClusterBackups(
         var wanted = another || !backup.IsSealedLike(present) ? Resealed(backup, request, present) : backup.Records;
         if (present.Records.TryGetValue(UnsavedSheets.Key, out var vaults)) UnsavedSheets.RequireKept(vaults.Value, wanted.GetValueOrDefault(UnsavedSheets.Key));
         var steps = RestorePlan.Steps(wanted, present, another);
+        if (another) steps = steps.InsertRange(0, RestoredDisks.Steps(backup.ToView(), operations.Situation().View));
         var response = new RestoreResponse(backup.Cluster.Name, backup.TakenAt, backup.TakenBy, another, [.. steps.Select(step => new RestoreChange(step.Key, step.Action.ToString().ToLowerInvariant()))]);
         response = response with
         {

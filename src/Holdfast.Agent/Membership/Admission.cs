@@ -5,13 +5,16 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Status;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.ReplicatedDisks;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
 using Holdfast.Store.Registry;
@@ -204,9 +207,11 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         }
 
         if (operations.Situation().View.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) more = $" Remove its endpoints from these syncs: {string.Join(", ", syncs)}.{more}";
-        var naming = operations
-            .Situation()
-            .View.Roles.Values.Where(role => role.Value.PossibleOwners.Contains(node))
+        var view = operations.Situation().View;
+        var disks = view.AllDisks().Select(disk => DiskStatus.Describe(view, disk));
+        more = string.Concat(EvictedCopies.Describe(disks, node.Value).Select(note => $" {note}")) + more;
+        var naming = view
+            .Roles.Values.Where(role => role.Value.PossibleOwners.Contains(node))
             .Select(role => role.Value.Name);
         if (string.Join(", ", naming) is { Length: > 0 } names)
             more = $" Remove it from these roles and jobs, or from their policies: {names}.{more}";

@@ -143,6 +143,10 @@ public sealed record RoleSummary(string Name, string? Owner, string Epoch, Place
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Settling { get; init; }
 
+    /// <summary>Gets the nodes to which it is restricted; null if any member may run it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? PossibleOwners { get; init; }
+
     /// <summary>Gets the volume recovery that holds it; null when there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WriteBack? WriteBack { get; init; }

@@ -37,7 +37,9 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
     public ClusterBackup Map(ClusterBackup backup, JsonElement? localVaults)
     {
         var records = backup.Records.ToBuilder();
-        var roles = backup.ToView().Roles.Values.Select(role => role.Value).ToList();
+        var view = backup.ToView();
+        var roles = view.Roles.Values.Select(role => role.Value).ToList();
+        records.RemoveRange(view.Disks.Keys.Select(name => RegistryKeys.Disks + name)); // Their devices are lost.
         records.RemoveRange(roles.Select(role => RegistryKeys.Role(role.Name)));
         var policies = PoliciesIn(backup);
         var renamed = Kept(roles).Select(new PolicyJobMapper(mapping, policies).Map).OfType<RoleSpec>();

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 
@@ -15,7 +16,7 @@ internal sealed record DiskDeclaration(
     public static DiskDeclaration Of(ResourceSpec disk) =>
         new(disk.RequiredText("device"), disk.Text("chap-user"), disk.Text("chap-secret-file"), disk.Text("replaces"));
 
-    /// <summary>Returns the resource with these keys. Its fencing and its mount stay as they are.</summary>
+    /// <summary>Returns the resource with these keys. Its mount stays, as does fencing that still applies.</summary>
     public ResourceSpec ApplyTo(ResourceSpec disk)
     {
         (string Key, string? Value)[] keys =
@@ -25,7 +26,7 @@ internal sealed record DiskDeclaration(
             ("chap-secret-file", ChapSecretFile),
             ("replaces", Replaces),
         ];
-        var properties = disk.Properties;
+        var properties = DiskRecords.NameIn(Device) is null ? disk.Properties : disk.Properties.Remove("fence");
         foreach (var (key, value) in keys)
             properties = value is null ? properties.Remove(key) : properties.SetItem(key, PropertyValue.Of(value));
         return disk with { Properties = properties };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
@@ -196,7 +197,10 @@ internal static class VolumePlanner
         {
             yield return $"No possible owner that is up has the device {device}."
                 + (
-                    IsNamedByContent(facts) ? " If its file system is unrecognizable, name the disk with --device." : ""
+                    IsNamedByContent(facts) ? " If its file system is unrecognizable, name the disk with --device."
+                    : DiskRecords.NameIn(device) is { } name
+                        ? $" If it is lost, run 'holdfast disk create {name}', and add --overwrite."
+                    : ""
                 );
             yield break;
         }

@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.ReplicatedDisks;
 
 namespace Holdfast.Cli.DryRuns;
 
@@ -85,10 +86,13 @@ internal static class NodePreviews
                 "Run the command on another node."
             );
         var voters = cluster.Nodes.Where(other => other.Voter && other.Name != node.Name);
+        var naming = cluster.Roles.Where(role => role.PossibleOwners?.Contains(node.Name) == true);
         return
         [
             $"Would evict {Describe(node)}.",
             .. DryRun.List("Roles that would lose this node", node.Roles),
+            .. DryRun.List("Roles and jobs that name it as a possible owner", naming.Select(role => role.Name)),
+            .. EvictedCopies.Describe(cluster.ReplicatedDisks ?? [], node.Name),
             .. DryRun.List("Remaining voters", voters.Select(voter => $"{voter.Name} ({voter.State})")),
         ];
     }

@@ -1,10 +1,13 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Status;
+using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Contracts.ReplicatedDisks;
+using Holdfast.Store.Backup;
+using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.ReplicatedDisks;
 
@@ -73,6 +76,32 @@ public sealed class DiskPlanningTests
         view = view with { Settings = view.Settings! with { Generation = view.Settings.Generation + 1 } };
 
         Assert.All(view.FindDisk("data")!.Copies, copy => Assert.Equal(ReplicaState.Unconfirmed, copy.State));
+    }
+
+    [Fact]
+    public void A_restore_trusts_no_copy_and_replaces_no_disk()
+    {
+        var view = DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).View;
+        var renamed = view with { Disks = view.Disks.Clear().Add("other", view.Disks["data"]) };
+
+        var step = Assert.Single(RestoredDisks.Steps(view, ClusterView.Empty));
+
+        var restored = RegistryJson.Decode(step.Value!.Value, RegistryJson.Default.DiskRecord);
+        Assert.All(restored.Copies, copy => Assert.Equal(ReplicaState.Unconfirmed, copy.State));
+        Assert.Empty(RestoredDisks.Steps(view, view));
+        Assert.Throws<HoldfastException>(() => RestoredDisks.Steps(view, renamed).ToList());
+    }
+
+    [Theory]
+    [InlineData("a", "no current copy on another node")]
+    [InlineData("b", "holdfast disk replace data b")]
+    public void An_eviction_says_what_happens_to_the_disk(string node, string expected)
+    {
+        var view = DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).View;
+
+        var notes = EvictedCopies.Describe([DiskStatus.Describe(view, view.FindDisk("data")!)], node);
+
+        Assert.Contains(expected, Assert.Single(notes));
     }
 
     [Theory]

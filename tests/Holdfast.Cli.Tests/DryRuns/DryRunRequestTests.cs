@@ -6,6 +6,7 @@ public sealed class DryRunRequestTests
 {
     [Theory]
     [InlineData("node evict b", "Remaining voters: a (up), c (down).")]
+    [InlineData("node evict b", "that name it as a possible owner: db.")]
     [InlineData("node revoke b", "Roles that would lose this node: web.")]
     [InlineData("node confirm-down c", "Would record that node c is powered off.")]
     [InlineData("node confirm-down b", "[node.still-up]")]
@@ -21,7 +22,9 @@ public sealed class DryRunRequestTests
             "GET /v1/cluster",
             $$"""
             {"name":"x","id":"1","profile":"lan","revision":1,"answeredBy":"a","store":"ok",
-             "nodes":{{nodes}},"roles":[],"warnings":[]}
+             "nodes":{{nodes}},"warnings":[],
+             "roles":[{"name":"db","owner":null,"epoch":"1.1","phase":"released","state":"offline","reason":"",
+                       "desired":"offline","because":"","resources":[],"possibleOwners":["b"]}]}
             """
         );
 

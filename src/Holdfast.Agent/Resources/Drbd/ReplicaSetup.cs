@@ -15,6 +15,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
 {
     private const long MinimumBytes = 16 << 20;
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(20);
 
     private DrbdDevice Device => keeper.Device;
 
@@ -75,6 +76,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         var copy = order.Disk.On(services.Node)!;
         var data = await DiskInspector.InspectAsync(copy.Device, stop);
         RequireSuitable(data, MinimumBytes, order.Adopt);
+        await RequireNotInFstabAsync(data.Path, stop);
         var metadata = copy.Metadata is null ? null : await DiskInspector.InspectAsync(copy.Metadata, stop);
         if (metadata is not null)
         {
@@ -161,5 +163,18 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath],
             stop
         );
+    }
+
+    // A mount at the next boot would change one copy without DRBD's knowledge.
+    private async Task RequireNotInFstabAsync(string device, CancellationToken stop)
+    {
+        string[] query = ["--fstab", "--first-only", "--noheadings", "--output", "TARGET", "--source", device];
+        if (await Tool.RunAsync("findmnt", query, LookupLimit, services.Time, stop) is { ExitCode: 0 } entry)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "disk.unsuitable",
+                $"/etc/fstab mounts {device} on {entry.Output.Trim()}.",
+                "Remove that line."
+            );
     }
 }
