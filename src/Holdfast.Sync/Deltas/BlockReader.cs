@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
 using Holdfast.Vault.Blobs;
 using static Holdfast.Sync.Deltas.ContentFormat;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Holdfast.Protection.Scanning;
 using static Holdfast.Sync.Deltas.ContentFormat;
 
 namespace Holdfast.Sync.Deltas;

@@ -9,7 +9,6 @@ internal sealed class ScratchFile(Descriptor file) : IDisposable
 {
     private const int Unnamed = 0x400000 | LibC.Directory; // O_TMPFILE
     private const uint OwnerOnly = 0x180;
-    private const long KernelCopyBytes = 64 << 20;
 
     private static readonly Lock Reserving = new();
 
@@ -36,25 +35,14 @@ internal sealed class ScratchFile(Descriptor file) : IDisposable
         }
     }
 
-    /// <summary>Lets the kernel copy or reflink as much as it can, and returns the number of bytes.</summary>
-    public unsafe long CopyInKernel(Descriptor source, long size, CancellationToken cancellationToken)
-    {
-        var (read, written) = (0L, 0L);
-        while (written < size)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            var length = (nuint)Math.Min(size - written, KernelCopyBytes);
-            if (LibC.copy_file_range(source.Number, &read, file.Number, &written, length, 0) <= 0)
-                break;
-        }
+    /// <summary>Lets the kernel copy or reflink a file. Returns false if it has become shorter.</summary>
+    public bool TryCopyFrom(Descriptor source, long size, CancellationToken cancellationToken) =>
+        FileExtents.TryCopy(source, file, 0, size, _ => cancellationToken.ThrowIfCancellationRequested());
 
-        return written;
-    }
-
-    public void CopyFrom(IContent content, long start, CancellationToken cancellationToken)
+    public void CopyFrom(IContent content, CancellationToken cancellationToken)
     {
         var buffer = new byte[64 * 1024];
-        for (var offset = start; content.Read(buffer, offset) is > 0 and var read; offset += read)
+        for (var offset = 0L; content.Read(buffer, offset) is > 0 and var read; offset += read)
         {
             cancellationToken.ThrowIfCancellationRequested();
             file.Write(buffer.AsSpan(0, read), offset);

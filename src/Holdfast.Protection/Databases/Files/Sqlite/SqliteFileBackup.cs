@@ -123,8 +123,10 @@ internal sealed class SqliteFileBackup(DatabaseGuard guard, FileJob job, Descrip
             return null;
         }
 
-        var copied = merged is null ? scratch.CopyInKernel(file, (long)stat.Size, token) : 0;
-        scratch.CopyFrom(content, copied, token);
+        if (merged is not null)
+            scratch.CopyFrom(content, token);
+        else if (!scratch.TryCopyFrom(file, (long)stat.Size, token))
+            return null;
         var isIntact = IsIntact();
         readLock.Release();
         return isIntact ? await SavedFile.SaveAsync(Run, scratch.Content, version, token) : null;

@@ -1,7 +1,6 @@
 using Holdfast.Linux.Native;
-using Holdfast.Protection.Scanning;
 
-namespace Holdfast.Sync.Deltas;
+namespace Holdfast.Protection.Scanning;
 
 internal static class FileExtents
 {
