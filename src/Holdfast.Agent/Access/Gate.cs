@@ -32,7 +32,21 @@ internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managem
     private const string BetweenNodes = "/v1/peer";
 
     /// <summary>Lets a request of the local socket pass, or refuses it.</summary>
-    public Task LocalAsync(HttpContext http, RequestDelegate next) => PassAsync(http, next, OnSocket(http, http.Features.Get<IConnectionSocketFeature>()!.Socket));
+    public Task LocalAsync(HttpContext http, RequestDelegate next)
+    {
+        Caller caller;
+        try
+        {
+            caller = OnSocket(http, http.Features.Get<IConnectionSocketFeature>()!.Socket);
+        }
+        catch (ObjectDisposedException)
+        {
+            http.Abort(); // The client has already closed the connection.
+            return Task.CompletedTask;
+        }
+
+        return PassAsync(http, next, caller);
+    }
 
     /// <summary>Lets a request of the network pass, or refuses it.</summary>
     public async Task RemoteAsync(HttpContext http, RequestDelegate next)

@@ -20,8 +20,8 @@ internal static class ConfigurationReference
         return new MarkdownPage("Configuration keys")
             .Add(
                 """
-                `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by name),
-                or has a `kind` (`Job`, `Calendar`, `Policy` or `Sync`) and a `name`. Unknown keys are refused.
+                `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by
+                name), or has a `kind` (`Job`, `Calendar`, `Policy` or `Sync`) and a `name`. Unknown keys are refused.
                 `holdfast config check FILE` validates a file without a cluster.
 
                 [Values](values.md) lists the forms of sizes, durations, booleans, times and schedules.
