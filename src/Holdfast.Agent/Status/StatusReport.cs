@@ -152,6 +152,9 @@ internal sealed partial class StatusReport(
                 : Role(view, seen, role),
         ];
 
+    private static string[]? PossibleOwnersOf(RoleSpec role) =>
+        role.PossibleOwners.IsEmpty ? null : [.. role.PossibleOwners.Select(node => node.Value)];
+
     private Dictionary<RoleName, ReplicatedDatabase> Databases(ClusterView view, Observations seen) =>
         view.Replicated().ToDictionary(role => role.Name, role => Database(view, seen, role));
 
@@ -219,6 +222,7 @@ internal sealed partial class StatusReport(
             ]
         )
         {
+            PossibleOwners = PossibleOwnersOf(spec),
             Settling = state == "online" && counted.Exists(part => part.Summary.Settling),
         };
 
@@ -350,6 +354,7 @@ internal sealed partial class StatusReport(
                 : null
         )
         {
+            PossibleOwners = PossibleOwnersOf(spec),
             WriteBack = spec.WriteBack,
             Settling = state == "online" && Settling.IsUnderWay(status),
         };

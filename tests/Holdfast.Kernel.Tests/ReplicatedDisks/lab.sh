@@ -33,7 +33,7 @@ on() {
 }
 
 # holdfast NODE ARGUMENT…
-holdfast() { HOLDFAST_RUN=$LAB/$1 "$product/holdfast" "${@:2}"; }
+holdfast() { HOLDFAST_RUN=$LAB/$1 HOLDFAST_STATE=$LAB/state XDG_CACHE_HOME=$LAB/cache "$product/holdfast" "${@:2}"; }
 
 # api NODE PATH [CURL OPTION…]
 api() { curl -sS --fail-with-body -m 200 --unix-socket "$LAB/$1/agent.sock" "http://node/v1/$2" "${@:3}"; }

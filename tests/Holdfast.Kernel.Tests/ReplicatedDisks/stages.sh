@@ -36,6 +36,9 @@ settled() {
 
 create_disk() {
   refused 'holds data' holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/vdf
+  on b 'echo /dev/vdc /mnt ext4 defaults >/etc/fstab'
+  refused '/etc/fstab mounts' holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/vdc
+  on b ': >/etc/fstab'
   holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/dm-0 --address a:10.9.1.11 --address b:10.9.1.12
   healthy
   holdfast b disk status
@@ -107,14 +110,34 @@ cut_primary_power() {
   settled
 }
 
+# The secondary first returns with a device that has another UUID in DRBD's metadata.
 cut_secondary_power() {
-  local primary secondary run
+  local primary secondary run uuid=$((32 * 1024 * 1024 - 4096 + 40)) copy=(dd bs=1 count=8 conv=notrunc status=none)
   primary=$(owner) secondary=$(other "$primary") run=$(writer_run)
   power_off "$secondary"
+  "${copy[@]}" if="$LAB/$secondary/vdb" skip=$uuid of="$LAB/uuid"
+  "${copy[@]}" if=/dev/urandom of="$LAB/$secondary/vdb" seek=$uuid
   power_on "$secondary"
   copy_is "$primary" "$secondary" outdated
   writes
+  eventually answers "$primary" disks/data 'any(.problems[]; contains("belongs to another DRBD device"))'
+  "${copy[@]}" if="$LAB/uuid" of="$LAB/$secondary/vdb" seek=$uuid
   settled "$run"
+}
+
+# The outdated copy must not take over, and the current one must start without it.
+restart_only_copy() {
+  local primary run
+  primary=$(owner) run=$(writer_run)
+  unplug a 1
+  copy_is a "$(other "$primary")" outdated
+  writes
+  power_off "$primary"
+  power_on "$primary"
+  eventually has_restarted "$run"
+  has_every_record "$primary"
+  plug a 1
+  settled
 }
 
 cut_all_power() {
@@ -205,6 +228,23 @@ share_files() {
   holdfast a role move files --to a
   eventually answers a disks/old '.owner == "a"'
   eventually is_shared
+}
+
+# After share_files.
+recover_volume() {
+  local node vault=(--vault rest:http://10.9.2.1:8000/office/ --password-file "$LAB/password")
+  echo password-of-the-lab >"$LAB/password"
+  for node in a b; do on $node "echo password-of-the-lab >$LAB/password"; done
+  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 >"$LAB/vault.log" 2>&1 &
+  eventually holdfast a vault init "${vault[@]}"
+  apply "{ kind: Job, name: backup, run: backup, schedule: '0 2 29 2 *', user: root, paths: [/srv/files],
+    vault: '${vault[1]}', password-file: $LAB/password, placement: { with: files } }"
+  holdfast a job run backup --wait --timeout 10m
+  on a 'rm /srv/files/public/file'
+  holdfast a recover volume files "${vault[@]}" --no-safety-copy --yes
+  eventually is_shared
+  healthy old
+  holdfast a role delete backup
   holdfast a role delete files
   eventually answers a disks/old '.role == null'
 }
