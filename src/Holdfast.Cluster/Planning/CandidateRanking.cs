@@ -28,7 +28,8 @@ internal static class CandidateRanking
         {
             Role = role.Spec,
             Standing = standing,
-            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node) ?? view.WhyNotMounted(role.Spec, standing.Node)
+            WhyNot = WhyNot(role, standing) ?? relations.WhyNot(role.Spec, standing.Node)
+                ?? view.WhyNotMounted(role.Spec, standing.Node)
                 ?? view.WhyNotCurrent(role.Spec, standing.Node),
             Failures = FailureBudget.On(recent, standing.Node),
             Preference = PreferenceOf(role.Spec, standing.Node),

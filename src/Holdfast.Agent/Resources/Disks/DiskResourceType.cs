@@ -18,7 +18,9 @@ internal sealed class DiskResourceType : IResourceType
 
     public IReadOnlyList<PropertyRule> Properties { get; } =
     [
-        new("device", PropertyShape.Text, Required: true, $"The device: UUID=…, a path under /dev, /dev/drbd/holdfast/NAME for a replicated disk, an image file, or {IscsiLun.Form}, to which the role's owner logs in with open-iscsi."),
+        new("device", PropertyShape.Text, Required: true,
+            "The device: UUID=…, a path under /dev, /dev/drbd/holdfast/NAME for a replicated disk, an image file, "
+                + $"or {IscsiLun.Form}, to which the role's owner logs in with open-iscsi."),
         new(IscsiDisk.UserKey, PropertyShape.Text, Required: false, "The CHAP user name for an iSCSI device. The default is the login settings in iscsid.conf.", InPlace: true),
         new(IscsiDisk.SecretKey, PropertyShape.Text, Required: false, "A file with the CHAP secret, on every node, or sealed:ID. A change applies from the next login.", InPlace: true),
         new(IscsiDisk.ReplacesKey, PropertyShape.Text, Required: false, "The lost device that an iSCSI device stands in for; set by 'holdfast recover storage'. While it is set, a change back to that device is refused.", InPlace: true),
