@@ -16,6 +16,7 @@ const role = (name: string, owner: string | null, types: Record<string, string>,
 const healthy = { quarantine: null, problems: null, description: null, powerTrouble: null };
 export const cluster: ClusterStatus = {
   name: 'office', id: 'c1f2', profile: 'lan', revision: 4711, answeredBy: 'a', store: 'ok', lease: null, sharedVolumes: null, clusterVolumes: null, predecessors: null, syncs: [], stopped: false, singleNode: false, maintenance: null,
+  replicatedDisks: null,
   nodes: [
     { ...healthy, name: 'a', kind: 'member', voter: true, storeLeader: false, address: '10.0.0.11', state: 'up', intent: 'active', incarnation: 7, leaseAgeMs: 120, roles: ['management', 'orders'] },
     { ...healthy, name: 'b', kind: 'member', voter: true, storeLeader: true, address: '10.0.0.12', state: 'up', intent: 'active', incarnation: 3, leaseAgeMs: 40, roles: ['web', 'home-nightly'] },

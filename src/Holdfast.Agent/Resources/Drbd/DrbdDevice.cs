@@ -2,14 +2,18 @@ using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Linux.Files;
+using Holdfast.Store;
 
 namespace Holdfast.Agent.Resources.Drbd;
 
 /// <summary>Runs DRBD's tools for one device. It decides nothing, and its callers take turns.</summary>
-internal sealed class DrbdDevice(DrbdModule module, int minor)
+internal sealed class DrbdDevice(DrbdModule module, int minor, TimeProvider time)
 {
     /// <summary>DRBD accepts at most 63 characters.</summary>
     public const int SecretLength = 48;
+
+    private const int DetachChecks = 40;
+    private static readonly TimeSpan DetachPoll = TimeSpan.FromMilliseconds(50);
 
     private static readonly string[] DiskOptions =
     [
@@ -138,6 +142,10 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     {
         if (Read() is { Disk: not DrbdDisk.Diskless })
             await SetupAsync(["detach", Minor, "--force"], stop);
+
+        // A thaw during the detach would start a data generation, which DRBD later reports as a split brain.
+        for (var check = 0; check < DetachChecks && Read() is { IsDetaching: true }; check++)
+            await time.PauseAsync(DetachPoll, stop);
         await ResumeAsync(stop);
     }
 
