@@ -120,9 +120,10 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                 await Device.AttachAsync(order.Disk, copy, stop);
                 await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
 
-                // Discarding a large device can take longer than the request may.
-                string[] keepBlocks = type == "xfs" ? ["-K"] : ["-E", "nodiscard"];
-                await services.Module.RunAsync([$"mkfs.{type}", "-q", .. keepBlocks, Device.DevicePath], stop);
+                // Discarding a large device can take longer than the request may. A small ext4 would get 1 KiB blocks,
+                // and then a journal that is too small for growing it online.
+                string[] options = type == "xfs" ? ["-K"] : ["-E", "nodiscard", "-b", "4096"];
+                await services.Module.RunAsync([$"mkfs.{type}", "-q", .. options, Device.DevicePath], stop);
             },
             stop
         );
