@@ -17,8 +17,8 @@ fail() {
 
 eventually() {
   local end=$((SECONDS + ${PATIENCE:-400}))
-  until "$@" >/dev/null 2>&1; do
-    ((SECONDS < end)) || fail "timed out: $*"
+  until "$@" >"$LAB/attempt" 2>&1; do
+    ((SECONDS < end)) || fail "timed out: $*: $(<"$LAB/attempt")"
     sleep 1
   done
 }

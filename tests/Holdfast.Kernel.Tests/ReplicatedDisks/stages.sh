@@ -235,7 +235,8 @@ recover_volume() {
   local node vault=(--vault rest:http://10.9.2.1:8000/office/ --password-file "$LAB/password")
   echo password-of-the-lab >"$LAB/password"
   for node in a b; do on $node "echo password-of-the-lab >$LAB/password"; done
-  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 >"$LAB/vault.log" 2>&1 &
+  mkdir -p "$LAB/vaults"
+  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 >&2 &
   eventually holdfast a vault init "${vault[@]}"
   apply "{ kind: Job, name: backup, run: backup, schedule: '0 2 29 2 *', user: root, paths: [/srv/files],
     vault: '${vault[1]}', password-file: $LAB/password, placement: { with: files } }"
