@@ -2,7 +2,7 @@
 # Runs in a node's VM. The kernel's command line sets HOST, the last part of its addresses, and PRODUCT.
 exec 2>&1
 echo 5 >/proc/sys/kernel/printk # Warnings, such as a resolved split brain, reach the log on the host.
-modprobe -a virtio_net virtio_blk ext4 dm-mod drbd hmac sha256_generic
+modprobe -a virtio_net virtio_blk ext4 fuse dm-mod drbd hmac sha256_generic
 for card in 0 1 2; do
   printf 'address add 10.9.%s.%s/24 dev eth%s\nlink set eth%s up\n' $card "$HOST" $card $card
 done | ip -batch -
