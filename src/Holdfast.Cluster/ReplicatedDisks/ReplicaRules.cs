@@ -3,6 +3,9 @@ namespace Holdfast.Cluster.ReplicatedDisks;
 /// <summary>Decides what a node does with its copy of a replicated disk. The README has the numbered rules.</summary>
 public static class ReplicaRules
 {
+    /// <summary>Longer than any profile's kill time, so that the leash has killed the role's processes.</summary>
+    private static readonly TimeSpan KillWait = TimeSpan.FromSeconds(1);
+
     /// <summary>Returns null if there is nothing to do now.</summary>
     public static ReplicaPlan? Next(ReplicaFacts facts) =>
         facts.Drbd is not { } drbd ? Attach(facts)
@@ -14,6 +17,10 @@ public static class ReplicaRules
     /// <summary>Whether the disk may be mounted.</summary>
     public static bool IsPromoted(ReplicaFacts facts) =>
         facts is { Own.State: ReplicaState.Current, Drbd: { IsPrimary: true, IsSuspended: false, HasData: true } };
+
+    /// <summary>What a node wants this long after it saw its lease expire (rule 6).</summary>
+    public static ReplicaIntent IntentAfterExpiry(TimeSpan elapsed) =>
+        elapsed > KillWait ? ReplicaIntent.Abandon : ReplicaIntent.Release;
 
     /// <summary>Whether the plan depends on <see cref="ReplicaFacts.IsAhead"/>.</summary>
     public static bool NeedsMetadata(ReplicaFacts facts) =>

@@ -125,6 +125,18 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
         Assert.False(await _store.TryCommitAsync(view, "data", view.FindDisk("data"), default));
     }
 
+    [Theory]
+    [InlineData(true, ReplicaState.Current)]
+    [InlineData(false, ReplicaState.Unconfirmed)]
+    public async Task Only_a_store_that_moved_without_loss_keeps_a_copy_current(bool lossless, ReplicaState expected)
+    {
+        var rebirth = new StoreRebirth(new("a"), 99) { Lossless = lossless };
+
+        var stored = rebirth.Records(await _memory.ReadAsync("", default))["disks/data"];
+
+        Assert.Equal(expected, RegistryJson.Decode(stored, RegistryJson.Default.DiskRecord).AsOf(99).Copies[0].State);
+    }
+
     private static DiskLocation At(string node, string device = "/dev/sdc") => new(node, device, null, $"fd00::{node}");
 
     private static async Task RefusedAsync(string text, Task request) =>

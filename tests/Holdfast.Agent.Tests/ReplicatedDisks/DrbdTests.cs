@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Leash.Core;
@@ -62,6 +63,15 @@ public sealed class DrbdTests
         var error = Record.Exception(() => ReplicaSetup.RequireSuitable(device, 100, adopt));
 
         Assert.Equal(suits ? null : "disk.unsuitable", ((HoldfastException?)error)?.Code);
+    }
+
+    [Fact]
+    public void Frozen_writes_fail_after_their_processes_are_killed_and_before_a_reset()
+    {
+        var longestKill = TimingProfile.All.Max(profile => profile.KillTime);
+
+        Assert.Equal(ReplicaIntent.Release, ReplicaRules.IntentAfterExpiry(longestKill));
+        Assert.Equal(ReplicaIntent.Abandon, ReplicaRules.IntentAfterExpiry(WriteHazard.UnmountGrace / 2));
     }
 
     [Theory]

@@ -14,9 +14,6 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
     private static readonly TimeSpan AttachInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SecretLimit = TimeSpan.FromSeconds(3);
 
-    /// <summary>Longer than any profile's kill time, so that the leash has killed the role's processes.</summary>
-    private static readonly TimeSpan KillWait = TimeSpan.FromSeconds(1);
-
     /// <summary>How long an error lasts before it is reported. A demotion fails while udev reads the device.</summary>
     private static readonly TimeSpan ProblemDelay = TimeSpan.FromSeconds(5);
 
@@ -240,9 +237,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
 
         if (_expiry?.Incarnation != leash.Incarnation)
             _expiry = (leash.Incarnation, services.Time.GetTimestamp());
-        return services.Time.GetElapsedTime(_expiry.Value.SeenAt) > KillWait
-            ? ReplicaIntent.Abandon
-            : ReplicaIntent.Release;
+        return ReplicaRules.IntentAfterExpiry(services.Time.GetElapsedTime(_expiry.Value.SeenAt));
     }
 
     private async Task<bool> ApplyAsync(
