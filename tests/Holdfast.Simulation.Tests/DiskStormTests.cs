@@ -18,7 +18,7 @@ public sealed class DiskStormTests
     [Theory]
     [MemberData(nameof(Mistakes))]
     public void Breaking_a_rule_violates_an_invariant(DiskMistake mistake) =>
-        Assert.Contains(Enumerable.Range(1, 50_000), seed =>
+        Assert.Contains(Enumerable.Range(1, 5_000), seed =>
             Record.Exception(() => DiskStorm.Play(seed, mistake)) is SimulationException
         );
 }

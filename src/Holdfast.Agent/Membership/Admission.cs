@@ -5,7 +5,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Status;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;

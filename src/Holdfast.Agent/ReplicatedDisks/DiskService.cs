@@ -1,5 +1,4 @@
 using Holdfast.Agent.Resources.Drbd;
-using Holdfast.Agent.Status;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.ReplicatedDisks;

@@ -1,6 +1,7 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;

@@ -4,6 +4,7 @@ using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Planning;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;

@@ -1,5 +1,5 @@
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Status;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Planning;

@@ -157,6 +157,12 @@ public sealed class DiskStorm
     {
         if (!ReferenceEquals(judged, _store) && _mistake != DiskMistake.CommitWithoutCondition)
             return false;
+        foreach (var target in _hosts.Where(one => StateOf(one) == ReplicaState.Outdated && one.Device.IsAttached))
+        {
+            if (next.On(target.Name)!.State == ReplicaState.Current)
+                Require(target.Device.Data.IsSupersetOf(_acknowledged), $"The new copy on {target.Name} {LostWrite}");
+        }
+
         _store = _store with { Disk = next };
         _history.Add((host.Name, (next.Copies[0].State, next.Copies[1].State, next.Primary)));
         return true;

@@ -3,7 +3,7 @@ using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.ReplicatedDisks;
 
-namespace Holdfast.Agent.Status;
+namespace Holdfast.Agent.Resources.Drbd;
 
 /// <summary>Describes a replicated disk. Pure.</summary>
 internal static class DiskStatus
