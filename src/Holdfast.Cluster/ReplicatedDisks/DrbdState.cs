@@ -10,9 +10,6 @@ public sealed record DrbdState(DrbdLink Link, DrbdDisk Disk, DrbdDisk PeerDisk)
     /// <summary>Gets whether I/O is frozen, because the primary has lost its peer.</summary>
     public bool IsSuspended { get; init; }
 
-    /// <summary>Gets whether a diskless device can still write its metadata, which DRBD calls "Failed".</summary>
-    public bool IsDetaching { get; init; }
-
     public long OutOfSyncBytes { get; init; }
 
     /// <summary>Gets the progress of a resync or a comparison.</summary>

@@ -17,7 +17,7 @@ internal sealed class MountUnit(MountRequest request) : UnitEntry(request.Unit, 
     public bool IsDrained => _isDrained;
 
     /// <summary>Gets whether it is on a replicated disk, whose next owner receives none of its writes.</summary>
-    public bool IsReplicated { get; } = request.Device.StartsWith("/dev/drbd/holdfast/", StringComparison.Ordinal);
+    public bool IsReplicated { get; } = ReplicatedMounts.IsReplicated(request.Device);
 
     /// <summary>Gets or sets the mounted thing, with its paths ready for the kernel; its target is without links once that was looked for.</summary>
     public FileSystemMount Mount { get; set; } = new(request.Device, request.Target);

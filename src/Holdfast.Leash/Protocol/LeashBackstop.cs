@@ -1,3 +1,4 @@
+using Holdfast.Leash.Guarding;
 using Holdfast.Leash.Recovery;
 
 namespace Holdfast.Leash.Protocol;
@@ -17,6 +18,17 @@ public static class LeashBackstop
     /// <param name="infrastructure">Whether the units outside the lease (etcd) are ended too.</param>
     /// <returns>What is left; empty when everything is verified gone.</returns>
     public static IReadOnlyList<string> Sweep(string runDirectory, TimeSpan limit, bool infrastructure = false) => Leftovers.Sweep(runDirectory, infrastructure, limit);
+
+    /// <summary>
+    /// How long to sweep before a hung leash is killed. It could not exit while a replicated disk is frozen, and such a
+    /// disk cannot harm its next owner. Any other disk can, so then the leash must end within K.
+    /// </summary>
+    public static TimeSpan Patience(string runDirectory, TimeSpan killTime)
+    {
+        var devices = RevokeList.Read(runDirectory).Select(RevokeList.DeviceIn).OfType<string>().ToList();
+        var areAllReplicated = devices.Count > 0 && devices.TrueForAll(ReplicatedMounts.IsReplicated);
+        return areAllReplicated ? WriteHazard.UnmountGrace : killTime / 2;
+    }
 
     /// <summary>Kills the leash that started this process, and with it everything that it holds open. False when another program started it.</summary>
     public static bool KillLeash()

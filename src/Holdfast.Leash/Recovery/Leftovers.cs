@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Leash.Addresses;
 using Holdfast.Leash.Native;
+using Holdfast.Leash.Protocol;
 using Holdfast.Leash.Revoking;
 using Holdfast.Leash.Serving;
 using Holdfast.Leash.Units;
@@ -76,7 +77,10 @@ internal static class Leftovers
         var pass = new RevocationPass(netlink, Urgent: true, ProcessesOver: left.Count == 0, IsLast: isLast);
         foreach (var line in RevokeList.Read(runDirectory))
         {
-            if (!revocations.ContainsKey(line)) revocations[line] = DiskRevocation.IsFor(line) ? new DiskRevocation(line) : Revocation.Parse(line);
+            if (revocations.ContainsKey(line)) continue;
+            revocations[line] = DiskRevocation.IsFor(line) ? new DiskRevocation(line) : Revocation.Parse(line);
+            if (RevokeList.DeviceIn(line) is { } device && ReplicatedMounts.IsReplicated(device))
+                revocations.TryAdd($"frozen I/O of {device}", new ReplicaAbort(device, runDirectory));
         }
 
         var open = revocations.Where(revocation => revocation.Value?.Step(pass) == false).ToList();

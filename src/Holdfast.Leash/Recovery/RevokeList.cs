@@ -25,6 +25,9 @@ internal sealed class RevokeList(string runDirectory)
         return text[..(text.LastIndexOf('\n') + 1)].Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 
+    /// <summary>The device of a mount's line, or "-" if it is unknown; null for any other line.</summary>
+    public static string? DeviceIn(string line) => line.Split('\t') is ["mount", var device, _] ? device : null;
+
     /// <summary>Lists an effect. When it cannot be written the effect must not be made: nobody would take it back.</summary>
     public Refusal? Add(UnitEntry unit, string line)
     {

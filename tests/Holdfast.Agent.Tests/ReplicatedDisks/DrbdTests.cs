@@ -6,6 +6,8 @@ using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Leash.Core;
 using Holdfast.Leash.Guarding;
 using Holdfast.Leash.Mounts;
+using Holdfast.Leash.Protocol;
+using Holdfast.Leash.Recovery;
 
 namespace Holdfast.Agent.Tests.ReplicatedDisks;
 
@@ -63,6 +65,26 @@ public sealed class DrbdTests
         var error = Record.Exception(() => ReplicaSetup.RequireSuitable(device, 100, adopt));
 
         Assert.Equal(suits ? null : "disk.unsuitable", ((HoldfastException?)error)?.Code);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, "/dev/drbd/holdfast/data")]
+    [InlineData(false, "/dev/drbd/holdfast/data", "/dev/sdb")]
+    [InlineData(false, "/dev/drbd/holdfast/data", "-")]
+    public void A_hung_leash_outlives_the_kill_time_only_without_a_shared_disk(bool outlives, params string[] devices)
+    {
+        var (run, killTime) = (Directory.CreateTempSubdirectory(), TimingProfile.Wan.KillTime);
+        try
+        {
+            RevokeList.Write(run.FullName, devices.Select(device => $"mount\t{device}\t/srv"));
+
+            Assert.Equal(outlives, LeashBackstop.Patience(run.FullName, killTime) > killTime);
+        }
+        finally
+        {
+            run.Delete(recursive: true);
+        }
     }
 
     [Fact]

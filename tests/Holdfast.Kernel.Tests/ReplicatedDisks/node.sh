@@ -13,5 +13,9 @@ socat -t 900 "TCP-LISTEN:23,bind=10.9.2.$HOST,fork" EXEC:'bash -s',stderr &
 socat "TCP-LISTEN:24,bind=10.9.2.$HOST,fork" UNIX-CONNECT:/run/holdfast/agent.sock 2>/dev/null &
 export HOLDFAST_LISTEN=none DOTNET_ROOT=$PRODUCT/runtime DOTNET_EnableWriteXorExecute=0
 export DOTNET_TC_CallCountThreshold=0xffff DOTNET_EnableDiagnostics=0
-"$PRODUCT/holdfast-leash" --reset-when-stuck --no-standby-agent --state /var/lib/holdfast --run /run/holdfast -- \
-  "$PRODUCT/holdfast" agent --state /var/lib/holdfast --run-dir /run/holdfast
+while :; do # As systemd restarts it.
+  "$PRODUCT/holdfast-leash" --reset-when-stuck --no-standby-agent --state /var/lib/holdfast --run /run/holdfast -- \
+    "$PRODUCT/holdfast" agent --state /var/lib/holdfast --run-dir /run/holdfast &
+  echo $! >/run/leash.pid
+  wait $!
+done

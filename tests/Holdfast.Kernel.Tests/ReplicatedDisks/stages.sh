@@ -101,6 +101,18 @@ isolate_primary() {
   settled "$run"
 }
 
+# The agent kills the leash and ends with it, so their sweeps must fail the frozen writes.
+hang_leash() {
+  local primary run
+  primary=$(owner) run=$(writer_run)
+  on "$primary" 'xargs kill -STOP </run/leash.pid'
+  unplug "$primary" 1
+  eventually has_restarted "$run"
+  plug "$primary" 1
+  eventually answers "$primary" cluster 'all(.nodes[]; .state == "up")'
+  settled
+}
+
 cut_primary_power() {
   local primary run
   primary=$(owner) run=$(writer_run)

@@ -1,19 +1,16 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Files;
-using Holdfast.Store;
 
 namespace Holdfast.Agent.Resources.Drbd;
 
 /// <summary>Runs DRBD's tools for one device. It decides nothing, and its callers take turns.</summary>
-internal sealed class DrbdDevice(DrbdModule module, int minor, TimeProvider time)
+internal sealed class DrbdDevice(DrbdModule module, int minor)
 {
     /// <summary>DRBD accepts at most 63 characters.</summary>
     public const int SecretLength = 48;
-
-    private const int DetachChecks = 40;
-    private static readonly TimeSpan DetachPoll = TimeSpan.FromMilliseconds(50);
 
     private static readonly string[] DiskOptions =
     [
@@ -138,16 +135,8 @@ internal sealed class DrbdDevice(DrbdModule module, int minor, TimeProvider time
 
     public Task ResumeAsync(CancellationToken stop) => SetupAsync(["resume-io", Minor], stop);
 
-    public async Task AbortAsync(CancellationToken stop)
-    {
-        if (Read() is { Disk: not DrbdDisk.Diskless })
-            await SetupAsync(["detach", Minor, "--force"], stop);
-
-        // A thaw during the detach would start a data generation, which DRBD later reports as a split brain.
-        for (var check = 0; check < DetachChecks && Read() is { IsDetaching: true }; check++)
-            await time.PauseAsync(DetachPoll, stop);
-        await ResumeAsync(stop);
-    }
+    public Task AbortAsync(CancellationToken stop) =>
+        module.RunAsync(ReplicatedMounts.AbortCommand(DevicePath, module.Devices), stop);
 
     public Task VerifyAsync(CancellationToken stop) => SetupAsync(["verify", Minor, "--start=0"], stop);
 

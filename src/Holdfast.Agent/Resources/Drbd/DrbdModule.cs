@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Files;
 
 namespace Holdfast.Agent.Resources.Drbd;
@@ -13,7 +14,7 @@ internal sealed class DrbdModule(string stateDirectory, string runDirectory, Tim
     private readonly Lock _gate = new();
 
     /// <summary>Gets the directory that has a subdirectory for each device that Holdfast has configured.</summary>
-    public string Devices { get; } = Path.GetFullPath(Path.Join(runDirectory, "drbd"));
+    public string Devices { get; } = ReplicatedMounts.DevicesIn(runDirectory);
 
     // The second argument is a resource or minor-N. Exit code 4 says that the peer is outdated; 1 leaves I/O frozen.
     private string Helper =>
@@ -66,8 +67,8 @@ internal sealed class DrbdModule(string stateDirectory, string runDirectory, Tim
         if (result is { ExitCode: 0 })
             return result.Output.Trim();
 
-        // Options are left out, because one of them is the secret.
-        var name = string.Join(' ', command.Where(word => !word.StartsWith('-')));
+        // Scripts are left out, and so are options, because one of them is the secret.
+        var name = string.Join(' ', command.Where(word => !word.StartsWith('-') && !word.Contains('\n')));
         var cause = result?.Errors.Trim().ReplaceLineEndings(" ").TrimEnd('.') ?? "it is not installed or timed out";
         throw Failure($"'{name}' failed: {cause}.");
     }

@@ -22,7 +22,6 @@ internal static partial class ProcDrbd
             IsPrimary = Field("role") == "Primary",
             IsPeerPrimary = Field("peerRole") == "Primary",
             IsSuspended = Field("io") == "s",
-            IsDetaching = Field("disk") == "Failed",
             OutOfSyncBytes = long.Parse(Field("oos"), CultureInfo.InvariantCulture) * 1024,
             Percent = double.TryParse(Field("percent"), CultureInfo.InvariantCulture, out var percent) ? percent : null,
         };

@@ -25,7 +25,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
     private long _savedBytes;
     private bool _wasDetachedIntact;
 
-    public DrbdDevice Device { get; } = new(services.Module, port, services.Time);
+    public DrbdDevice Device { get; } = new(services.Module, port);
 
     public async Task RunAsync(CancellationToken stop)
     {
