@@ -1,5 +1,6 @@
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -28,7 +29,16 @@ internal sealed class RoleFindings(LocalNode local, ClusterOperations operations
             local.Name.Value, "volumes", FindingLevel.Problem, $"Shared volume {volume.Name} is {volume.State.ToString().ToLowerInvariant()}. {string.Join(' ', volume.Problems)}", $"See 'holdfast events --role {volume.Name}'."));
         var services = view.Roles.Values.SelectMany(role => ServiceProblem.Of(view, role.Value))
             .Select(one => new Finding(local.Name.Value, "roles", FindingLevel.Warning, one.Message, one.Hint));
-        return [.. findings, .. services, .. volumes, .. view.Replicated().Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>(), .. risks, .. lost.Count > Most ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")] : (Finding[])[]];
+        var disks = DiskStatus.All(view).Where(disk => disk.Problems.Count > 0).Select(disk => new Finding(
+            local.Name.Value, "volumes", FindingLevel.Problem,
+            $"Replicated disk {disk.Name}: {string.Join(' ', disk.Problems)}",
+            $"See 'holdfast disk status {disk.Name}'."));
+        var databases = view.Replicated()
+            .Select(role => DatabaseFinding.Of(local.Name, status.Database(view, seen, role))).OfType<Finding>();
+        Finding[] more = lost.Count > Most
+            ? [Problem($"{lost.Count - Most} more roles are affected.", "See 'holdfast role list'.")]
+            : [];
+        return [.. findings, .. services, .. volumes, .. disks, .. databases, .. risks, .. more];
 
         Finding Problem(string what, string todo) => new(local.Name.Value, "roles", FindingLevel.Problem, what, todo);
     }

@@ -107,10 +107,7 @@ internal sealed partial class LeaseFeature : IAgentFeature
             // A hung leash holds its mounts open. Detached, their file systems would write old blocks under the next
             // owner when it continues, so it is killed within K. This agent ends with it, and its successor follows.
             var patience = LeashBackstop.Patience(_node.Options.RunDirectory, Keeper.KillTime);
-            if (
-                LeashBackstop.Sweep(_node.Options.RunDirectory, patience).Count > 0
-                && LeashBackstop.KillLeash()
-            )
+            if (LeashBackstop.Sweep(_node.Options.RunDirectory, patience).Count > 0 && LeashBackstop.KillLeash())
                 return;
             foreach (var left in LeashBackstop.Sweep(_node.Options.RunDirectory, SweepLimit))
                 LogLeft(_node.Logger<LeaseFeature>(), left);

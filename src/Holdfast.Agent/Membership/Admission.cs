@@ -11,7 +11,6 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.ReplicatedDisks;
@@ -208,8 +207,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
 
         if (operations.Situation().View.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) more = $" Remove its endpoints from these syncs: {string.Join(", ", syncs)}.{more}";
         var view = operations.Situation().View;
-        var disks = view.AllDisks().Select(disk => DiskStatus.Describe(view, disk));
-        more = string.Concat(EvictedCopies.Describe(disks, node.Value).Select(note => $" {note}")) + more;
+        var disks = DiskStatus.All(view);
+        more = string.Concat(DiskNotes.ForEviction(disks, node.Value).Select(note => $" {note}")) + more;
         var naming = view
             .Roles.Values.Where(role => role.Value.PossibleOwners.Contains(node))
             .Select(role => role.Value.Name);

@@ -3,8 +3,10 @@ using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.ReplicatedDisks;
 using Microsoft.AspNetCore.Http;
 using static Holdfast.Hosting.NodeApi;
 
@@ -27,7 +29,7 @@ internal sealed class NodeEndpoints(
             SetIntentAsync(http, NodeIntent.Paused, "is paused: it keeps its roles and accepts no new ones")
         );
         routes.Map(NodesApi.Resume, http => SetIntentAsync(http, NodeIntent.Active, "accepts roles again"));
-        routes.Map(NodesApi.Drain, http => SetIntentAsync(http, NodeIntent.Draining, "is being drained"));
+        routes.Map(NodesApi.Drain, DrainAsync);
         routes.Map(NodesApi.Evict, http => admission.EvictAsync(http.Node(), http.RequestAborted));
         routes.Map(NodesApi.Revoke, http => admission.RevokeNodeAsync(http.Node(), http.RequestAborted));
         routes.Map(NodesApi.ConfirmDown, ConfirmDownAsync);
@@ -37,6 +39,13 @@ internal sealed class NodeEndpoints(
         routes.MapPeer("POST /v1/peer/renew", http =>
             DoneAsync(http, () => certificates.RenewAsync(http.RequestAborted))
         );
+    }
+
+    private async Task<string> DrainAsync(HttpContext http)
+    {
+        var outcome = await SetIntentAsync(http, NodeIntent.Draining, "is being drained");
+        var disks = DiskStatus.All(operations.Situation().View);
+        return string.Join(' ', DiskNotes.ForDrain(disks, http.Node().Value).Prepend(outcome));
     }
 
     private async Task<string> SetIntentAsync(HttpContext http, NodeIntent intent, string outcome)

@@ -20,19 +20,30 @@ internal sealed class DiskFeature(NodeContext node, RoleFeature roles, PeerFeatu
         routes.Map(DiskApi.Get, http => disks.DescribeAsync(Name(http), http.RequestAborted));
         routes.Map(DiskApi.Verify, http => disks.VerifyAsync(Name(http), http.RequestAborted));
         routes.Map(DiskApi.Schedule, (http, body) => disks.ScheduleAsync(Name(http), body.Every, http.RequestAborted));
-        routes.Map(DiskApi.Repair, (http, body) => disks.RepairAsync(Name(http), body.Node, http.RequestAborted));
+        routes.Map(DiskApi.Repair, (http, body) => For(http).RepairAsync(Name(http), body.Node, http.RequestAborted));
         routes.Map(DiskApi.Delete, http => disks.DeleteAsync(Name(http), http.RequestAborted));
 
         // These finish even if the client goes away, so that no device is left half initialized.
         routes.Map(DiskApi.Create, (_, body) => provisioner.CreateAsync(body, CancellationToken.None));
-        routes.Map(DiskApi.Replace, (http, body) => provisioner.ReplaceAsync(Name(http), body, CancellationToken.None));
+        routes.Map(DiskApi.Replace, (http, body) =>
+            new DiskProvisioner(store, For(http), nodes, node.Time).ReplaceAsync(
+                Name(http),
+                body,
+                CancellationToken.None
+            )
+        );
         routes.Map(DiskApi.Grow, http => disks.GrowAsync(Name(http), CancellationToken.None));
         routes.Map(DiskApi.Promote, async (http, body) =>
         {
-            var message = await disks.PromoteAsync(Name(http), body.Node, CancellationToken.None);
-            node.Journal.Add("disk.promotion-forced", message);
+            var service = For(http);
+            var message = await service.PromoteAsync(Name(http), body.Node, CancellationToken.None);
+            if (!service.IsDryRun)
+                node.Journal.Add("disk.promotion-forced", message);
             return message;
         });
+
+        DiskService For(HttpContext http) =>
+            new(store, nodes, node.Time) { IsDryRun = Booleans.Parse(http.Query("dryRun")) is true };
     }
 
     private static string Name(HttpContext http) => NodeApi.Part(http, "disk");

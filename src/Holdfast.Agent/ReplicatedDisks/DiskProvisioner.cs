@@ -76,6 +76,8 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             },
             stop
         );
+        if (disks.IsDryRun)
+            return $"Would give up {old.Device} on {old.Node}, and copy disk {name} to {copy.Device} on {copy.Node}.";
         await InitializeTargetAsync(disk, survey.Copy, stop);
         return $"Disk {name} is being copied from {kept.Node} to {survey.Copy.Device} on {copy.Node}.";
     }

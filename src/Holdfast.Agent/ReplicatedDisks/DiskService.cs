@@ -10,6 +10,9 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
 {
     private const int Attempts = 10;
 
+    /// <summary>Gets whether changes are only checked and described.</summary>
+    public bool IsDryRun { get; init; }
+
     public static HoldfastException Invalid(string message) =>
         new(ErrorKind.Invalid, "disk.invalid", message, "See 'holdfast disk --help'.");
 
@@ -53,7 +56,14 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         var view = store.View;
         var disk = Find(view, name);
         var activities = await Task.WhenAll(disk.Copies.Select(copy => nodes.FindActivityAsync(copy.Node, disk, stop)));
-        return DiskStatus.Describe(view, disk, activities);
+
+        // One side can show a comparison as complete while the other is still at its start.
+        var percent = activities.Min(one => one?.Percent);
+        return DiskStatus.Describe(
+            view,
+            disk,
+            [.. activities.Select(one => one?.Percent is null ? one : one with { Percent = percent })]
+        );
     }
 
     public async Task<string> GrowAsync(string name, CancellationToken stop)
@@ -111,7 +121,9 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
             },
             stop
         );
-        return $"The differing blocks of disk {name} on {node} are being overwritten from the other copy.";
+        return IsDryRun
+            ? $"Would overwrite the differing blocks of disk {name} on {node} from the other copy."
+            : $"The differing blocks of disk {name} on {node} are being overwritten from the other copy.";
     }
 
     public async Task<string> PromoteAsync(string name, string? node, CancellationToken stop)
@@ -147,7 +159,10 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
             },
             stop
         );
-        return $"The copy of disk {name} on {node} is now current. {DiskStatus.PromotionLoss(judged, copy)}";
+        var loss = DiskStatus.PromotionLoss(judged, copy);
+        return IsDryRun
+            ? $"Would make the copy of disk {name} on {node} current. {loss}"
+            : $"The copy of disk {name} on {node} is now current. {loss}";
     }
 
     public async Task<string> DeleteAsync(string name, CancellationToken stop)
@@ -176,7 +191,8 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
             var view = store.View;
-            if (await store.TryCommitAsync(view, name, change(view, Find(view, name)), stop))
+            var next = change(view, Find(view, name));
+            if (IsDryRun || await store.TryCommitAsync(view, name, next, stop))
                 return;
         }
 

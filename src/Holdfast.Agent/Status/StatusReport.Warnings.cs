@@ -7,7 +7,6 @@ using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
@@ -131,7 +130,7 @@ internal sealed partial class StatusReport
                     + $"{string.Join(' ', database.Problems)} See: holdfast database status {database.Name}",
                 SuggestedAction.Show($"postgresql:{database.Name}")
             );
-        foreach (var disk in view.AllDisks().Select(disk => DiskStatus.Describe(view, disk)))
+        foreach (var disk in DiskStatus.All(view))
         {
             if (disk.Problems.Count > 0)
                 yield return new(

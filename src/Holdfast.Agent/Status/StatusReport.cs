@@ -13,7 +13,6 @@ using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
@@ -76,7 +75,7 @@ internal sealed partial class StatusReport(
             Roles = Roles(view, seen, databases),
             SharedVolumes = SharedVolumes.Places(view, seen.Wall),
             ClusterVolumes = volumes,
-            ReplicatedDisks = [.. view.AllDisks().Select(disk => DiskStatus.Describe(view, disk))],
+            ReplicatedDisks = [.. DiskStatus.All(view)],
             Predecessors = view.Settings?.Predecessors,
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             SingleNode = local.Keys is null,

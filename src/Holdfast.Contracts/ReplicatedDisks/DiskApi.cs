@@ -8,6 +8,7 @@ namespace Holdfast.Contracts.ReplicatedDisks;
 public static class DiskApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
+    private static readonly (string, string) DryRun = ("dryRun", "Set to true to only check and describe it.");
 
     public static Contract<ReplicatedDiskList> List =>
         new(Group, "/disks", "Lists replicated disks with their copies and the progress of a resync.");
@@ -24,7 +25,10 @@ public static class DiskApi
             Effect.Deletes,
             [DestructiveActs.DiskDiscard],
             "Replaces one copy with a blank device on the same or another node."
-        );
+        )
+        {
+            Query = [DryRun],
+        };
 
     public static Contract<Done> Grow =>
         new(
@@ -48,7 +52,10 @@ public static class DiskApi
             Effect.Overwrites,
             [DestructiveActs.DiskDiscard],
             "Overwrites the blocks that differ in one node's copy."
-        );
+        )
+        {
+            Query = [DryRun],
+        };
 
     public static Contract<DiskCopyRequest, Done> Promote =>
         new(
@@ -57,7 +64,10 @@ public static class DiskApi
             Effect.Overwrites,
             [DestructiveActs.DiskDiscard],
             "Makes a copy current although it may lack acknowledged writes."
-        );
+        )
+        {
+            Query = [DryRun],
+        };
 
     public static Contract<Done> Delete =>
         new(

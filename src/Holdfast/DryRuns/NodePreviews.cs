@@ -13,11 +13,13 @@ internal static class NodePreviews
 {
     public static async Task<string[]> DrainAsync(NodeApiClient agent, string name, CancellationToken stop)
     {
-        var node = Find(await agent.CallAsync(ClusterApi.Get, stop), name);
+        var cluster = await agent.CallAsync(ClusterApi.Get, stop);
+        var node = Find(cluster, name);
         return
         [
             $"Would drain {Describe(node)}.",
             .. Moves(await agent.CallAsync(NodesApi.CanReboot.At(node.Name), stop)),
+            .. DiskNotes.ForDrain(cluster.ReplicatedDisks ?? [], node.Name),
             .. DryRun.List("It now runs", node.Roles),
         ];
     }
@@ -92,7 +94,7 @@ internal static class NodePreviews
             $"Would evict {Describe(node)}.",
             .. DryRun.List("Roles that would lose this node", node.Roles),
             .. DryRun.List("Roles and jobs that name it as a possible owner", naming.Select(role => role.Name)),
-            .. EvictedCopies.Describe(cluster.ReplicatedDisks ?? [], node.Name),
+            .. DiskNotes.ForEviction(cluster.ReplicatedDisks ?? [], node.Name),
             .. DryRun.List("Remaining voters", voters.Select(voter => $"{voter.Name} ({voter.State})")),
         ];
     }

@@ -124,10 +124,8 @@ internal static class DiskCommands
                 where.Address,
                 where.Metadata,
             },
-            (run, copy) =>
-                $"Would give up {copy.Device} on {copy.Node}, and copy the disk to {where.Read(run, 1)[0].Device}.",
-            (run, disk, node, stop) =>
-                run.Agent.CallAsync(DiskApi.Replace.At(disk), new(node, where.Read(run, 1)[0]), stop)
+            () => DiskApi.Replace,
+            (run, node) => new(node, where.Read(run, 1)[0])
         );
     }
 
@@ -138,8 +136,8 @@ internal static class DiskCommands
                 "Overwrite the blocks of a node's copy that 'verify' found to differ.",
                 "holdfast disk repair data b"
             ),
-            (_, copy) => $"Would overwrite the differing blocks of {copy.Device} on {copy.Node} from the other copy.",
-            (run, disk, node, stop) => run.Agent.CallAsync(DiskApi.Repair.At(disk), new(node), stop)
+            () => DiskApi.Repair,
+            (_, node) => new(node)
         );
 
     private static Verb Promote()
@@ -155,14 +153,9 @@ internal static class DiskCommands
             {
                 force,
             },
-            (run, copy) =>
-                copy.PromotionLoss is not { } loss ? $"The copy on {copy.Node} is already current."
-                : run.Get(force) || run.IsDryRun ? $"Would make the copy on {copy.Node} current. {loss}"
-                : throw new UsageException("invalid", $"A promotion needs --force. {loss}"),
-            (run, disk, node, stop) =>
-                run.Get(force)
-                    ? run.Agent.CallAsync(DiskApi.Promote.At(disk), new(node), stop)
-                    : Task.FromResult(new Done($"The copy on {node} is already current."))
+            () => DiskApi.Promote,
+            (_, node) => new(node),
+            force
         );
     }
 
@@ -199,32 +192,36 @@ internal static class DiskCommands
     }
 
     /// <summary>Completes a command that describes its effect on one copy, asks, and then calls the agent.</summary>
-    private static Verb OnCopy(
+    /// <param name="force">An option without which only the dry run is allowed.</param>
+    private static Verb OnCopy<TRequest>(
         Verb verb,
-        Func<Invocation, ReplicatedDiskCopy, string> describe,
-        Func<Invocation, string, string, CancellationToken, Task<Done>> call
+        Func<Contract<TRequest, Done>> contract,
+        Func<Invocation, string, TRequest> request,
+        Option<bool>? force = null
     )
+        where TRequest : class
     {
         var (name, node, yes) = (Name(), Arguments.Node(), Confirmation.Option());
         verb.Add(name);
         verb.Add(node);
         verb.Add(yes);
-        return verb.Destructive(async (run, stop) => [describe(run, await FindAsync(run, stop))])
+        return verb.Destructive(async (run, stop) => [(await CallAsync(run, dryRun: true, stop)).Message])
             .Does(
                 async (run, stop) =>
                 {
-                    var copy = await FindAsync(run, stop);
-                    Confirmation.Ask(run, yes, $"{describe(run, copy)} Continue?");
-                    run.Agent.AnswerLimit = SetupLimit;
-                    run.Report.Done(await call(run, run.Get(name), copy.Node, stop));
+                    var effect = (await CallAsync(run, dryRun: true, stop)).Message;
+                    if (force is not null && !run.Get(force))
+                        throw new UsageException("invalid", $"This needs {force.Name}. {effect}");
+                    Confirmation.Ask(run, yes, $"{effect} Continue?");
+                    run.Report.Done(await CallAsync(run, dryRun: false, stop));
                 }
             );
 
-        async Task<ReplicatedDiskCopy> FindAsync(Invocation run, CancellationToken stop)
+        Task<Done> CallAsync(Invocation run, bool dryRun, CancellationToken stop)
         {
-            var disk = await run.Agent.CallAsync(DiskApi.Get.At(run.Get(name)), stop);
-            return disk.Copies.FirstOrDefault(copy => copy.Node == NodeName.Normalize(run.Get(node)))
-                ?? throw new UsageException("invalid", $"Disk {disk.Name} has no copy on '{run.Get(node)}'.");
+            var body = request(run, NodeName.Normalize(run.Get(node)));
+            run.Agent.AnswerLimit = SetupLimit;
+            return run.Agent.CallAsync(contract().At(run.Get(name)).With("dryRun", dryRun), body, stop);
         }
     }
 }

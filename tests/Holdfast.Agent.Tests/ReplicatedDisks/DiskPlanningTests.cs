@@ -27,6 +27,7 @@ public sealed class DiskPlanningTests
 
         Assert.Equal(takesOver ? "b" : "a", outcome.Placements[new("files")].Owner?.Value);
         Assert.Equal(takesOver, WhatIf.Reboot(scene.View, scene.Seen, new("a")).Yes);
+        Assert.Equal(takesOver, !DiskNotes.ForDrain(DiskStatus.All(scene.View), "a").Any());
         Assert.Equal(
             takesOver ? DiskHealth.Healthy : DiskHealth.Degraded,
             DiskStatus.Describe(scene.View, scene.View.FindDisk("data")!).Health
@@ -99,7 +100,7 @@ public sealed class DiskPlanningTests
     {
         var view = DiskScene.With(ReplicaState.Current, ReplicaState.Outdated).View;
 
-        var notes = EvictedCopies.Describe([DiskStatus.Describe(view, view.FindDisk("data")!)], node);
+        var notes = DiskNotes.ForEviction([DiskStatus.Describe(view, view.FindDisk("data")!)], node);
 
         Assert.Contains(expected, Assert.Single(notes));
     }

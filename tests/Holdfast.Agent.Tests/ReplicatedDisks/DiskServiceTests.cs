@@ -97,6 +97,20 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_dry_run_refuses_what_the_request_would_and_changes_nothing()
+    {
+        var disks = new DiskService(_store, _nodes, TimeProvider.System) { IsDryRun = true };
+        var provisioner = new DiskProvisioner(_store, disks, _nodes, TimeProvider.System);
+
+        await RefusedAsync("has a current copy", disks.PromoteAsync("data", "b", default));
+        await RefusedAsync("is not current", provisioner.ReplaceAsync("data", new("a", At("c")), default));
+        Assert.StartsWith("Would give up", await provisioner.ReplaceAsync("data", new("b", At("c")), default));
+
+        Assert.Empty(_nodes.Initialized);
+        Assert.Equal("a Current, b Outdated", States("data"));
+    }
+
+    [Fact]
     public async Task A_promotion_is_forced_only_for_a_consistent_copy_whose_current_peer_is_down()
     {
         await RefusedAsync("has a current copy", _disks.PromoteAsync("data", "b", default));

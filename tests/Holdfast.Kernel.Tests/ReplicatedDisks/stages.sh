@@ -71,6 +71,7 @@ cut_replication() {
   refused 'no current copy' holdfast a role move writer --to "$secondary"
   refused 'has a current copy' holdfast a disk promote data "$secondary" --force
   refused 'no current copy' holdfast a can-i-reboot "$primary"
+  refused 'Replicated disk data' holdfast a doctor
   plug a 1
   settled "$run"
 }
@@ -291,6 +292,7 @@ force_promotion() {
   unplug "$primary" 0
   eventually answers "$secondary" disks/data '.health == "unavailable"'
   refused 'are lost' holdfast "$secondary" disk promote data "$secondary"
+  holdfast "$secondary" disk promote data "$secondary" --force --dry-run
   if has_restarted "$run"; then fail 'an outdated copy took over'; fi
   cat "$LAB/mirrored" >"$LAB/acknowledged"
   holdfast "$secondary" disk promote data "$secondary" --force

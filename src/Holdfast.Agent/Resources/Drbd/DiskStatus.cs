@@ -8,12 +8,17 @@ namespace Holdfast.Agent.Resources.Drbd;
 /// <summary>Describes a replicated disk. Pure.</summary>
 internal static class DiskStatus
 {
+    /// <summary>All disks, by their records alone.</summary>
+    public static IEnumerable<ReplicatedDisk> All(ClusterView view) =>
+        view.AllDisks().Select(disk => Describe(view, disk));
+
     /// <param name="activities">What the node of each copy reports, if the nodes were asked.</param>
     public static ReplicatedDisk Describe(ClusterView view, DiskRecord disk, params DiskActivity?[] activities)
     {
         var isAvailable = disk.Copies.Any(copy => copy.State == ReplicaState.Current && view.IsThere(copy.Node));
         var problems = disk.Copies.Select(copy => ProblemOf(view, disk, copy)).OfType<string>().ToList();
-        if (problems.Count == 0 && activities.Any(activity => activity?.Link < DrbdLink.Connected))
+        var areBothRunning = activities is [not null, not null];
+        if ((problems.Count == 0 || areBothRunning) && activities.Any(activity => activity?.Link < DrbdLink.Connected))
             problems.Add($"The copies are not connected. Check TCP port {disk.Port} between their addresses.");
         if (disk.DifferingBytes > 0)
             problems.Add(

@@ -14,6 +14,7 @@ namespace Holdfast.Agent.Resources.Drbd;
 internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keeper)
 {
     private const long MinimumBytes = 16 << 20;
+    private const long MinimumXfsBytes = 301 << 20;
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(20);
 
@@ -46,7 +47,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         var (problem, hint) = device switch
         {
             { SectorBytes: null } => ("is not a block device", null),
-            { UsedBy: { } user } => ($"is {user}", "Release it, or choose another device."),
+            { UsedBy: { } user } => ($"is {user}", "Choose another device, or see 'lsblk' for what holds it."),
             { IsReadOnly: true } => ("is read-only", null),
             { ReadError: { } error } => ($"has an {error}", null),
             _ when device.Bytes < bytes => ($"has {device.Bytes} bytes, but needs {bytes}", null),
@@ -75,7 +76,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
     {
         var copy = order.Disk.On(services.Node)!;
         var data = await DiskInspector.InspectAsync(copy.Device, stop);
-        RequireSuitable(data, MinimumBytes, order.Adopt);
+        RequireSuitable(data, order.FileSystem == "xfs" ? MinimumXfsBytes : MinimumBytes, order.Adopt);
         await RequireNotInFstabAsync(data.Path, stop);
         var metadata = copy.Metadata is null ? null : await DiskInspector.InspectAsync(copy.Metadata, stop);
         if (metadata is not null)
