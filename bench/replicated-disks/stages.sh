@@ -10,7 +10,7 @@ configure_manually() {
   done
   eventually on a 'grep " 1: cs:Connected" /proc/drbd'
   on a 'drbdadm new-current-uuid --clear-bitmap manual/0; drbdadm primary manual
-    mkfs.ext4 -q /dev/drbd1; mkdir -p /srv/manual; mount /dev/drbd1 /srv/manual'
+    mkfs.ext4 -q -b 4096 /dev/drbd1; mkdir -p /srv/manual; mount /dev/drbd1 /srv/manual'
 }
 
 # compare_writes LABEL DD-OPTIONS: alternates between the disks, and prints the quartiles of 15 runs.
