@@ -33,6 +33,9 @@ internal abstract record RoleInput
     /// <summary>It has kept running for <see cref="Settling.Time"/>.</summary>
     internal sealed record Settled(ResourceName Resource) : RoleInput;
 
+    /// <summary>An attempt to take it offline failed, and is repeated.</summary>
+    internal sealed record StopFailed(ResourceName Resource, string Reason) : RoleInput;
+
     /// <summary>Its start waits for something, which is not a failure.</summary>
     internal sealed record Waiting(ResourceName Resource, string Reason) : RoleInput;
 
@@ -111,6 +114,9 @@ internal sealed record ResourceCell(ResourceSpec Spec, OnlineState State, string
     /// <summary>Gets why it does not do its work; it says something only while it is online.</summary>
     public string? Impairment { get; init; }
 
+    /// <summary>Gets why it has not gone offline yet.</summary>
+    public string? StopProblem { get; init; }
+
     /// <summary>Gets the exits told while it starts, or waits to be gone on with, and its process is not known: one of them may be that process's.</summary>
     public ImmutableArray<RoleInput.Exited> Exits { get; init; } = [];
 }
@@ -179,6 +185,8 @@ internal sealed record RoleMachine
                 ? With(done.Resource, cell with { IsSettling = false }) : this,
             RoleInput.Waiting waiting => Cells.TryGetValue(waiting.Resource, out var cell) && cell is { State: OnlineState.Starting, Cycle: false }
                 ? With(waiting.Resource, cell with { Reason = $"starting: {waiting.Reason}" }) : this,
+            RoleInput.StopFailed stop => Cells.GetValueOrDefault(stop.Resource) is { State: OnlineState.Stopping } cell
+                ? With(stop.Resource, cell with { StopProblem = stop.Reason }) : this,
             RoleInput.Idled idled => Cells.TryGetValue(idled.Resource, out var cell) ? With(idled.Resource, cell with { Idle = idled.Idle }) : this,
             RoleInput.Readiness ready => Cells.TryGetValue(ready.Resource, out var cell) && cell is { State: OnlineState.Online, Cycle: false }
                 ? With(ready.Resource, cell with { Reason = ready.Problem is { } problem ? $"running, but not ready: {problem}" : Well, IsReady = ready.Problem is null }) : this,
@@ -244,7 +252,8 @@ internal sealed record RoleMachine
 
     private string Doing(OnlineState state, string verb)
     {
-        var busy = Cells.Where(c => c.Value.State == state).Select(c => c.Key.Value).ToList();
+        var busy = Cells.Where(c => c.Value.State == state)
+            .Select(c => c.Value.StopProblem is { } problem ? $"{c.Key} ({problem})" : c.Key.Value).ToList();
         return busy.Count > 0 ? $"{verb} {string.Join(", ", busy)}" : verb;
     }
 

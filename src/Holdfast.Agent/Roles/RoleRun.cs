@@ -329,6 +329,7 @@ internal sealed class RoleRun
             catch (Exception exception)
             {
                 Tell("resource.stop-failed", name, $"{name} could not be taken offline: {exception.Message} Retrying.");
+                _inputs.Writer.TryWrite(new RoleInput.StopFailed(name, exception.Message.TrimEnd('.')));
                 try
                 {
                     await Task.Delay(TimeSpan.FromSeconds(1), _context.Time, _abandoned.Token);

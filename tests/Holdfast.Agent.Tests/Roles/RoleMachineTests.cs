@@ -48,6 +48,15 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
+    public void A_role_that_cannot_stop_reports_the_cause()
+    {
+        var role = Online(Of("disk")).Leave().StopFailed("disk", "/srv is busy");
+
+        Assert.Equal((OnlineState.Stopping, "stopping disk (/srv is busy)"), role.Machine.Summary());
+        Assert.True(role.WentOffline("disk").Machine.IsOffline);
+    }
+
+    [Fact]
     public void Leaving_in_the_middle_of_a_start_stops_what_was_started_and_starts_nothing_more()
     {
         var role = new MachineRole(Chain).Begin().CameOnline("disk");
