@@ -35,13 +35,14 @@ acceleration=tcg,thread=multi clock=
 if [ "${HOLDFAST_MACHINE_CLOCK:-}" = instructions ]; then acceleration=tcg clock=shift=0; fi
 # Some virtual machines have the device without the processor's support; an ordinary kernel never starts on that.
 if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then acceleration=kvm clock=; fi
+variables="HOLDFAST_FOLDER=$folder HOLDFAST_DOTNET=$dotnet HOLDFAST_MODULES=$kernel/lib/modules/$release"
 mkfifo "$work/asked"
 # One processor: of two emulated ones, each waits in vain for the other whenever that has to wait for this machine's.
-# shellcheck disable=SC2086 # HOLDFAST_MACHINE_QEMU holds further options, and HOLDFAST_MACHINE_BOOT those of the kernel.
+# shellcheck disable=SC2086 # HOLDFAST_MACHINE_QEMU holds further options.
 qemu-system-x86_64 -accel "$acceleration" ${clock:+-icount "$clock"} -cpu max -m 2G -nodefaults -display none -no-reboot \
   ${HOLDFAST_MACHINE_QEMU:-} \
   -kernel "$kernel/boot/vmlinuz-$release" -initrd "$work/initramfs" \
-  -append "console=ttyS0 quiet panic=-1 mitigations=off ${HOLDFAST_MACHINE_BOOT:-} HOLDFAST_FOLDER=$folder HOLDFAST_DOTNET=$dotnet HOLDFAST_MODULES=$kernel/lib/modules/$release" \
+  -append "console=ttyS0 quiet panic=-1 mitigations=off ${HOLDFAST_MACHINE_BOOT:-} $variables" \
   -chardev file,id=log,path=/dev/stderr -serial chardev:log -chardev stdio,id=talk,signal=off -serial chardev:talk \
   -fsdev local,id=host,path=/,security_model=none,readonly=on,multidevs=remap -device virtio-9p-pci,fsdev=host,mount_tag=host <"$work/asked" &
 machine=$!
