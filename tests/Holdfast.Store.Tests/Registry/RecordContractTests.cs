@@ -7,6 +7,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Upgrades;
@@ -128,9 +129,12 @@ public sealed class RecordContractTests
     private static object? Some(Type type) =>
         type == typeof(string) ? "some" : type == typeof(NodeName) ? new NodeName("a") : type == typeof(RoleName) ? new RoleName("r") : type == typeof(ResourceName) ? new ResourceName("p")
         : type == typeof(Epoch) ? Epoch.Parse("1.2") : Nullable.GetUnderlyingType(type) is not null ? null
+        : type == typeof(ImmutableArray<DiskReplica>) ? ImmutableArray.Create(CopyOn("a"), CopyOn("b"))
         : type.IsArray ? Shared(type) : type == typeof(IReadOnlyList<string>) ? Shared(typeof(string[]))
         : type.IsGenericType && type.GetField("Empty") is { } empty ? empty.GetValue(null)
         : type.IsValueType ? Activator.CreateInstance(type) : Least(type);
+
+    private static DiskReplica CopyOn(string node) => (DiskReplica)Least(typeof(DiskReplica)) with { Node = new(node) };
 
     // Records compare arrays by reference.
     private static readonly Dictionary<Type, Array> Arrays = [];
