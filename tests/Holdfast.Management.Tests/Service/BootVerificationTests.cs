@@ -65,7 +65,7 @@ public sealed class BootVerificationTests(DevService dev) : IClassFixture<DevSer
                 (HttpStatusCode.NotFound, "operation.no-screenshot"),
                 await dev.Admin.RefusedAsync(HttpMethod.Get, $"job-runs/{Id(backup)}/screenshot")
             );
-            await PollAsync("alerts", alerts => alerts.GetRawText().Contains($"Job {Text(failed, "job")} failed"));
+            await PollAsync("alerts", alerts => alerts.GetRawText().Contains($"\"job:{Text(failed, "job")}\""));
         }
         finally
         {
