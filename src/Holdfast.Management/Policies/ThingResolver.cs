@@ -36,6 +36,8 @@ internal static class ThingResolver
             foreach (var one in unclear)
                 warnings.Add(new(field, $"the inventory of {one.Node ?? one.Name} is not available yet. Existing jobs are unchanged, and new jobs are created once it is. Apply the policy again then to update existing jobs."));
             if (some.Count == 0 && unclear.Count == 0) TellNothing(thing, field, inventory, problems, warnings);
+            foreach (var warning in RoleDiskWarnings(some, inventory))
+                warnings.Add(new(field, warning));
             foreach (var one in some)
             {
                 if (one.Node is { } at && inventory.Nodes.FirstOrDefault(known => known.Name == at) is { RunsJobs: false })
@@ -50,6 +52,15 @@ internal static class ThingResolver
 
         return ([.. found.Values], [.. untold]);
     }
+
+    // A role's disk is also among the volumes of its present owner, but a volume's job stays on that node.
+    private static IEnumerable<string> RoleDiskWarnings(List<ProtectedThing> items, PolicyInventory inventory) =>
+        from item in items
+        where item.Kind == ThingKind.Volume
+        from disk in inventory.Things
+        where disk.Kind == ThingKind.SharedVolume && disk.Mounts.Contains(item.Name)
+        select $"matches {item.Name} on {item.Node}, a disk of role {disk.Role}, so its backup fails when the role "
+            + $"moves. Use 'shared-volume: {disk.Name}' to follow the role.";
 
     private static PolicyThing WithNormalizedNode(PolicyThing thing) =>
         thing with { Node = NodeName.Normalize(thing.Node), Name = thing.Kind is ThingKind.Node or ThingKind.Machine ? NodeName.Normalize(thing.Name) : thing.Name };

@@ -25,6 +25,22 @@ public sealed class PolicyCompilerTests
         Assert.Equal("files", Assert.Single(backup.Role.Affinity).Role.Value);
     }
 
+    [Theory]
+    [InlineData("/srv/projects", 1)]
+    [InlineData("/srv/*", 1)]
+    [InlineData("/scratch", 0)]
+    public void A_volume_item_warns_of_a_disk_that_moves_with_a_role(string name, int warnings)
+    {
+        var mounted = new InventoryThing(ThingKind.Volume, "/srv/projects", "a", null, ["/srv/projects"], "xfs");
+        var inventory = PolicySamples.Inventory with { Things = PolicySamples.Inventory.Things.Add(mounted) };
+        var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Volume, Name = name }] };
+
+        var compiled = PolicyCompiler.Compile(policy, [PolicySamples.Office], inventory, PolicySamples.Schema);
+
+        Assert.Single(compiled.Jobs, job => job.Purpose == "backup");
+        Assert.Equal(warnings, compiled.Warnings.Count(one => one.ToString().Contains("'shared-volume: projects'")));
+    }
+
     [Fact]
     public void A_prune_removes_only_what_the_backup_of_the_same_thing_made()
     {
