@@ -21,7 +21,10 @@ internal static class Outlooks
         var moved = outcome.Moved.Where(role => outcome.Placements[role] is { IsFree: false, Owner: not null }).ToHashSet();
         return new WhatIfAnswer(
             names, StoreWord(outcome.Quorum), outcome.Quorum.ToString(),
-            [.. view.Roles.Values.Select(role => role.Value).Where(IsWanted).Select(role => Describe(view, outcome, role, moved))]);
+            [
+                .. view.Roles.Values.Select(role => role.Value).Where(IsWanted)
+                    .Select(role => WithLostCopies(Describe(view, outcome, role, moved), view, names)),
+            ]);
     }
 
     /// <summary>Whether a node can be restarted.</summary>
@@ -85,6 +88,16 @@ internal static class Outlooks
         var to = outcome.Placements[role.Name].Owner!.Value;
         var told = TakeoverForecast.OfLoss(view, role.Name, to).After(LowerTiers(view, moved, role));
         return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, told.Basis + Loss(view, role, to));
+    }
+
+    private static RoleOutlook WithLostCopies(RoleOutlook outlook, ClusterView view, IReadOnlyList<string> lost)
+    {
+        var notes = string.Concat(
+            from disk in view.AllDisks()
+            where outlook.To is not null && view.RoleOfDisk(disk.Name)?.Name.Value == outlook.Role
+            where lost.Any(node => disk.On(new NodeName(node)) is not null)
+            select $" Replicated disk {disk.Name} would not be redundant.");
+        return notes.Length == 0 ? outlook : outlook with { Reason = $"{outlook.Reason.TrimEnd('.')}.{notes}" };
     }
 
     private static string Loss(ClusterView view, RoleSpec role, NodeName to) =>

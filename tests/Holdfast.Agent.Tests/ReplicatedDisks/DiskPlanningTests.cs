@@ -1,4 +1,5 @@
 using Holdfast.Agent.Declarations;
+using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
@@ -32,6 +33,19 @@ public sealed class DiskPlanningTests
             takesOver ? DiskHealth.Healthy : DiskHealth.Degraded,
             DiskStatus.Describe(scene.View, scene.View.FindDisk("data")!).Health
         );
+    }
+
+    [Theory]
+    [InlineData("a", true)]
+    [InlineData("b", true)]
+    [InlineData("c", false)]
+    public void What_if_names_a_disk_that_would_lose_a_copy(string node, bool isNamed)
+    {
+        var scene = DiskScene.With(ReplicaState.Current, ReplicaState.Current);
+
+        var outlook = Assert.Single(Outlooks.Lost(scene.View, scene.Seen, [node]).Roles);
+
+        Assert.Equal(isNamed, outlook.Reason.Contains("disk data would not be redundant"));
     }
 
     [Fact]
