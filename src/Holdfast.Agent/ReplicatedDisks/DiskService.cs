@@ -70,10 +70,8 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
     {
         var disk = Find(store.View, name);
         var owner = store.View.OwnerOfDisk(name) ?? throw Refused($"Disk {name} is not mounted.", "Start its role.");
-        var before = await nodes.FindActivityAsync(owner, disk, stop);
         var bytes = await nodes.GrowAsync(owner, disk, stop);
-        return $"Disk {name} has {ByteSize.Describe(bytes)}, and its file system fills it."
-            + (bytes == before?.Bytes ? " The disk did not grow: enlarge the devices on both nodes first." : "");
+        return $"Disk {name} has {ByteSize.Describe(bytes)}, and its file system fills it.";
     }
 
     public async Task<string> VerifyAsync(string name, CancellationToken stop)

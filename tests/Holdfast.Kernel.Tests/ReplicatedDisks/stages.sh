@@ -201,6 +201,8 @@ grow() {
   set_table b '0 98304 linear /dev/vdb 0'
   holdfast a disk grow data
   (($(on "$(owner)" 'df --output=size /srv/data | tail -n 1') > 36000)) || fail 'the file system did not grow'
+  healthy
+  refused 'did not grow' holdfast a disk grow data
   settled "$run"
 }
 

@@ -134,6 +134,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
     {
         var mount = DiskResourceType.FindMount(Device.DevicePath)
             ?? throw DrbdModule.Failure($"Disk {name} is not mounted.", "Start its role.");
+        var sizes = ReadSizes();
         await keeper.ExclusivelyAsync(
             async () =>
             {
@@ -165,6 +166,10 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath],
             stop
         );
+        if (ReadSizes() == sizes)
+            throw DrbdModule.Failure($"Disk {name} did not grow.", "Enlarge the devices on both nodes first.");
+
+        (long Disk, long FileSystem) ReadSizes() => (Device.Bytes, new DriveInfo(mount.Target).TotalSize);
     }
 
     // A mount at the next boot would change one copy without DRBD's knowledge.
