@@ -39,6 +39,10 @@ create_disk() {
   on b 'echo /dev/vdc /mnt ext4 defaults >/etc/fstab'
   refused '/etc/fstab mounts' holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/vdc
   on b ': >/etc/fstab'
+  on a 'mount --bind /bin/false /sbin/mkfs.ext4'
+  refused "now holds DRBD's metadata" holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/dm-0
+  eventually on a '! grep -q cs: /proc/drbd'
+  on a 'umount /sbin/mkfs.ext4 && blkdiscard --force --zeroout /dev/dm-0'
   holdfast a disk create data --on a:/dev/dm-0 --on b:/dev/dm-0 --address a:10.9.1.11 --address b:10.9.1.12
   healthy
   holdfast b disk status

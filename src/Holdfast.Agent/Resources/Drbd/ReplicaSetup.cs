@@ -120,11 +120,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                     return;
                 await Device.AttachAsync(order.Disk, copy, stop);
                 await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
-
-                // Discarding a large device can take longer than the request may. A small ext4 would get 1 KiB blocks,
-                // and then a journal that is too small for growing it online.
-                string[] options = type == "xfs" ? ["-K"] : ["-E", "nodiscard", "-b", "4096"];
-                await services.Module.RunAsync([$"mkfs.{type}", "-q", .. options, Device.DevicePath], stop);
+                await CreateFileSystemAsync(type, copy, stop);
             },
             stop
         );
@@ -170,6 +166,25 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             throw DrbdModule.Failure($"Disk {name} did not grow.", "Enlarge the devices on both nodes first.");
 
         (long Disk, long FileSystem) ReadSizes() => (Device.Bytes, new DriveInfo(mount.Target).TotalSize);
+    }
+
+    private async Task CreateFileSystemAsync(string type, DiskReplica copy, CancellationToken stop)
+    {
+        // Discarding a large device can take longer than the request may. A small ext4 would get 1 KiB blocks,
+        // and then a journal that is too small for growing it online.
+        string[] options = type == "xfs" ? ["-K"] : ["-E", "nodiscard", "-b", "4096"];
+        try
+        {
+            await services.Module.RunAsync([$"mkfs.{type}", "-q", .. options, Device.DevicePath], stop);
+        }
+        catch (HoldfastException error)
+        {
+            throw DrbdModule.Failure(
+                error.Message,
+                $"{copy.Device} on {copy.Node} now holds DRBD's metadata. Before you try again, erase it there "
+                    + $"with 'blkdiscard --force --zeroout {copy.Device}'."
+            );
+        }
     }
 
     // A mount at the next boot would change one copy without DRBD's knowledge.
