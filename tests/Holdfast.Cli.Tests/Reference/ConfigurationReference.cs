@@ -144,7 +144,8 @@ internal static class ConfigurationReference
 
             {Header}
             | `directory` (or `tree`), `image` | The absolute path of a directory, or of a device or image file. | |
-            | `volume`, `shared-volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
+            | `volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
+            | `shared-volume` | Likewise, a shared volume or a role's disk. Unlike `volume`, it follows the role. | |
             | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
             | `with` | The role that the item moves with. | none |
             | `exclude` | Patterns to exclude. | none |
