@@ -93,10 +93,9 @@ internal static class Outlooks
     private static RoleOutlook WithLostCopies(RoleOutlook outlook, ClusterView view, IReadOnlyList<string> lost)
     {
         var notes = string.Concat(
-            from disk in view.AllDisks()
-            where outlook.To is not null && view.RoleOfDisk(disk.Name)?.Name.Value == outlook.Role
-            where lost.Any(node => disk.On(new NodeName(node)) is not null)
-            select $" Replicated disk {disk.Name} would not be redundant.");
+            from disk in view.Roles[new(outlook.Role)].Value.Resources.Select(DiskRecords.NameIn).OfType<string>()
+            where outlook.To is not null && lost.Any(node => view.FindDisk(disk)?.On(new NodeName(node)) is not null)
+            select $" Replicated disk {disk} would not be redundant.");
         return notes.Length == 0 ? outlook : outlook with { Reason = $"{outlook.Reason.TrimEnd('.')}.{notes}" };
     }
 
