@@ -65,7 +65,10 @@ public sealed class BootVerificationTests(DevService dev) : IClassFixture<DevSer
                 (HttpStatusCode.NotFound, "operation.no-screenshot"),
                 await dev.Admin.RefusedAsync(HttpMethod.Get, $"job-runs/{Id(backup)}/screenshot")
             );
-            await PollAsync("alerts", alerts => alerts.GetRawText().Contains($"\"job:{Text(failed, "job")}\""));
+            await PollAsync(
+                $"alerts?rule=job-failed&subject=job:{Text(failed, "job")}",
+                alerts => alerts.GetProperty("items").GetArrayLength() > 0
+            );
         }
         finally
         {
