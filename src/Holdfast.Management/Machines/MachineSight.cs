@@ -43,7 +43,12 @@ internal sealed record MachineSight(DateTimeOffset? Seen, string? Trouble, JsonE
         foreach (var volume in Items(local))
         {
             var mounts = Items(volume.GetProperty("mounts")).Select(mount => mount.GetProperty("path").GetString()!).ToImmutableArray();
-            if (mounts is [var first, ..]) yield return new InventoryThing(ThingKind.Volume, first, node, null, mounts, volume.GetProperty("fileSystem").GetString());
+            if (mounts is not [var first, ..])
+                continue;
+            yield return new(ThingKind.Volume, first, node, null, mounts, volume.GetProperty("fileSystem").GetString())
+            {
+                SharedVolumeId = volume.GetProperty("sharedVolumeId").GetString(),
+            };
         }
     }
 

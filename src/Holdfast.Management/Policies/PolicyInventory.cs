@@ -37,9 +37,15 @@ public sealed record InventoryNode(string Name, bool RunsJobs, bool Told = true)
 /// <param name="Server">How to reach a database.</param>
 public sealed record InventoryThing(ThingKind Kind, string Name, string? Node, string? Role, ImmutableArray<string> Mounts, string? FileSystem = null, DatabaseServer? Server = null)
 {
+    /// <summary>Gets the name of the shared volume, if this volume of a node is a role's disk.</summary>
+    public string? SharedVolumeId { get; init; }
+
     /// <summary>Whether it is the same thing in the same place.</summary>
     public bool Equals(InventoryThing? other) =>
-        other is not null && (Kind, Name, Node, Role, FileSystem) == (other.Kind, other.Name, other.Node, other.Role, other.FileSystem) && Mounts.SequenceEqual(other.Mounts) && Server == other.Server;
+        other is not null
+        && (Kind, Name, Node, Role, FileSystem) == (other.Kind, other.Name, other.Node, other.Role, other.FileSystem)
+        && Mounts.SequenceEqual(other.Mounts)
+        && (Server, SharedVolumeId) == (other.Server, other.SharedVolumeId);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Name, Node, Role);

@@ -57,8 +57,10 @@ internal static class ThingResolver
     private static IEnumerable<string> RoleDiskWarnings(List<ProtectedThing> items, PolicyInventory inventory) =>
         from item in items
         where item.Kind == ThingKind.Volume
+        from volume in inventory.Things
+        where volume.SharedVolumeId is not null && (volume.Node, volume.Name) == (item.Node, item.Name)
         from disk in inventory.Things
-        where disk.Kind == ThingKind.SharedVolume && disk.Mounts.Contains(item.Name)
+        where disk.Kind == ThingKind.SharedVolume && disk.Name == volume.SharedVolumeId
         select $"matches {item.Name} on {item.Node}, a disk of role {disk.Role}, so its backup fails when the role "
             + $"moves. Use 'shared-volume: {disk.Name}' to follow the role.";
 

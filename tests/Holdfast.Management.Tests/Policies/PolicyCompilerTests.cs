@@ -26,12 +26,13 @@ public sealed class PolicyCompilerTests
     }
 
     [Theory]
-    [InlineData("/srv/projects", 1)]
-    [InlineData("/srv/*", 1)]
-    [InlineData("/scratch", 0)]
-    public void A_volume_item_warns_of_a_disk_that_moves_with_a_role(string name, int warnings)
+    [InlineData("/srv/projects", "/srv/projects=projects", 1)]
+    [InlineData("/srv/*", "/srv/projects=projects", 1)]
+    [InlineData("/scratch", "/srv/projects=projects", 0)]
+    [InlineData("/srv/projects", "/srv/projects", 0)] // The node's own volume, at the path of the role's disk.
+    public void A_volume_item_warns_of_a_disk_that_moves_with_a_role(string name, string mount, int warnings)
     {
-        var mounted = new InventoryThing(ThingKind.Volume, "/srv/projects", "a", null, ["/srv/projects"], "xfs");
+        var mounted = Machines.MachineSamples.Sight("a", DateTimeOffset.UnixEpoch, mount).Things.Single();
         var inventory = PolicySamples.Inventory with { Things = PolicySamples.Inventory.Things.Add(mounted) };
         var policy = PolicySamples.Gold with { Things = [new() { Kind = ThingKind.Volume, Name = name }] };
 
