@@ -21,10 +21,14 @@ internal sealed class HelperLab(Workspace workspace) : IAsyncDisposable
         return new(workspace);
     }
 
-    /// <summary>Runs a script in a VM that has these files as /dev/sda and so on, and the tools of every file system.</summary>
+    /// <summary>Runs a script in a VM with the tools of every file system. $a and $b name its first disks.</summary>
     public async Task BuildAsync(string options, string script)
     {
-        await File.WriteAllTextAsync(workspace["build.sh"], script);
+        // The kernel names disks in the order in which they answer, so /dev/sda can be the VM's own root.
+        const string FindDisks = """
+            a=/dev/$(ls /sys/bus/scsi/devices/*:0:0:0/block) b=/dev/$(ls /sys/bus/scsi/devices/*:0:1:0/block)
+            """;
+        await File.WriteAllTextAsync(workspace["build.sh"], $"{FindDisks}\n{script}");
         await File.WriteAllTextAsync(
             workspace["build.fish"],
             "run\ndebug-upload build.sh /tmp/build 0700\ndebug sh 'bash -eu /tmp/build'\n"

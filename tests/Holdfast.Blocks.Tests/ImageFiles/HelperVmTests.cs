@@ -15,21 +15,21 @@ public sealed class HelperVmTests
 
     private const string InstallServer = """
         fill() { mount "$1" /sysroot; echo "$2" >/sysroot/name; umount /sysroot; }
-        mkfs.fat -i 1234ABCD /dev/sda2; fill /dev/sda2 fat
-        mkfs.exfat -L 'My Stick' /dev/sdb3; fill /dev/sdb3 exfat; mkswap /dev/sda6
-        mdadm --create /dev/md/data --run --level 0 --raid-devices 2 /dev/sda4 /dev/sdb2
+        mkfs.fat -i 1234ABCD "$a"2; fill "$a"2 fat
+        mkfs.exfat -L 'My Stick' "$b"3; fill "$b"3 exfat; mkswap "$a"6
+        mdadm --create /dev/md/data --run --level 0 --raid-devices 2 "$a"4 "$b"2
         mkfs.ext4 -q /dev/md/data; fill /dev/md/data raid
-        lvm vgcreate sys /dev/sda3 /dev/sdb1; lvm lvcreate -L 32M -n root sys /dev/sda3
+        lvm vgcreate sys "$a"3 "$b"1; lvm lvcreate -L 32M -n root sys "$a"3
         lvm lvcreate -L 320M -n big-data sys; mkfs.ext2 -q /dev/sys/big-data; fill /dev/sys/big-data spanning
         lvm lvcreate --config 'global/thin_check_executable=""' -T -L 64M -V 32M -n thin sys/pool
         mkfs.ext4 -q /dev/sys/thin; fill /dev/sys/thin thin; lvm lvcreate -s -n earlier sys/thin
         printf 'open sesame' >/tmp/key
-        cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 /dev/sda5 /tmp/key
-        cryptsetup open -d /tmp/key /dev/sda5 secret; mkfs.btrfs -q /dev/mapper/secret; mount /dev/mapper/secret /sysroot
+        cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 "$a"5 /tmp/key
+        cryptsetup open -d /tmp/key "$a"5 secret; mkfs.btrfs -q /dev/mapper/secret; mount /dev/mapper/secret /sysroot
         btrfs subvolume create /sysroot/@home; echo subvolume >/sysroot/@home/name; umount /sysroot
         mkfs.ext4 -q /dev/sys/root; mount /dev/sys/root /sysroot; cd /sysroot
         mkdir -p etc boot/efi home srv/{raid,data,thin,stick,www} var/backup; echo root >etc/name
-        echo "secret UUID=$(cryptsetup luksUUID /dev/sda5) none" >etc/crypttab
+        echo "secret UUID=$(cryptsetup luksUUID "$a"5) none" >etc/crypttab
         cat >etc/fstab <<END
         /dev/mapper/sys-root / ext4 defaults 0 1
         UUID=1234-ABCD /boot/efi vfat umask=0077
@@ -115,9 +115,9 @@ public sealed class HelperVmTests
         await lab.BuildAsync(
             "--format=qcow2 --blocksize=4096 -a windows.qcow2",
             $"""
-            printf 'label: gpt\n,4M,E3C9E316-0B5C-4DB8-817D-F92DF00215AE\n,48M\nsize=48M,uuid={data}\n' | sfdisk -q /dev/sda
-            udevadm settle; head -c 64K /dev/urandom >/dev/sda1; mkntfs -qf /dev/sda2; mkntfs -qf /dev/sda3
-            mkdir /tmp/c /tmp/d; ntfs-3g /dev/sda2 /tmp/c; ntfs-3g /dev/sda3 /tmp/d; cd /tmp/c
+            printf 'label: gpt\n,4M,E3C9E316-0B5C-4DB8-817D-F92DF00215AE\n,48M\nsize=48M,uuid={data}\n' | sfdisk -q $a
+            udevadm settle; head -c 64K /dev/urandom >"$a"1; mkntfs -qf "$a"2; mkntfs -qf "$a"3
+            mkdir /tmp/c /tmp/d; ntfs-3g "$a"2 /tmp/c; ntfs-3g "$a"3 /tmp/d; cd /tmp/c
             mkdir -p Windows/System32/config Users/Anna; echo report >Users/Anna/Größe.txt; echo data >/tmp/d/orders
             echo {Convert.ToBase64String(
                 await File.ReadAllBytesAsync(lab.Workspace["hive"])
