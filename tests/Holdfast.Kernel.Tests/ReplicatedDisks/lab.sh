@@ -1,10 +1,12 @@
 # shellcheck shell=bash
 # Nodes a and b in VMs, with their files in $LAB. Network 0 is the cluster's, 1 replicates, and 2 is the test's own.
 # To save emulation, the command line and the cluster store, a PostgreSQL server, run on the host.
+# With WITNESS=1, the store is etcd, and a third VM, c, is its witness.
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 product=$(dirname "$(realpath "${HOLDFAST_PROGRAM:-$here/../../../dist/holdfast}")")
 kernel=$(realpath "${HOLDFAST_KERNEL:-$here/../../../artifacts/kernel}")
-declare -A host=([a]=11 [b]=12)
+declare -A host=([a]=11 [b]=12 [c]=13)
+nodes=(a b ${WITNESS:+c})
 # The guests' clocks run this many times slower, or emulated agents could not keep their leases.
 slowdown=${SLOWDOWN:-3}
 # shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/stages.sh
@@ -85,19 +87,20 @@ create_lab() {
     ip address add "10.9.$network.1/24" dev "net$network"
   done
   mkfs.ext4 -q shared 32M >/dev/null
-  for node in a b; do
-    mkdir $node
-    mkfs.ext4 -q $node/vda 1G >/dev/null
-    truncate -s 48M $node/vd{b,c}
-    truncate -s 32M $node/vd{d,e}
+  for node in "${nodes[@]}"; do
+    mkdir "$node"
+    mkfs.ext4 -q "$node"/vda 1G >/dev/null
+    truncate -s 48M "$node"/vd{b,c}
+    truncate -s 32M "$node"/vd{d,e}
     for network in 0 1 2; do
       ip tuntap add "tap$node$network" mode tap
       ip link set "tap$node$network" up master "net$network"
     done
-    power_on $node
-    socat UNIX-LISTEN:$node/agent.sock,fork "TCP:10.9.2.${host[$node]}:24,connect-timeout=5" 2>/dev/null &
+    power_on "$node"
+    socat UNIX-LISTEN:"$node"/agent.sock,fork "TCP:10.9.2.${host[$node]}:24,connect-timeout=5" 2>/dev/null &
   done
   socat -u UDP-RECV:25 OPEN:acknowledged,creat,append &
+  [[ ! ${WITNESS:-} ]] || return 0
   install -d -o postgres store
   "${as[@]}" "${postgres[0]}/initdb" --no-sync --no-locale -A trust -D store >/dev/null
   echo 'host all all 10.9.0.0/24 trust' >>store/pg_hba.conf
@@ -105,17 +108,26 @@ create_lab() {
 }
 
 create_cluster() {
-  local node
-  for node in a b; do eventually curl -sm 30 --unix-socket "$LAB/$node/agent.sock" http://node/v1/cluster; done
-  holdfast a cluster create office --node a --address 10.9.0.11 --profile wan --no-management \
-    --store 'postgres://postgres@10.9.0.1/postgres?sslmode=disable'
-  holdfast b node join --node b --address 10.9.0.12 --token "$(holdfast a cluster token --json | jq -r .token)"
+  local node store=(--store 'postgres://postgres@10.9.0.1/postgres?sslmode=disable')
+  [[ ! ${WITNESS:-} ]] || store=()
+  for node in "${nodes[@]}"; do
+    eventually curl -sm 30 --unix-socket "$LAB/$node/agent.sock" http://node/v1/cluster
+  done
+  holdfast a cluster create office --node a --address 10.9.0.11 --profile wan --no-management "${store[@]}"
+  join_node b
+  [[ ! ${WITNESS:-} ]] || join_node c --witness
+}
+
+# join_node NODE [OPTION…]
+join_node() {
+  holdfast "$1" node join --node "$1" --address "10.9.0.${host[$1]}" "${@:2}" \
+    --token "$(holdfast a cluster token --json | jq -r .token)"
 }
 
 diagnose() {
-  for node in a b; do
+  for node in "${nodes[@]}"; do
     tail -n 50 "$LAB/$node/log"
-    PATIENCE=20 on $node 'cat /proc/drbd; dmesg | tail -n 25' || true
-    api $node disks -m 20 || true
+    PATIENCE=20 on "$node" 'cat /proc/drbd; dmesg | tail -n 25' || true
+    api "$node" disks -m 20 || true
   done
 }
