@@ -166,7 +166,13 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     private void MakeRoom(LinuxPath directory, string name, FileStat stat)
     {
         var isDirectory = stat.Type == NodeType.Directory;
-        if (isDirectory && request.DeleteIn is not null && _remover!.Remove(directory, name)) return;
+        if (isDirectory && request.DeleteIn is not null)
+        {
+            if (_remover!.Remove(directory, name)) return;
+            const string Cause = "a directory with skipped or excluded files is in the way. Move it, and restore again";
+            throw new LinuxError(LinuxError.NotEmpty, "replace", Cause);
+        }
+
         // A directory that still has entries stays, and the error says so.
         if (!request.DryRun) target!.Remove(directory, name, isDirectory ? LibC.AtRemoveDirectory : 0);
     }
@@ -180,10 +186,10 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         var isThere = found is { } there && IsSameLink(directory, node, there);
         log.AddFile(0);
         log.Tell(snapshotPath, isThere ? RestoreActionKind.Keep : found is null ? RestoreActionKind.Create : RestoreActionKind.Update, 0);
+        if (!isThere && found is { } stat) MakeRoom(directory, node.Name, stat);
         if (request.DryRun) return;
         if (!isThere)
         {
-            if (found is { } stat) MakeRoom(directory, node.Name, stat);
             if (node.Type == NodeType.SymbolicLink) target!.MakeSymbolicLink(directory, node.Name, node.LinkTarget);
             else target!.MakeNode(directory, node.Name, node);
         }
@@ -212,8 +218,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         var isThere = found is { } there && first is { } other && (there.Inode, there.Device) == (other.Inode, other.Device);
         log.AddFile(0);
         log.Tell(snapshotPath, isThere ? RestoreActionKind.Keep : found is null ? RestoreActionKind.Create : RestoreActionKind.Update, 0);
+        if (!isThere && found is { } stat) MakeRoom(directory, node.Name, stat);
         if (isThere || request.DryRun) return;
-        if (found is { } stat) MakeRoom(directory, node.Name, stat);
         target!.MakeHardLink(directory, node.Name, name.Directory, name.Name);
     }
 

@@ -31,6 +31,25 @@ public sealed class RestoreSafetyTests : FileCommandTest
         Assert.Contains("kept because the backup skipped them: 1", ran.Out, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("touch data/b")]
+    [InlineData("ln -s a data/b")]
+    [InlineData("ln data/a data/b")]
+    public async Task Delete_and_its_dry_run_report_a_directory_with_skipped_files_that_is_in_the_way(string create)
+    {
+        await ShellAsync(create);
+        await SucceedsAsync("backup", Data, "--exclude", "*.iso");
+        await ShellAsync("rm data/b; mkdir data/b; touch data/b/x.iso data/b/extra");
+
+        var dryRun = await FailsAsync("restore.incomplete", [.. Mirror, "--dry-run"]);
+        Assert.Equal(["extra", "x.iso"], FilesIn("data/b"));
+        var ran = await FailsAsync("restore.incomplete", Mirror);
+
+        Assert.Equal(["x.iso"], FilesIn("data/b"));
+        Assert.Contains("skipped or excluded files is in the way", dryRun.Error, StringComparison.Ordinal);
+        Assert.Contains("skipped or excluded files is in the way", ran.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Delete_keeps_more_skipped_files_than_a_snapshot_lists()
     {

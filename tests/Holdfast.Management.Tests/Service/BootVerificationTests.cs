@@ -65,9 +65,8 @@ public sealed class BootVerificationTests(DevService dev) : IClassFixture<DevSer
                 (HttpStatusCode.NotFound, "operation.no-screenshot"),
                 await dev.Admin.RefusedAsync(HttpMethod.Get, $"job-runs/{Id(backup)}/screenshot")
             );
-            await PollAsync(
-                $"alerts?rule=job-failed&subject=job:{Text(failed, "job")}",
-                alerts => alerts.GetProperty("items").GetArrayLength() > 0
+            await PollAsync($"alerts?rule=job-failed&subject=job:{Text(failed, "job")}", alerts =>
+                alerts.GetProperty("items").GetArrayLength() > 0
             );
         }
         finally
