@@ -22,6 +22,9 @@ public sealed record RestoreRequest
     /// <summary>Gets whether nothing is written, only said.</summary>
     public bool DryRun { get; init; }
 
+    /// <summary>Gets whether a dry run reports any directory in a file's place as an update, not as an error.</summary>
+    internal bool FindsConflicts { get; init; }
+
     /// <summary>Gets what is done with files that exist.</summary>
     public OverwriteMode Overwrite { get; init; }
 

@@ -173,8 +173,25 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             throw new LinuxError(LinuxError.NotEmpty, "replace", Cause);
         }
 
-        // A directory that still has entries stays, and the error says so.
+        if (isDirectory && !request.FindsConflicts && HasEntries(directory.Child(name)))
+        {
+            const string Cause = "a directory that is not empty is in the way. Move it, and restore again";
+            throw new LinuxError(LinuxError.NotEmpty, "replace", Cause);
+        }
+
         if (!request.DryRun) target!.Remove(directory, name, isDirectory ? LibC.AtRemoveDirectory : 0);
+    }
+
+    private bool HasEntries(LinuxPath directory)
+    {
+        try
+        {
+            return target!.List(directory).Count > 0;
+        }
+        catch (LinuxError error) when (error.Number == LinuxError.AccessDenied)
+        {
+            return false; // Its removal needs no read permission, and fails unless it is empty.
+        }
     }
 
     private void MakeSpecial(Frame frame, string snapshotPath, Node node)

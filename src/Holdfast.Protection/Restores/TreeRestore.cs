@@ -52,7 +52,8 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
         using var search = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            await RunAsync(request with { DryRun = true, DeleteIn = null, OnIssue = null, OnAction = Note }, search.Token);
+            var dryRun = request with { DryRun = true, FindsConflicts = true, DeleteIn = null };
+            await RunAsync(dryRun with { OnIssue = null, OnAction = Note }, search.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && conflict is not null)
         {

@@ -50,6 +50,31 @@ public sealed class RestoreSafetyTests : FileCommandTest
         Assert.Contains("skipped or excluded files is in the way", ran.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("touch data/b")]
+    [InlineData("ln -s a data/b")]
+    [InlineData("ln data/a data/b")]
+    public async Task A_restore_and_its_dry_run_replace_a_directory_only_if_it_is_empty(string create)
+    {
+        await ShellAsync(create);
+        await SucceedsAsync("backup", Data);
+        Scratch.Write("out/b/own", "the only copy");
+        string[] restore = [.. ToOut, "--overwrite", "always"];
+
+        await FailsAsync("restore.would-overwrite", [.. ToOut, "--no-overwrite"]);
+        var dryRun = await FailsAsync("restore.incomplete", [.. restore, "--dry-run"]);
+        var ran = await FailsAsync("restore.incomplete", restore);
+
+        Assert.Equal(["own"], FilesIn("out/b"));
+        Assert.Contains("not empty is in the way", dryRun.Error, StringComparison.Ordinal);
+        Assert.Contains("not empty is in the way", ran.Error, StringComparison.Ordinal);
+
+        await ShellAsync("rm out/b/own");
+        await SucceedsAsync([.. restore, "--dry-run"]);
+        await SucceedsAsync(restore);
+        Assert.True(File.Exists(Scratch["out/b"]));
+    }
+
     [Fact]
     public async Task Delete_keeps_more_skipped_files_than_a_snapshot_lists()
     {
