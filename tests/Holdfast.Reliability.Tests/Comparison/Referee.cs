@@ -130,21 +130,14 @@ internal sealed class Referee : IDisposable
     {
         var (vault, snapshot) = await AnyAsync();
         var target = this["kept"];
-        string[] restore = ["restore", "--vault", vault.Path, "--target", target, "--delete", snapshot.Id];
-        var ran = await Tools.HoldfastAsync(restore);
-        // Files that match the snapshot's patterns stay, even in a directory where the snapshot has a file.
-        if (snapshot.Excludes is not [] && ran.Output.Contains("kept because the backup", StringComparison.Ordinal))
+        if (snapshot.Excludes is [_, ..])
         {
-            var blocked = ran.Errors.Split('\n').Count(line =>
-                line.StartsWith("warning: ", StringComparison.Ordinal)
-                && (line.Contains("excluded files is in the way", StringComparison.Ordinal)
-                    || line.Contains("It is a hard link to", StringComparison.Ordinal)));
-            if (ran.ExitCode != 0)
-                Assert.Contains($"The restore had {blocked} error", ran.Errors, StringComparison.Ordinal);
-            return $"restored around excluded files, with {blocked} in the way";
+            var (kept, failed) = await MirrorCheck.RunAsync(vault.Path, snapshot.Id, _tree.Path, target, this["empty"]);
+            Remove(this["empty"]);
+            return $"restored around {kept.Length} excluded files, which blocked {failed.Length} others";
         }
 
-        ran.Succeeded();
+        await Tools.SucceedAsync("restore", "--vault", vault.Path, "--target", target, "--delete", snapshot.Id);
         if (PictureOf(snapshot) is { } expected) ExpectSame(expected, TreePicture.Of(target + _tree.Path), "A restore over something else differs from what was backed up");
         return "restored over another";
     }

@@ -21,4 +21,24 @@ public sealed class RefereeTests(ITestOutputHelper output)
 
         for (var number = 0; number < Rounds; number++) await referee.RoundAsync(number);
     }
+
+    [Fact]
+    public async Task Excluded_files_block_only_the_file_in_whose_place_they_are_and_its_links()
+    {
+        using var folder = new TempDirectory();
+        var (vault, source, target) = ($"{folder.Path}/vault", $"{folder.Path}/source", $"{folder.Path}/target");
+        const string Create = """
+            mkdir -p "$0" "$1$0"/{a,extra,gone}
+            cd "$0"; echo a >a; ln a b; echo new >c
+            cd "$1$0"; touch {a,extra}/{x.iso,other}; echo old >c
+            """;
+        TestProcess.Run("/bin/bash", "-ec", Create, source, target);
+        await new VaultFolder(vault).InitAsync();
+        await Tools.SucceedAsync("backup", "--vault", vault, "--exclude", "*.iso", source);
+
+        var (kept, failed) = await MirrorCheck.RunAsync(vault, "latest", source, target, $"{folder.Path}/empty");
+
+        Assert.Equal(["a/x.iso", "extra/x.iso"], kept);
+        Assert.Equal(["a", "b"], failed);
+    }
 }

@@ -18,16 +18,26 @@ internal static class TreePicture
         return list;
     }
 
+    /// <summary>The inode numbers below a directory, by printable relative path.</summary>
+    public static Dictionary<string, ulong> InodesOf(string folder)
+    {
+        Dictionary<string, ulong> inodes = [];
+        Walk(LinuxPath.Of(folder), "", (_, name, stat) => inodes[ByteText.ToPrintable(name)] = stat.Inode);
+        return inodes;
+    }
+
     /// <summary>The picture. Sockets are in no backup, and so in no picture.</summary>
     /// <param name="folder">The directory.</param>
     /// <param name="namesOfLinks">Whether it shows which symbolic links are one with several names: restic 0.14 restores several.</param>
-    public static SortedDictionary<string, string> Of(string folder, bool namesOfLinks = true)
+    /// <param name="includes">Selects paths by their printable form.</param>
+    public static SortedDictionary<string, string> Of(
+        string folder, bool namesOfLinks = true, Func<string, bool>? includes = null)
     {
         SortedDictionary<string, string> picture = new(StringComparer.Ordinal);
         Dictionary<(ulong, ulong), string> names = [];
         Walk(LinuxPath.Of(folder), "", (path, name, stat) =>
         {
-            if (stat.Type == NodeType.Socket) return;
+            if (stat.Type == NodeType.Socket || includes?.Invoke(ByteText.ToPrintable(name)) == false) return;
             var first = names.TryAdd((stat.Device, stat.Inode), name) || (stat.Type == NodeType.SymbolicLink && !namesOfLinks) ? "" : names[(stat.Device, stat.Inode)];
             var content = stat.Type switch
             {
