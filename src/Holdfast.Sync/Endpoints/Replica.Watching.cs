@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Holdfast.Linux.Processes;
+using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;
 using Holdfast.Sync.Versions;
@@ -11,6 +13,7 @@ internal sealed partial class Replica
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ExpiryInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AclInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _scanLock = new();
     private readonly ConcurrentQueue<SyncPath> _racy = new();
@@ -104,6 +107,28 @@ internal sealed partial class Replica
             // The events and new directories that this scan took are lost.
             Volatile.Write(ref _needsFullScan, true);
             throw;
+        }
+    }
+
+    /// <summary>
+    /// Throws if the root's server is silent, because a scan that hangs looks like one that finds no changes. Unlike
+    /// stat, statfs is not answered from a cache. The replica stays open, since its calls may still return.
+    /// </summary>
+    private async Task RequireResponseAsync(CancellationToken cancellationToken)
+    {
+        var probe = BlockingWork.RunAsync(() =>
+        {
+            using var call = Calls.Enter();
+            return VolumeStat.Of(Root.Directory);
+        });
+        try
+        {
+            if (!await probe.CompletesWithinAsync(ResponseTimeout, TimeProvider.System, cancellationToken))
+                throw SyncErrors.RootUnavailable(Root.Name, "its file system is not responding");
+        }
+        catch (LinuxError error)
+        {
+            throw SyncErrors.RootUnavailable(Root.Name, error.Message);
         }
     }
 

@@ -1,4 +1,5 @@
 using Holdfast.Linux.Native;
+using Holdfast.Linux.Processes;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;
@@ -207,7 +208,9 @@ internal sealed partial class Replica : IAsyncDisposable
         {
             if (current.State.Sequence > sequence)
                 return current.State;
-            await current.Replaced.Task.WaitAsync(cancellationToken);
+            var interval = Root.IsNative ? Timeout.InfiniteTimeSpan : Options.PollInterval;
+            if (!await current.Replaced.Task.CompletesWithinAsync(interval, TimeProvider.System, cancellationToken))
+                await RequireResponseAsync(cancellationToken);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class Connection(
     private volatile ReplicaInfo? _info;
     private volatile bool _isScanned;
     private IndexState _state;
-    private Exception? _failure;
+    private volatile Exception? _failure;
     private volatile bool _isDropped;
     private int _users;
 
@@ -37,6 +37,9 @@ internal sealed class Connection(
     public long OneWayEnd { get; private set; }
 
     public bool IsDropped => _isDropped;
+
+    /// <summary>Gets why it was dropped. A call that hangs can keep it from ending for long after that.</summary>
+    public HoldfastException? Failure => _failure as HoldfastException;
 
     /// <summary>Gets a token that is cancelled when the connection ends. Valid while it is acquired.</summary>
     public CancellationToken Lost => _lost.Token;

@@ -26,7 +26,7 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
     public EndpointDescription? Description { get; private set; }
 
     /// <summary>Gets why the last connection or attempt failed, until another one has been opened and scanned.</summary>
-    public string? WaitReason => _current is { IsScanned: true } ? null : _failure?.Message;
+    public string? WaitReason => (_current is { IsScanned: true } current ? current.Failure : _failure)?.Message;
 
     public bool HasAnswered => Description is not null || (_failure is { } failure && !SessionContext.IsFatal(failure));
 

@@ -210,6 +210,33 @@ public sealed class ShareSyncTests(VirtualMachine machine)
     public Task A_watch_finds_changes_on_an_NFS_server_and_survives_its_restart() =>
         machine.RunAsync(() => RestartAsync("nfs", "nfs"));
 
+    [MachineFact]
+    public Task A_watch_reports_a_hung_NFS_server_and_continues_when_it_responds() =>
+        machine.RunAsync(() =>
+            RunAsync(
+                """
+                served=/srv/nfs/hung server=$(< $state/nfs.group)
+                mkdir a; echo first > a/first
+                "$HOLDFAST" sync run a /mnt/nfs/hung --two-way --watch --json > said &
+                trap "kill -CONT $server; kill $!; wait $! || true; cat said" EXIT
+                state_is() { grep '"state":' said | tail -n 1 | grep "\"state\":\"$1\""; }
+                eventually state_is idle
+
+                # The first change goes unnoticed, and the second one's transfer hangs.
+                for path in $served/second a/third; do
+                  kill -STOP $server
+                  echo new > $path
+                  eventually state_is waiting
+                  kill -CONT $server
+                  eventually same_files a $served
+                  eventually state_is idle
+                done
+                grep 'not responding' said
+                test "$(cd a; echo *)" = 'first second third'
+                """
+            )
+        );
+
     private static Task RestartAsync(string server, string share) =>
         RunAsync(
             $$"""
