@@ -41,6 +41,7 @@ needs_of() {
         needs+=("${console_needs[@]}")
         ;;
       replicated-disks) needs+=("${machine_needs[@]}" "${console_needs[@]}" drbdsetup socat smbd smbclient) ;;
+      two-servers) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" smbclient) ;;
       disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" cpio sqlite3) ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)

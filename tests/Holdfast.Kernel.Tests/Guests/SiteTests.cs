@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Kernel.Tests.Guests;
 
-/// <summary>The stages in <c>Holdfast.Lab/Sites/stages.sh</c> compare the rows and file checksums.</summary>
+/// <summary>The stages in <c>Holdfast.Lab/Sites</c> compare the rows and file checksums.</summary>
 [Slow]
 [Tier(Tier.Machine), Area(Area.DisasterSite)]
 public sealed class SiteTests(ITestOutputHelper log)
@@ -58,7 +58,7 @@ public sealed class SiteTests(ITestOutputHelper log)
     [RootFact]
     [Area(Area.DisasterNodes)]
     public async Task Emulated_guests_keep_their_rows_through_a_replaced_node_a_lost_node_and_its_failback() =>
-        Assert.Equal("", await RunAsync(NodeStages));
+        Assert.Equal("", await RunAsync(NodeStages, variables: ["SLOWDOWN=4"]));
 
     // One node, because a drill doubles the number of guests.
     [RootFact]
@@ -66,12 +66,28 @@ public sealed class SiteTests(ITestOutputHelper log)
     public async Task A_drill_starts_the_database_beside_production() =>
         Assert.Equal("", await RunAsync(["run_drill"], "a"));
 
-    private async Task<string> RunAsync(string[] arguments, string nodes = "a b", bool isSealed = false)
+    [RootFact]
+    [Area(Area.TwoServers)]
+    public async Task A_file_server_on_a_replicated_disk_keeps_its_files_through_faults_and_a_restored_cluster() =>
+        Assert.Equal(
+            "",
+            await RunAsync(
+                ["move_share", "reboot_owner", "cut_owner_power", "lose_witness", "restore_cluster"],
+                variables: ["STAGES=two-servers"]
+            )
+        );
+
+    private async Task<string> RunAsync(
+        string[] arguments,
+        string nodes = "a b",
+        bool isSealed = false,
+        string[]? variables = null
+    )
     {
         var program = Path.GetFullPath(Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") ?? "dist/holdfast");
         var script = Path.Join(Path.GetDirectoryName(program), "../tests/Holdfast.Lab/Sites/run");
         var result = await ProcessRunner.RunAsync(
-            new("env", [$"NODES={nodes}", $"SEALED={(isSealed ? "1" : "")}", script, .. arguments]),
+            new("env", [$"NODES={nodes}", $"SEALED={(isSealed ? "1" : "")}", .. variables ?? [], script, .. arguments]),
             default
         );
         log.WriteLine(result.Errors);

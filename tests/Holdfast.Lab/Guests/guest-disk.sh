@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# guest-disk.sh ROOT PROGRAM FILE HOSTNAME: writes a 2 GiB disk that boots a copy of ROOT with BIOS, with the build in the
-# directory PROGRAM installed but not started. Partition 1 is the root file system, and partition 2 is unused.
+# guest-disk.sh ROOT PROGRAM FILE HOSTNAME [KERNEL-ARGUMENTS]: writes a 2 GiB disk that boots a copy of ROOT with BIOS,
+# with the build in the directory PROGRAM installed but not started. Partition 1 is the root file system, and partition
+# 2 is unused.
 set -euo pipefail
 root=$1 program=$2 disk=$3 name=$4
 here=$(dirname "$(readlink -f "$0")")
@@ -32,5 +33,6 @@ mount -o loop,offset=1048576 "$disk" "$work/root"
   echo "127.0.1.1 $name" >>etc/hosts
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
   echo "UUID=$uuid / ext4 defaults 0 1" >etc/fstab
-  printf 'linux /vmlinuz root=UUID=%s ro console=ttyS0 mitigations=off norandmaps\ninitrd /initrd.img\nboot\n' "$uuid" >boot/grub/grub.cfg
+  printf 'linux /vmlinuz root=UUID=%s ro console=ttyS0 mitigations=off norandmaps %s\ninitrd /initrd.img\nboot\n' \
+    "$uuid" "${5:-}" >boot/grub/grub.cfg
 )

@@ -5,12 +5,21 @@ set -euo pipefail
 repository=$(readlink -f "${BASH_SOURCE[0]%/*}/../../..")
 product=${HOLDFAST_PROGRAM:-$repository/dist/holdfast}
 read -ra nodes <<<"${NODES:-a b}"
-declare -A host=([a]=11 [b]=12 [c]=13 [d]=14)
+declare -A host=([a]=11 [b]=12 [c]=13 [d]=14 [w]=20)
+packages=(postgresql)
 san=iqn.2026-01.test.holdfast:san
 programs=$(echo /usr/lib/postgresql/*/bin)
 vault=(--vault "$SITE/appliance/vaults/office" --password-file "$SITE/appliance/secrets/office.password")
 remote_vault='--vault rest:http://10.9.0.2:8001/office/ --password-file /etc/holdfast/password'
 export HOLDFAST_RUN=/run/holdfast HOLDFAST_STATE=$SITE/state
+
+# A guest that overestimates its processor's frequency has a slower clock. On a slow host, its TLS handshakes would
+# otherwise outlast their timeouts, and the retries would keep it from renewing its lease.
+clock=
+if [[ ${SLOWDOWN:-} ]]; then
+  khz=$(awk -v by="$SLOWDOWN" '/^bogomips/ { printf "%d", $3 * 500 * by; exit }' /proc/cpuinfo)
+  clock="tsc_early_khz=$khz tsc=reliable no_timer_check"
+fi
 
 holdfast() { "$product" "$@"; }
 # cli NODE ARGUMENT...: the command runs here and calls that node's agent, because it starts slowly in a guest.
@@ -27,8 +36,8 @@ expect() { [[ $1 == "$2" ]] || { say "expected '$1', but got '$2'"; return 1; };
 
 eventually() {
   local end=$((SECONDS + 1200))
-  until "$@" >/dev/null 2>&1; do
-    ((SECONDS < end)) || { say "timed out: $*"; return 1; }
+  until "$@" >"$SITE/attempt" 2>&1; do
+    ((SECONDS < end)) || { say "timed out: $*: $(<"$SITE/attempt")"; return 1; }
     sleep 1
   done
 }
@@ -130,13 +139,13 @@ start_appliance() {
 # The Debian root is downloaded once. It is archived, because ./test gives artifacts to the owner of the checkout.
 unpack_root() {
   local recipe=$repository/tests/Holdfast.Lab/Guests/debian-root.sh archive
-  archive=$repository/artifacts/guests/site-$(sha256sum <"$recipe" | head -c 12).tar
+  archive=$repository/artifacts/guests/site-${packages[0]}-$(sha256sum <"$recipe" | head -c 12).tar
   if [[ -e $archive ]]; then
     mkdir "$SITE/root"
     tar --xattrs --numeric-owner -C "$SITE/root" -xpf "$archive"
     return
   fi
-  bash "$recipe" "$SITE/root" postgresql
+  bash "$recipe" "$SITE/root" "${packages[@]}"
 
   # Only the compiler for queries needs these.
   rm -rf "$SITE"/root/usr/lib/*/lib{LLVM,z3}* "$SITE"/root/var/lib/postgresql/*
@@ -170,23 +179,48 @@ configure_node() {
   cd "$SITE"
 }
 
+# configure_clock ROOT NOW: each boot derives the same slowed time from the hardware clock, so that the nodes agree.
+# It meets the real time after three minutes, when the containers have run. Those must not set the host's clock.
+configure_clock() {
+  local origin=$(($2 + 180))
+  echo "date -s @\$(($origin + (\$(cat /sys/class/rtc/rtc0/since_epoch) - $origin) / $SLOWDOWN))" >"$1/etc/site-clock"
+  cat >"$1/etc/systemd/system/site-clock.service" <<END
+[Unit]
+ConditionVirtualization=!container
+ConditionKernelCommandLine=tsc_early_khz=$khz
+Before=holdfast.service
+[Service]
+Type=oneshot
+ExecStart=/bin/sh /etc/site-clock
+[Install]
+WantedBy=multi-user.target
+END
+  systemctl --quiet --root="$1" enable site-clock
+}
+
 create_disks() {
   local node
   mkdir "$SITE/scripts"
   cp "$repository"/tests/Holdfast.Lab/Guests/guest-disk.sh "$repository/packaging/systemd/holdfast.service" "$SITE/scripts"
   rm "$SITE/root/usr/sbin/rear" # It cannot describe the disks of a container.
-  for node in "${nodes[@]}"; do
+  [[ ! $clock ]] || configure_clock "$SITE/root" "$EPOCHSECONDS"
+  for node in "${nodes[@]}" ${clock:+w}; do
     configure_node "$node"
-    unshare --mount bash "$SITE/scripts/guest-disk.sh" "$SITE/root" "${product%/*}" "$SITE/$node.raw" "$node"
+    unshare --mount bash "$SITE/scripts/guest-disk.sh" "$SITE/root" "${product%/*}" "$SITE/$node.raw" "$node" "$clock"
   done
   rm -rf --one-file-system "$SITE/root"
   truncate -s 3G "$SITE/new-storage.img"
 }
 
+start_proxy() {
+  spawn "proxy-$1" systemd-socket-activate -l "/run/$1/agent.sock" \
+    /lib/systemd/systemd-socket-proxyd "10.9.0.${host[$1]}:2223"
+}
+
 create_cluster() {
   local node
   for node in "${nodes[@]}"; do
-    spawn "proxy-$node" systemd-socket-activate -l "/run/$node/agent.sock" /lib/systemd/systemd-socket-proxyd "10.9.0.${host[$node]}:2223"
+    start_proxy "$node"
     start_container "$node"
     eventually on "$node" 'test -S /run/holdfast/agent.sock'
   done
@@ -213,7 +247,7 @@ back_up_machines() {
   local node
   for node in "${nodes[@]}"; do
     on "$node" "echo $node >/root/name
-      echo mitigations=off norandmaps >/run/cmdline
+      echo mitigations=off norandmaps $clock >/run/cmdline
       unshare --mount sh -ec 'mount -t tmpfs tmpfs /sys/class/net; mkdir -p /sys/class/net/ens3/device
         mount --bind /run/cmdline /proc/cmdline; holdfast backup --machine $remote_vault'"
   done
@@ -274,12 +308,16 @@ END
   sql "insert into rows values ('later')"
 }
 
-start_service() {
+boot_guests() {
   local node
   say "Booting the nodes as guests…"
-  power_off "${nodes[@]}"
-  for node in "${nodes[@]}"; do power_on "$node"; done
-  for node in "${nodes[@]}"; do eventually is_up "$node"; done
+  power_off "$@"
+  for node; do power_on "$node"; done
+  for node; do eventually is_up "$node"; done
+}
+
+start_service() {
+  boot_guests "${nodes[@]}"
   create_database 3
 }
 

@@ -82,7 +82,7 @@ replace_recovery_key() {
   cat "$SITE/new.key" >>"$HOLDFAST_RECOVERY_KEY_FILE"
 }
 
-start_witness() {
+start_witness_process() {
   local folders=(--state "$SITE/w")
   mkdir "$SITE/w" /run/w
   ip netns add w
@@ -91,26 +91,42 @@ start_witness() {
   spawn w nsenter --net=/run/netns/w unshare --pid --fork --kill-child --mount-proc "$product-leash" "${folders[@]}" \
     --run /run/w --no-standby-agent -- "$product" agent "${folders[@]}" --run-dir /run/w
   eventually test -S /run/w/agent.sock
-  eventually cli w node join --node w --address 10.9.0.20 --witness --token "$(join_token)"
 }
+
+# start_witness BOOT-FUNCTION: leases need clocks of one speed, so slowed guests get a guest as their witness.
+start_witness() {
+  if [[ $clock ]]; then
+    start_proxy w
+    "$1" w
+    eventually on w 'test -S /run/holdfast/agent.sock'
+  else
+    start_witness_process
+  fi
+  eventually join_witness "$(join_token)"
+  eventually is_voter w
+}
+
+# A join or eviction that timed out may still have taken effect, and is then refused.
+join_witness() { cli w node show w || cli w node join --node w --address 10.9.0.20 --witness --token "$1"; }
+evict_witness() { refused '[node.not-found]' cli a node evict w --yes; }
 
 # A witness keeps the quorum meanwhile.
 replace_node() {
   say "Node b is lost, and restored to a new disk…"
-  start_witness
+  start_witness power_on
   power_off b
   eventually recover node b --file "$SITE/replaced.raw" --dry-run
   recover node b --file "$SITE/replaced.raw" --yes
   boot_new_disk b "$SITE/replaced.raw"
   eventually is_voter b
   [[ ${SEALED:-} ]] || on b 'test -d /var/lib/holdfast/etcd.before-recovery/member'
-  eventually cli a node evict w --yes
+  eventually evict_witness
   power_off w
   move_service b
   check_service backed-up,later
 }
 
-is_voter() { cli a cluster status | grep -E "^$1 +up +(votes|leads)"; }
+is_voter() { cli a cluster status | grep -E "^$1( \(witness\))? +up +(votes|leads)"; }
 
 # Of two voters, one is too many to lose.
 lose_node() {

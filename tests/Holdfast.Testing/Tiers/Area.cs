@@ -71,6 +71,9 @@ public static class Area
     /// <summary>Replicated disks, with DRBD on two emulated nodes.</summary>
     public const string ReplicatedDisks = "replicated-disks";
 
+    /// <summary>The guide "Two servers and a witness", on emulated Debian guests with systemd.</summary>
+    public const string TwoServers = "two-servers";
+
     /// <summary>Disaster recovery plans, volume recovery and the appliance.</summary>
     public const string Disaster = "disaster";
 
