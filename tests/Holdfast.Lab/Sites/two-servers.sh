@@ -118,7 +118,7 @@ restore_cluster() {
   power_off a b proxy-a proxy-b
   mkdir "$SITE/mount"
   for node in a b; do
-    mount -o loop,offset=1048576 "$SITE/$node.raw" "$SITE/mount"
+    mount -t ext4 -o loop,offset=1048576 "$SITE/$node.raw" "$SITE/mount"
     rm -r "$SITE/mount/var/lib/holdfast"
     configure_clock "$SITE/mount" "$start"
     umount "$SITE/mount"
