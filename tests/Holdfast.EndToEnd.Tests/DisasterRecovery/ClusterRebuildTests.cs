@@ -62,9 +62,7 @@ public sealed class ClusterRebuildTests(LostSite site) : IClassFixture<LostSite>
             Assert.Equal("only in the WAL", await RunAsync(host, $"{Sql} 'table notes'"));
             Assert.True(await IsFleetPausedAsync());
 
-            // A release's manifest has no default check to pause. Its policy creates one within two minutes.
-            var jobs = (await site.Cluster.SeeAsync(host, "jobs")).EnumerateArray();
-            foreach (var job in jobs.Where(job => site is not LostReleasedSite || job.Text("kind") != "check"))
+            foreach (var job in (await site.Cluster.SeeAsync(host, "jobs")).EnumerateArray())
                 Assert.True(
                     (job.Text("kind") is "prune" or "check") == (job.Text("status") == "paused"),
                     job.ToString()
