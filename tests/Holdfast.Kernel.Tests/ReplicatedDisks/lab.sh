@@ -9,6 +9,8 @@ declare -A host=([a]=11 [b]=12 [c]=13)
 nodes=(a b ${WITNESS:+c})
 # The guests' clocks run this many times slower, or emulated agents could not keep their leases.
 slowdown=${SLOWDOWN:-3}
+# shellcheck source=tests/Holdfast.Lab/Guests/slow-clock.sh
+source "$here/../../Holdfast.Lab/Guests/slow-clock.sh"
 # shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/stages.sh
 source "$here/stages.sh"
 
@@ -55,8 +57,8 @@ unplug() { for network in "${@:2}"; do ip link set "tap$1$network" nomaster; don
 plug() { for network in "${@:2}"; do ip link set "tap$1$network" master "net$network"; done; }
 
 power_on() {
-  local options="-cpu Nehalem -pidfile $LAB/$1/pid -monitor unix:$LAB/$1/monitor,server=on,wait=off" disk network khz
-  local boot="no_timer_check cryptomgr.notests HOST=${host[$1]} PRODUCT=$product"
+  local options="-cpu Nehalem -pidfile $LAB/$1/pid -monitor unix:$LAB/$1/monitor,server=on,wait=off" disk network
+  local boot="cryptomgr.notests HOST=${host[$1]} PRODUCT=$product"
   for disk in "$1"/vd{a,b,c,d,e} shared; do
     options+=" -drive if=virtio,format=raw,cache=unsafe,file.locking=off,file=$LAB/$disk"
   done
@@ -64,9 +66,8 @@ power_on() {
     options+=" -netdev tap,id=n$network,ifname=tap$1$network,script=no,downscript=no"
     options+=" -device virtio-net-pci,netdev=n$network,romfile=,addr=1$network,mac=52:54:00:00:0$network:${host[$1]}"
   done
-  khz=$(awk -v by="$slowdown" '/^bogomips/ { printf "%d", $3 * 500 * by; exit }' /proc/cpuinfo)
   sleep infinity | TMPDIR=$LAB HOLDFAST_MACHINE_QEMU=$options \
-    HOLDFAST_MACHINE_BOOT="tsc_early_khz=$khz tsc=reliable $boot" \
+    HOLDFAST_MACHINE_BOOT="$(slow_clock "$slowdown") $boot" \
     sh "$here/../Machine/boot.sh" "$kernel" "${here%/*}" "$here/node.sh" 2>&1 | cat >>"$LAB/$1/log" &
 }
 

@@ -13,13 +13,11 @@ vault=(--vault "$SITE/appliance/vaults/office" --password-file "$SITE/appliance/
 remote_vault='--vault rest:http://10.9.0.2:8001/office/ --password-file /etc/holdfast/password'
 export HOLDFAST_RUN=/run/holdfast HOLDFAST_STATE=$SITE/state
 
-# A guest that overestimates its processor's frequency has a slower clock. On a slow host, its TLS handshakes would
-# otherwise outlast their timeouts, and the retries would keep it from renewing its lease.
-clock=
-if [[ ${SLOWDOWN:-} ]]; then
-  khz=$(awk -v by="$SLOWDOWN" '/^bogomips/ { printf "%d", $3 * 500 * by; exit }' /proc/cpuinfo)
-  clock="tsc_early_khz=$khz tsc=reliable no_timer_check"
-fi
+# On a slow host, a guest needs a slower clock. Its TLS handshakes would otherwise outlast their timeouts, and the
+# retries would keep it from renewing its lease.
+# shellcheck source=tests/Holdfast.Lab/Guests/slow-clock.sh
+. "$repository/tests/Holdfast.Lab/Guests/slow-clock.sh"
+clock=${SLOWDOWN:+$(slow_clock "$SLOWDOWN")}
 
 holdfast() { "$product" "$@"; }
 # cli NODE ARGUMENT...: the command runs here and calls that node's agent, because it starts slowly in a guest.
@@ -179,15 +177,15 @@ configure_node() {
   cd "$SITE"
 }
 
-# configure_clock ROOT NOW: each boot derives the same slowed time from the hardware clock, so that the nodes agree.
+# configure_clock ROOT: each boot derives the same slowed time from the hardware clock, so that the nodes agree.
 # It meets the real time after three minutes, when the containers have run. Those must not set the host's clock.
 configure_clock() {
-  local origin=$(($2 + 180))
+  local origin=$((EPOCHSECONDS + 180))
   echo "date -s @\$(($origin + (\$(cat /sys/class/rtc/rtc0/since_epoch) - $origin) / $SLOWDOWN))" >"$1/etc/site-clock"
   cat >"$1/etc/systemd/system/site-clock.service" <<END
 [Unit]
 ConditionVirtualization=!container
-ConditionKernelCommandLine=tsc_early_khz=$khz
+ConditionKernelCommandLine=${clock%% *}
 Before=holdfast.service
 [Service]
 Type=oneshot
@@ -203,7 +201,7 @@ create_disks() {
   mkdir "$SITE/scripts"
   cp "$repository"/tests/Holdfast.Lab/Guests/guest-disk.sh "$repository/packaging/systemd/holdfast.service" "$SITE/scripts"
   rm "$SITE/root/usr/sbin/rear" # It cannot describe the disks of a container.
-  [[ ! $clock ]] || configure_clock "$SITE/root" "$EPOCHSECONDS"
+  [[ ! $clock ]] || configure_clock "$SITE/root"
   for node in "${nodes[@]}" ${clock:+w}; do
     configure_node "$node"
     unshare --mount bash "$SITE/scripts/guest-disk.sh" "$SITE/root" "${product%/*}" "$SITE/$node.raw" "$node" "$clock"
