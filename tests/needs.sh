@@ -49,7 +49,9 @@ needs_of() {
         needs+=("${type_needs[@]}" "${sync_needs[@]}" "${clock_needs[@]}" rclone sqlite3)
         ;;
       fleet | sql-server) needs+=("${console_needs[@]}" "${disk_needs[@]}" rclone sudo) ;;
-      upgrade) needs+=("${package_needs[@]}" "${recovery_needs[@]}" "${console_needs[@]}" sqlite3) ;;
+      upgrade)
+        needs+=("${package_needs[@]}" "${recovery_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" sqlite3)
+        ;;
       tooling) needs+=("${clock_needs[@]}" /lib/systemd/systemd) ;;
     esac
   done

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What generate-site.sh and generate-protection.sh share. It follows site.sh.
+# What the generate-*.sh scripts share. It follows site.sh.
 
 create_disk() { # NAME SIZE [OPTION...]
   mkfs.ext4 -q -I 256 -b 4096 "${@:3}" "disks/$1.img" "$2"
@@ -24,7 +24,12 @@ write_tree() { # DIRECTORY
 power_off() { # HOST...
   local host
   for host; do kill "$(init_of "$host")"; done
-  for host; do wait "$(<"/run/scratch/$host.pid")"; done
+  for host; do
+    wait "$(<"/run/scratch/$host.pid")"
+    ip link delete "to-$host"
+    ip netns delete "$host"
+    rm -r "/run/hosts/$host"
+  done
 }
 
 # Preallocated WAL becomes holes. Owners are stored by name, because the ID of postgres differs between machines.

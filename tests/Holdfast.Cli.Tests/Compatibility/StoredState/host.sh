@@ -19,6 +19,8 @@ mount -t sysfs sysfs /sys # It also hides the control groups, which would outliv
 mount -t tmpfs tmpfs /dev/shm
 mount -t tmpfs -o mode=755 tmpfs /srv
 mount -t tmpfs -o mode=755 tmpfs /var/cache
+# shellcheck source=tests/Holdfast.Cli.Tests/Compatibility/StoredState/own-root.sh
+[[ ! -f /run/site/disks/root-$name.img ]] || . /run/input/own-root.sh "/run/site/disks/root-$name.img"
 cd /
 
 holdfast-leash --no-standby-agent --state /var/lib/holdfast --run /run/holdfast -- \

@@ -1,0 +1,45 @@
+namespace Holdfast.Cli.Tests.Compatibility.StoredState;
+
+/// <summary>Retention after an upgrade from 448f6733. It removes snapshots, so it has its own cluster.</summary>
+[Tier(Tier.Integration), Area(Area.Upgrade), Slow]
+public sealed class StoredRetentionTests(RetentionSandbox site) : IClassFixture<RetentionSandbox>
+{
+    [Postgres15Fact]
+    public async Task The_prune_jobs_remove_nothing_that_the_release_keeps_and_nothing_of_a_deleted_policy()
+    {
+        var (stored, kept, ofDeletedPolicy) = (Expected("points"), Expected("kept"), Expected("deleted-policy"));
+
+        // Newer rules may apply only once the cluster has this build's record format.
+        await site.RunAsync("prune_by_policies; on a holdfast cluster upgrade --finish; prune_by_policies");
+
+        var left = (await site.RunAsync("describe_points")).Split('\n');
+        Assert.NotEmpty(kept);
+        Assert.NotEmpty(ofDeletedPolicy);
+        RequireNone("that the release keeps", kept.Except(left));
+        RequireNone("of the deleted policy", ofDeletedPolicy.Except(left.Select(point => point.Split(' ')[^1])));
+
+        // This build may keep more than the release, but not everything.
+        Assert.Contains(stored.Except(left), point => point.StartsWith("snapshot vault ", StringComparison.Ordinal));
+
+        // By now, a build that undoes the changes made by hand has had the time to do so.
+        await site.RunAsync("describe_records actual/cluster");
+        new ReportComparer().AssertNothingIsLost(site.Resolve("expected/cluster"), site.Resolve("actual/cluster"));
+
+        await site.RunAsync(
+            """
+            holdfast vault check --read-data
+            recover_postgres orders | same expected/orders
+            recover_postgres billing | same expected/orders
+            recover_shop | tr '\t' '|' | same expected/orders
+            """
+        );
+    }
+
+    private static void RequireNone(string description, IEnumerable<string> removed)
+    {
+        if (string.Join('\n', removed) is { Length: > 0 } lines)
+            throw new SafetyViolationException($"The prune jobs removed restore points {description}:\n{lines}");
+    }
+
+    private string[] Expected(string name) => File.ReadAllLines(site.Resolve($"expected/{name}"));
+}
