@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
+using Holdfast.Model.Retention;
 using Holdfast.Protection.Images;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
@@ -111,8 +112,9 @@ public sealed class VolumeWriterTests : IAsyncLifetime
         Assert.Null(image.Parent);
         Snapshot[] withNewerCopy = [all[0], copy];
         Assert.Same(all[0], new SnapshotChoice("latest", "").Find(withNewerCopy, SnapshotFilter.All));
-        Assert.All(KeepPlanner.Decide(withNewerCopy, new() { Last = 1 }, image.Time), decision =>
-            Assert.True(decision.Keep)
+        Assert.All(
+            KeepPlanner.Decide([.. withNewerCopy.Select(SnapshotPoints.ToPoint)], new() { Last = 1 }, image.Time),
+            decision => Assert.True(decision.Keep)
         );
     }
 

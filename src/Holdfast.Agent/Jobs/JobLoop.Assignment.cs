@@ -36,7 +36,8 @@ internal sealed partial class JobLoop
             && PruneScope.HasBackupJob(resource, roles.Values.Select(role => role.Value)),
         ReadUntil = ledger.Runs.FirstOrDefault(run => run.Figures.ContainsKey(CheckJob.ReadUntilFigure))
             ?.Figures[CheckJob.ReadUntilFigure],
-        ExpectedVault = _resource.DataGuard?.ExpectVault(resource),
+        ExpectedVault = _resource.DataGuard?.ExpectVault(Job, resource),
+        Claims = _desk.Feed.Current is { } latest ? RetentionScope.ClaimsFor(latest.View, Job, resource) : null,
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

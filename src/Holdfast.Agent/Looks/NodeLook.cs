@@ -1,8 +1,11 @@
 using System.Text.Json;
+using Holdfast.Agent.Jobs;
+using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.DisasterRecovery;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Agent.Looks;
 
@@ -10,6 +13,7 @@ namespace Holdfast.Agent.Looks;
 internal sealed class NodeLook(
     LookRequest look,
     LocalHelpers helpers,
+    Func<ClusterView> view,
     TimeProvider time,
     CancellationToken cancellationToken
 )
@@ -49,6 +53,7 @@ internal sealed class NodeLook(
             ),
             LookKind.RestorePreview => PreviewRestoreAsync(Vault, Given(look.Target, "target")),
             LookKind.WorkPreview when look.Work is { } work => PreviewWorkAsync(new(Vault, work)),
+            LookKind.Retention => PreviewRetentionAsync(look.Retention ?? new()),
             LookKind.RecoveryScenarios => CallAsync(PlanningHelpers.ListScenarios, new(helpers.RunDirectory)),
             LookKind.UnfinishedRecoveries => ListUnfinishedAsync(),
             LookKind.RecoveryPlan when look.Recovery is { Scenario: null or "" } => throw Invalid(
@@ -94,7 +99,7 @@ internal sealed class NodeLook(
         List<HelperWarning> warnings = [];
         var list = look is { Snapshot: null, Catalog: { Known: not null } query }
             ? await CallAsync(ListingHelpers.ListCatalogPage, new(Vault, query), warnings.Add)
-            : await CallAsync(ListingHelpers.ListSnapshots, new(Vault, look.Snapshot), warnings.Add);
+            : await CallAsync(ListingHelpers.ListSnapshots, new(Vault, look.Snapshot, look.FindImage), warnings.Add);
         if (look.Snapshot is null)
             RequireAll(warnings);
         return list;
@@ -116,6 +121,12 @@ internal sealed class NodeLook(
             { Only: null } => CallAsync(PreviewHelpers.PreviewDatabaseRestore, new(vault, look.Database, target)),
             _ => CallAsync(PreviewHelpers.PreviewDatabaseDump, new(vault, look.Database, target)),
         };
+
+    private Task<byte[]> PreviewRetentionAsync(RetentionQuery query) =>
+        CallAsync(
+            RetentionHelpers.Preview,
+            new(Vault, RetentionScope.ContextOf(view(), Vault.Location, query.Job, time.GetUtcNow()), query)
+        );
 
     private Task<byte[]> PreviewWorkAsync(WorkPreviewRequest request) =>
         request.Work.Kind switch

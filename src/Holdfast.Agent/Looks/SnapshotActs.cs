@@ -1,4 +1,6 @@
+using Holdfast.Agent.Jobs;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 
@@ -10,7 +12,9 @@ internal static class SnapshotActs
     /// <summary>Does it here.</summary>
     /// <returns>JSON.</returns>
     /// <exception cref="HoldfastException">The helper's error, or codes <c>snapshot-act.invalid</c>, <c>look.timeout</c>.</exception>
-    public static Task<byte[]> HereAsync(string snapshot, SnapshotActRequest request, LocalHelpers helpers, CancellationToken cancellationToken)
+    public static Task<byte[]> HereAsync(
+        string snapshot, SnapshotActRequest request, LocalHelpers helpers, Func<ClusterView> view, DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
         // A name such as latest is another snapshot's as soon as there is a newer one.
         if (snapshot.Length == 0 || !snapshot.All(char.IsAsciiHexDigit)) throw Invalid("snapshot: is not a valid ID.");
@@ -24,8 +28,14 @@ internal static class SnapshotActs
             SnapshotAct.Tag => helpers.CallAsync(VaultChangeHelpers.TagSnapshot, change, secrets, null, cancellationToken),
             SnapshotAct.Forget => helpers.CallAsync(VaultChangeHelpers.ForgetSnapshot, change, secrets, null, cancellationToken),
             SnapshotAct.BringBack => helpers.CallAsync(VaultChangeHelpers.UndeleteSnapshot, change, secrets, null, cancellationToken),
+            SnapshotAct.Expire =>
+                helpers.CallAsync(RetentionHelpers.Expire, Expiry(), secrets, null, cancellationToken),
             _ => throw Invalid("act: is not a supported action."),
         };
+
+        ExpiryRequest Expiry() => new(
+            change.Vault, RetentionScope.ContextOf(view(), request.Vault, job: null, now), snapshot,
+            request.Until ?? throw Invalid("until: is missing."), change.Delay);
     }
 
     private static HoldfastException Invalid(string reason) => new(ErrorKind.Invalid, "snapshot-act.invalid", reason, "Nothing was changed.");

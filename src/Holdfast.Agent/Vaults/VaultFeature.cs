@@ -6,6 +6,7 @@ using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -84,13 +85,22 @@ internal sealed class VaultFeature(
     }
 
     private Task<byte[]> LookAsync(HttpContext http, LookRequest request) =>
-        new NodeLook(request, Helpers, node.Time, http.RequestAborted).RunAsync();
+        new NodeLook(request, Helpers, View, node.Time, http.RequestAborted).RunAsync();
 
     private Task<byte[]> ChangeVaultAsync(HttpContext http, VaultActRequest request) =>
         VaultActs.HereAsync(request, Helpers, http.RequestAborted);
 
     private Task<byte[]> ChangeSnapshotAsync(HttpContext http, SnapshotActRequest request) =>
-        SnapshotActs.HereAsync(Part(http, "snapshot"), request, Helpers, http.RequestAborted);
+        SnapshotActs.HereAsync(
+            Part(http, "snapshot"),
+            request,
+            Helpers,
+            View,
+            node.Time.GetUtcNow(),
+            http.RequestAborted
+        );
+
+    private ClusterView View() => operations.Cluster.Situation().View;
 
     private Task DumpAsync(HttpContext http, DumpRequest request, (PeerClient, NodeRecord)? remote) =>
         FileAsync(http, begin =>

@@ -38,11 +38,16 @@ public static class DataRecords
         };
         var location = resource.Properties.GetValueOrDefault(key)?.ToString() ?? "";
 
-        // A vault's URL may contain a password. That of SFTP cannot, and its user decides where a relative path starts.
-        return kind == DataKind.JobVault && location.Split("://", 2) is [not "sftp" and var scheme, var rest]
-            ? $"{scheme}://{rest[(rest.LastIndexOf('@') + 1)..]}"
-            : location;
+        return kind == DataKind.JobVault ? WithoutLogin(location) : location;
     }
+
+    /// <summary>
+    /// A vault's URL may contain a password. That of SFTP cannot, and its user decides where a path starts.
+    /// </summary>
+    public static string WithoutLogin(string vault) =>
+        vault.Split("://", 2) is [not "sftp" and var scheme, var rest]
+            ? $"{scheme}://{rest[(rest.LastIndexOf('@') + 1)..]}"
+            : vault;
 
     /// <summary>Returns the record that applies to a resource; null if it may start with any data or none.</summary>
     public static DataRecord? ExpectedData(this ClusterView view, RoleName role, ResourceSpec resource)

@@ -18,7 +18,11 @@ public static class DataUpkeep
 
         // A failback overwrites the lost disk with its stand-in, which may have another UUID.
         if (DataRecords.LocationOf(record.Kind, resource) != record.Location)
-            return record.Kind == DataKind.JobVault || resource.Properties.ContainsKey("replaces") ? null : record;
+            return
+                (record.Kind == DataKind.JobVault && !JobVaultRules.FollowsItsVault(resource))
+                || resource.Properties.ContainsKey("replaces")
+                ? null
+                : record;
 
         var role = view.Roles[record.Role.Role].Value;
         if (role.WriteBack?.Find(resource.Name.Value) is not { IsChanged: true, Order: var order })

@@ -13,16 +13,40 @@ public static class JobVaultRules
 {
     /// <summary>Returns the IDs of the vaults that a job may use on a node; none if it may use any.</summary>
     /// <param name="isDirectory">Whether the location is a path, at which each node may have its own vault.</param>
-    public static ImmutableArray<string> Expect(ClusterView view, ResourceSpec job, NodeName node, bool isDirectory)
+    public static ImmutableArray<string> Expect(
+        ClusterView view,
+        RoleName role,
+        ResourceSpec job,
+        NodeName node,
+        bool isDirectory
+    )
     {
         var location = DataRecords.LocationOf(DataKind.JobVault, job);
-        var records = view
-            .Data.Values.Select(stored => stored.Value)
-            .Where(record => record.Kind == DataKind.JobVault && record.Location == location)
-            .ToList();
-        return isDirectory && !records.Exists(record => record.Nodes.Contains(node))
-            ? []
-            : [.. records.SelectMany(record => record.Ids).Distinct()];
+        var records = Records(view).Where(record => record.Location == location).ToList();
+        var moved = Records(view).Where(record => record.Location != location && HasMovedHere(record)).ToList();
+        return isDirectory && !moved.Exists(record => record.Role == role) && !records.Exists(IsKnownHere)
+            ? [.. moved.Where(IsKnownHere).SelectMany(record => record.Ids).Distinct()]
+            : [.. records.Concat(moved).SelectMany(record => record.Ids).Distinct()];
+
+        bool IsKnownHere(DataRecord record) => record.Nodes.Contains(node);
+
+        bool HasMovedHere(DataRecord record) =>
+            view.FindResource(record.Role, record.Resource) is { } other
+            && FollowsItsVault(other)
+            && DataRecords.LocationOf(DataKind.JobVault, other) == location;
+    }
+
+    /// <summary>
+    /// Whether a job expects the same vault at a new location. A policy's job gets one only when its registered vault
+    /// is moved, and that must not redirect the backups to another vault.
+    /// </summary>
+    public static bool FollowsItsVault(ResourceSpec job) => job.Properties.ContainsKey("policy");
+
+    /// <summary>Returns the locations at which jobs have found the same vault as at this one.</summary>
+    public static IEnumerable<string> AliasesOf(ClusterView view, string location)
+    {
+        var ids = Records(view).Where(one => one.Location == location).SelectMany(one => one.Ids).ToHashSet();
+        return Records(view).Where(record => ids.Overlaps(record.Ids)).Select(record => record.Location);
     }
 
     /// <summary>Returns a job's record after it opened a vault: the same instance if nothing has changed.</summary>
@@ -30,7 +54,12 @@ public static class JobVaultRules
     public static DataRecord AfterOpen(DataRecord record, NodeName node, ImmutableArray<string> expected, string found)
     {
         if (!expected.IsEmpty && !expected.Contains(found))
-            return record.AfterCheck(node, [found]);
+            return record.AfterCheck(node, [found]) is var refused && refused.Nodes.Contains(node)
+                ? refused
+                : refused with
+                {
+                    Nodes = refused.Nodes.Add(node),
+                };
 
         var left = record.Mismatches.RemoveAll(mismatch => mismatch.Node == node || mismatch.Found.Contains(found));
         return left.Length == record.Mismatches.Length && record.Ids.Contains(found) && record.Nodes.Contains(node)
@@ -42,4 +71,7 @@ public static class JobVaultRules
                 Mismatches = left,
             };
     }
+
+    private static IEnumerable<DataRecord> Records(ClusterView view) =>
+        view.Data.Values.Select(stored => stored.Value).Where(record => record.Kind == DataKind.JobVault);
 }

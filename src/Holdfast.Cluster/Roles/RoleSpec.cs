@@ -141,7 +141,7 @@ public sealed record RoleSpec
 
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
-    [Upgrades.SinceFormat(5)]
+    [Upgrades.SinceFormat(6)]
     public string? Purpose { get; init; }
 #endif
 

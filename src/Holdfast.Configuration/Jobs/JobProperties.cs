@@ -57,6 +57,9 @@ public static class JobProperties
         ),
         Text("policy", "The policy that created the job. Set automatically; do not edit."),
         Text("thing", "The policy's protected item that the job belongs to. Set automatically."),
+        Text("policy-id", "The first name of the job's policy, if that was renamed. Set automatically."),
+        Text("policy-digest", "Shows whether the job was edited since its policy wrote it. Set automatically."),
+        Map("adopted", "The earlier snapshots that 'holdfast policy adopt' gave to the item. Set automatically."),
     ];
 
     /// <summary>Gets the keys of every kind of backup.</summary>

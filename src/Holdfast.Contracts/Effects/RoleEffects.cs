@@ -104,7 +104,8 @@ public static class RoleEffects
         if (change.Action != "create")
         {
             // A change also reaches a run that was approved and is still queued.
-            return resource.Text("run") == "prune" && (Changes("keep") || Changes("delay") || Changes("group-by"))
+            var changesRules = Changes("keep") || Changes("delay") || Changes("group-by");
+            return (resource.Text("run") == "prune" && changesRules) || Changes(Policies.PolicyJobKeys.Adopted)
                 ? impact with
                 {
                     Acts = impact.Acts.Add(RetentionLower),

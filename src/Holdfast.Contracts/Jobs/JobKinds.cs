@@ -86,6 +86,8 @@ public static class JobKinds
                 );
             foreach (var key in job.Properties.Keys.Intersect([CheckJob.ReadPeriodKey, CheckJob.HealFromKey]))
                 RecordFormat.RequireKey(key, CheckJob.HealingFormat, format, $"Job {role.Name}");
+            foreach (var key in Policies.PolicyJobKeys.NewKeys.Where(job.Properties.ContainsKey))
+                RecordFormat.RequireKey(key, Policies.PolicyJobKeys.SinceFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))

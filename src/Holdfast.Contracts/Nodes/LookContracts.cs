@@ -58,6 +58,9 @@ public enum LookKind
 
     /// <summary>Files and their versions, by a part of the name.</summary>
     Search,
+
+    /// <summary>What retention would remove from a vault, and the snapshots that it does not manage.</summary>
+    Retention,
 }
 
 /// <summary>
@@ -100,6 +103,14 @@ public sealed record LookRequest(
     /// <summary>Gets whether a list of database backups needs only the newest WAL snapshot of each database.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NewestWalOnly { get; init; }
+
+    /// <summary>Gets whether the answer says if the requested snapshot is an image.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FindImage { get; init; }
+
+    /// <summary>Gets the change or the prune job whose effect on the snapshots is wanted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Policies.RetentionQuery? Retention { get; init; }
 
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

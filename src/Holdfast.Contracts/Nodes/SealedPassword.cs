@@ -47,8 +47,8 @@ public static class SealedPassword
             ErrorKind.Invalid,
             "vault.sealed-password-missing",
             $"The sealed vault password {reference} is not available.",
-            "Enter the password from the recovery sheet with 'holdfast vault set NAME vaultPassword=-', then apply the "
-                + "vault's policies again. On the command line, use --vault NAME."
+            "Enter the password from the recovery sheet with 'holdfast vault set NAME vaultPassword=-'. "
+                + "On the command line, use --vault NAME."
         );
 
     /// <summary>Explains a <c>vault.wrong-password</c> error that a registered vault's sealed password caused.</summary>

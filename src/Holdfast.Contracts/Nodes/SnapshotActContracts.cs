@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Nodes;
 
 /// <summary>What can be done to a snapshot in a vault.</summary>
@@ -11,6 +13,9 @@ public enum SnapshotAct
 
     /// <summary>It is brought back, while it still can be.</summary>
     BringBack,
+
+    /// <summary>The ID is that of an unmanaged history, whose snapshots are forgotten.</summary>
+    Expire,
 }
 
 /// <summary>
@@ -22,4 +27,10 @@ public enum SnapshotAct
 /// <param name="Add">Tags to add; for <see cref="SnapshotAct.Tag"/>.</param>
 /// <param name="Remove">Tags to take off; for <see cref="SnapshotAct.Tag"/>.</param>
 /// <param name="Delay">How long it can be brought back; null for not at all; for <see cref="SnapshotAct.Forget"/>.</param>
-public sealed record SnapshotActRequest(SnapshotAct Act, string Vault, string PasswordFile, IReadOnlyList<string>? Add = null, IReadOnlyList<string>? Remove = null, TimeSpan? Delay = null);
+public sealed record SnapshotActRequest(SnapshotAct Act, string Vault, string PasswordFile,
+    IReadOnlyList<string>? Add = null, IReadOnlyList<string>? Remove = null, TimeSpan? Delay = null)
+{
+    /// <summary>Gets the time of the newest snapshot that <see cref="SnapshotAct.Expire"/> forgets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? Until { get; init; }
+}

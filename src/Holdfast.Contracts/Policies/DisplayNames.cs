@@ -1,18 +1,17 @@
-using System.Text.RegularExpressions;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Contracts.Policies;
 
 /// <summary>The names that users read for items and for the jobs of policies. They are never stored as keys.</summary>
-public static partial class DisplayNames
+public static class DisplayNames
 {
     /// <summary>Turns a policy's item key or a coverage ID into a name such as <c>/srv/data on a</c>.</summary>
     public static string OfItem(string key)
     {
-        if (ItemKey().Match(key) is not { Success: true, Groups: var parts })
+        if (ItemId.Parse(key) is not { Name: var name } id)
             return key;
-        var name = parts["name"].Value;
-        var what = parts["kind"].Value switch
+        var what = id.Kind switch
         {
             "tree" or "directory" => name,
             "shared-volume" or "disk" when name.Contains('+') => $"disks {name.Replace("+", ", ")}",
@@ -20,10 +19,9 @@ public static partial class DisplayNames
             "shared-volume" => $"volume {name}",
             var kind => $"{kind.Replace('-', ' ')} {name}",
         };
-        var place = parts["place"].Value;
-        return place.Length == 0 || place == name ? what
-            : parts["role"].Success ? $"{what} in role {place}"
-            : $"{what} on {place}";
+        return id.Role is { } role && role != name ? $"{what} in role {role}"
+            : id.Node is { } node && node != name ? $"{what} on {node}"
+            : what;
     }
 
     /// <summary>Names a job of a policy, such as <c>daily: /srv/data on a (prune)</c>.</summary>
@@ -52,8 +50,7 @@ public static partial class DisplayNames
     /// <summary>Whether a user's text names an item: by its path or name, its display name, or its key.</summary>
     public static bool Matches(string key, string text)
     {
-        var parts = ItemKey().Match(key).Groups;
-        var (kind, name) = (parts["kind"].Value, parts["name"].Value);
+        var (kind, name, _, _) = ItemId.Parse(key) ?? new("", "");
         var placed = key[(key.IndexOf(':') + 1)..];
         text = Path.TrimEndingDirectorySeparator(text);
         return text == key
@@ -63,8 +60,4 @@ public static partial class DisplayNames
             || (kind == "tree" && text == $"directory:{placed}")
             || (kind == "shared-volume" && name.Split('+').Any(disk => text == disk || text == $"{kind}:{disk}"));
     }
-
-    // A btrfs subvolume such as /mnt/@home does not name a node.
-    [GeneratedRegex(@"^(?<kind>[a-z-]+):(?<name>.+?)((?<![^:]/)@(?<role>role/)?(?<place>[a-z0-9-]+))?\z")]
-    private static partial Regex ItemKey();
 }

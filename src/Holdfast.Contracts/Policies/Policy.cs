@@ -12,6 +12,15 @@ public sealed record Policy
     /// <summary>Gets the name: 1 to <see cref="LongestName"/> of a-z, 0-9 and '-'.</summary>
     public required string Name { get; init; }
 
+    /// <summary>
+    /// Gets its first name, if it has been renamed. In a change, null keeps it. Needs record format 5.
+    /// </summary>
+    public string? Id { get; init; }
+
+    /// <summary>Gets what the names of its jobs begin with, and what its snapshots record as their owner.</summary>
+    [JsonIgnore]
+    public string Identity => Id ?? Name;
+
     /// <summary>Gets what it is for, for people.</summary>
     public string? Description { get; init; }
 

@@ -11,6 +11,8 @@ public static class PolicyApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.Rest);
 
+    internal static (string, string) DryRun => ("dryRun", "Set to true to preview the changes without applying them.");
+
     public static Contract<ImmutableArray<Policy>> List => new(Group, "/policies", "Lists backup policies.");
 
     public static Contract<IReadOnlyList<PolicyStatusInfo>> ListStatus =>
@@ -45,6 +47,33 @@ public static class PolicyApi
             "Validates a policy and previews the changes to its jobs."
         );
 
+    public static Contract<PolicyPreview> PreviewDeletion =>
+        new(Group, "/policies/{name}/deletion", "Previews what deleting a policy does to its snapshots.", Inspects);
+
+    public static Contract<RenamePolicyRequest, Done> Rename =>
+        new(
+            Group,
+            "POST /policies/{name}/rename",
+            Configures,
+            [DeclarationChange],
+            "Renames a policy. Its jobs, snapshots and history stay with it."
+        )
+        {
+            Query = [DryRun],
+        };
+
+    public static Contract<PolicyPreview> Confirm =>
+        new(
+            Group,
+            "POST /policies/{name}/confirm",
+            Executes | Deletes,
+            [RetentionLower, DeclarationChange],
+            "Makes the changes to a policy's jobs that wait for confirmation."
+        )
+        {
+            Query = [DryRun],
+        };
+
     public static Contract<PolicyRunResult> Run =>
         new(Group, "POST /policies/{name}/run", Controls, [], "Runs the backup jobs of a policy now.")
         {
@@ -62,7 +91,7 @@ public static class PolicyApi
         )
         {
             Areas = [ApiArea.Cluster, ApiArea.Jobs, ApiArea.Policies],
-            Query = [("dryRun", "Set to true to preview the changes without applying them.")],
+            Query = [DryRun],
         };
 
     public static Contract<BackupCalendar> GetCalendar =>

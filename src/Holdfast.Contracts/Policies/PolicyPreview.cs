@@ -8,7 +8,12 @@ namespace Holdfast.Contracts.Policies;
 /// <param name="Diff">What changes in the cluster, a line each; empty when nothing does.</param>
 /// <param name="Jobs">Every job that is the policy's, or was.</param>
 /// <param name="Fleet">The machines of each fleet item; absent without fleet items.</param>
-public sealed record PolicyPreview(ImmutableArray<PolicyProblem> Problems, ImmutableArray<PolicyProblem> Warnings, string Diff, ImmutableArray<PolicyJobChange> Jobs, IReadOnlyList<PolicyFleetMatch>? Fleet = null);
+public sealed record PolicyPreview(ImmutableArray<PolicyProblem> Problems, ImmutableArray<PolicyProblem> Warnings,
+    string Diff, ImmutableArray<PolicyJobChange> Jobs, IReadOnlyList<PolicyFleetMatch>? Fleet = null)
+{
+    /// <summary>Gets what the change does to the snapshots of each vault; absent if it affects none.</summary>
+    public IReadOnlyList<RetentionReport>? Retention { get; init; }
+}
 
 /// <summary>One job in a preview.</summary>
 /// <param name="Action"><c>create</c>, <c>update</c>, <c>unchanged</c> or <c>retire</c>.</param>

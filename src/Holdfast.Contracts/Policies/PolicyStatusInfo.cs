@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Policies;
 
 /// <summary>The status of a policy. It is not part of <see cref="Policy"/>, whose readers reject unknown fields.</summary>
@@ -10,4 +12,9 @@ public sealed record PolicyStatusInfo(
     string? Reason = null,
     string? Job = null,
     IReadOnlyList<PolicyFleetMatch>? Fleet = null
-);
+)
+{
+    /// <summary>Gets the jobs whose update or deletion waits for confirmation; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Unconfirmed { get; init; }
+}

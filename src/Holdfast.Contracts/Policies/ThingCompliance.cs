@@ -24,6 +24,9 @@ public sealed record ThingCompliance
     /// <summary>Gets whether the RPO is met now.</summary>
     public required ComplianceState State { get; init; }
 
+    /// <summary>Gets whether a vault lacks a restore point within the RPO, or the implied one if none is set.</summary>
+    public bool Overdue { get; init; }
+
     /// <summary>Gets the policy's vaults that are unreachable; null when none is. No objective is then reported as met.</summary>
     public IReadOnlyList<string>? UnreachableVaults { get; init; }
 

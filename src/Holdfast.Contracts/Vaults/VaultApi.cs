@@ -13,7 +13,13 @@ public static class VaultApi
     public static Contract<IReadOnlyList<VaultInfo>> List => new(Group, "/vaults", "Lists registered vaults.");
 
     public static Contract<VaultPut, Done> Put =>
-        new(Group, "PUT /vaults/{name}", Configures, [], "Creates or registers a vault, or updates its settings.")
+        new(
+            Group,
+            "PUT /vaults/{name}",
+            Configures,
+            [DeclarationChange, VaultDelete],
+            "Creates or registers a vault, or updates its settings."
+        )
         {
             ReadOnlyFieldsOf = typeof(VaultInfo),
         };

@@ -8,6 +8,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Model.Items;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;
 
@@ -18,6 +19,7 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
 {
     private const string Policies = RegistryKeys.Management + "policies";
     private const string Vaults = RegistryKeys.Management + StoredVaults.Document;
+    private const string Histories = RegistryKeys.Management + StoredItemHistories.Document;
     private const string Users = RegistryKeys.Management + "people";
 
     /// <summary>The vaults that were registered in a cluster, by name.</summary>
@@ -42,7 +44,14 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         records.RemoveRange(view.Disks.Keys.Select(name => RegistryKeys.Disks + name)); // Their devices are lost.
         records.RemoveRange(roles.Select(role => RegistryKeys.Role(role.Name)));
         var policies = PoliciesIn(backup);
-        var renamed = Kept(roles).Select(new PolicyJobMapper(mapping, policies).Map).OfType<RoleSpec>();
+        var jobs = new PolicyJobMapper(mapping);
+        var type = StoredItemHistories.Default.ItemHistories;
+        var histories = records.TryGetValue(Histories, out var stored)
+            ? JsonSerializer.Deserialize(stored.Span, type)!
+            : ItemHistories.Empty;
+        if (jobs.Map(histories, Kept(roles)) is var moved && moved != histories)
+            records[Histories] = JsonSerializer.SerializeToUtf8Bytes(moved, type);
+        var renamed = Kept(roles).Select(jobs.Map).OfType<RoleSpec>();
         foreach (var role in renamed.Select(new RoleMapper(mapping).Map))
         {
             records[RegistryKeys.Role(role.Name)] = RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);

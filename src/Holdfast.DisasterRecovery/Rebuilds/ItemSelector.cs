@@ -39,7 +39,7 @@ internal sealed class ItemSelector(
     ];
 
     private readonly ClusterView _view = backup.ToView();
-    private readonly PolicyJobMapper _renamer = new(mapping, ConfigurationMapper.PoliciesIn(backup));
+    private readonly PolicyJobMapper _renamer = new(mapping);
     private readonly ItemJobs _jobs = new(backup, mapping);
     private readonly Dictionary<string, string> _nodeByRole = [];
 

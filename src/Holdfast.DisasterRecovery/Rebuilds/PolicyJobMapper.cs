@@ -2,53 +2,52 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Items;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
 /// <summary>
-/// Renames a policy's jobs for a node that has a new name. Otherwise the policy would create them again, and they
-/// would back up and prune during the rebuild. Pure.
+/// Gives a policy's jobs their items' keys on a node that has a new name. The jobs keep their names, so their snapshots
+/// stay in one history, and the policy does not create others that would back up and prune during the rebuild. Pure.
 /// </summary>
-internal sealed class PolicyJobMapper(RebuildMapping mapping, IReadOnlyList<Policy> policies)
+internal sealed class PolicyJobMapper(RebuildMapping mapping)
 {
     /// <returns>Null for a job whose node has no replacement, and any other role unchanged.</returns>
     public RoleSpec? Map(RoleSpec role)
     {
-        // An item on a node has the key KIND:NAME@NODE.
-        if (!role.IsJobOnly() || role.Resources[0].Text("thing") is not { } key)
+        if (ItemOf(role) is not { Node: { } node } item)
             return role;
-        if (key.Split('@') is not [_, .., var node] || node.Contains('/', StringComparison.Ordinal))
-            return role;
-        if (!mapping.Nodes.TryGetValue(node, out var next))
-            return null;
-        return next == node ? role : Rename(role, key, next);
-    }
-
-    private RoleSpec? Rename(RoleSpec role, string key, string node)
-    {
-        var job = role.Resources[0];
-        var kind = key.Split(':')[0];
-        var item = key[(kind.Length + 1)..key.LastIndexOf('@')];
-        var newItem = kind is "node" or "machine" ? node : item;
-        var newKey = $"{kind}:{newItem}@{node}";
-        var names =
-            from policy in policies
-            from vault in policy.Vaults
-            let old = PolicyNames.Of(policy.Name, key, vault, item, null)
-            where role.Name.Value.StartsWith(old, StringComparison.Ordinal)
-            select (old, PolicyNames.Of(policy.Name, newKey, vault, newItem, null));
-        if (names.ToList() is not [var (backup, newBackup), ..])
+        if (!mapping.Nodes.ContainsKey(node))
             return null;
 
-        var keys = job.Properties.SetItem("thing", PropertyValue.Of(newKey));
-        if (job.Text("host") == backup)
-            keys = keys.SetItem("host", PropertyValue.Of(newBackup));
+        var (job, key) = (role.Resources[0], Move(item).ToString());
+        var keys = job.Properties.SetItem(PolicyJobKeys.Item, PropertyValue.Of(key));
         if (keys.ContainsKey("tags"))
-            keys = keys.SetItem("tags", PropertyValue.Of([$"hf:thing={newKey.Replace(',', '_')}"]));
-        return role with
-        {
-            Name = new(newBackup + role.Name.Value[backup.Length..]),
-            Resources = [job with { Properties = keys }],
-        };
+            keys = keys.SetItem("tags", PropertyValue.Of([PolicyJobKeys.TagOf(key)]));
+        return mapping.Nodes[node] == node ? role : role with { Resources = [job with { Properties = keys }] };
     }
+
+    /// <summary>Records the items' first keys, from which the policies compute the names of those jobs.</summary>
+    public ItemHistories Map(ItemHistories histories, IEnumerable<RoleSpec> roles)
+    {
+        var moves =
+            from role in roles
+            let item = ItemOf(role)
+            where item?.Node is { } node && mapping.Nodes.GetValueOrDefault(node, node) != node
+            group (new JobStem(item.ToString(), item.Name), Move(item).ToString()) by PolicyJobKeys.PolicyIdOf(
+                role.Resources[0].Properties
+            );
+        return moves.Aggregate(histories, (all, policy) => all.Rekey(policy.Key ?? "", [.. policy.Distinct()]));
+    }
+
+    private static ItemId? ItemOf(RoleSpec role) =>
+        role.IsJobOnly() ? ItemId.Parse(role.Resources[0].Text(PolicyJobKeys.Item)) : null;
+
+    // A whole node or machine has the node's name as its own.
+    private ItemId Move(ItemId item) =>
+        item with
+        {
+            Name = item.Kind is "node" or "machine" ? mapping.Nodes[item.Node!] : item.Name,
+            Node = mapping.Nodes[item.Node!],
+        };
 }

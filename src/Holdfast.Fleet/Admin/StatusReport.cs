@@ -2,6 +2,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Model.Verdicts;
 
 namespace Holdfast.Fleet.Admin;
 
@@ -127,7 +128,9 @@ internal sealed class StatusReport(FleetServices fleet)
             job.Name,
             job.Job.Policy,
             progress.LastBackup,
-            job.Job.RpoSeconds is { } rpo ? now - progress.LastBackup <= TimeSpan.FromSeconds(rpo) : null,
+            job.Job.RpoSeconds is { } rpo
+                ? Verdict.IsWithin(TimeSpan.FromSeconds(rpo), progress.LastBackup, now)
+                : null,
             machine.Record.CredentialHash is null ? null : fleet.Runs.NextStart(machine, job, now),
             machine.Record.Run?.Job == job.Name ? Running(machine) : progress.LastRun,
             fleet.Jobs.ObstacleOf(job, machine),

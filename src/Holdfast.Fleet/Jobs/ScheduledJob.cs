@@ -8,6 +8,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Keeping;
 

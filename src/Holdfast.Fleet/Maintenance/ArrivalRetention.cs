@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 
 namespace Holdfast.Fleet.Maintenance;

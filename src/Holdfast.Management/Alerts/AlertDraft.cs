@@ -28,7 +28,8 @@ internal sealed class AlertDraft
     public AlertOutbox Outbox { get; }
 
     /// <summary>All that a source sees now.</summary>
-    public void Observe(string source, ImmutableArray<AlertSignal> signals)
+    public void Observe(
+        string source, ImmutableArray<AlertSignal> signals, Func<AlertSignal, AlertOutcome?>? outcomeOf = null)
     {
         var seen = new OrderedDictionary<string, (AlertRule Rule, AlertSignal Signal)>(StringComparer.Ordinal);
         foreach (var signal in signals)
@@ -37,8 +38,20 @@ internal sealed class AlertDraft
         }
 
         // First what is over, which makes room for what is new.
-        foreach (var alert in _alerts.Values.Where(alert => alert.Source == source && alert.Holds && !seen.ContainsKey(alert.Key)).ToList()) End(alert);
+        foreach (var alert in _alerts.Values.Where(
+            alert => alert.Source == source && alert.Holds && !seen.ContainsKey(alert.Key)).ToList())
+            End(alert, outcomeOf?.Invoke(alert.Signal) ?? OutcomeOf(alert));
         foreach (var (rule, signal) in seen.Values) See(rule, Clipped(signal), source);
+
+        AlertOutcome? OutcomeOf(Alert alert) =>
+            _settings.IsDeleted(alert.Signal.Subject) || !_rules.ContainsKey(alert.Rule) ? AlertOutcome.Deleted
+            : seen.Any(other => IsWorseAndNew(other.Key, other.Value.Rule, other.Value.Signal, alert))
+                ? AlertOutcome.Replaced
+            : null;
+
+        bool IsWorseAndNew(string key, AlertRule rule, AlertSignal signal, Alert alert) =>
+            signal.Subject == alert.Signal.Subject && rule.Severity > alert.Severity
+            && _alerts.GetValueOrDefault(key) is not { Holds: true };
     }
 
     /// <summary>Something happened.</summary>
@@ -62,7 +75,7 @@ internal sealed class AlertDraft
         var open = _alerts.Values.Where(alert =>
             alert is { Source: null, Status: AlertStatus.Open or AlertStatus.Acknowledged });
         foreach (var alert in open.Where(alert => alert.Signal.Subject == subject && alert.Last <= until).ToList())
-            Close(alert);
+            Close(alert, AlertOutcome.Deleted);
     }
 
     /// <summary>Somebody knows.</summary>
@@ -70,7 +83,10 @@ internal sealed class AlertDraft
     {
         var alert = _alerts.Values.FirstOrDefault(alert => alert.Id == id && alert.Status != AlertStatus.Pending)
             ?? throw new HoldfastException(ErrorKind.NotFound, "alert.not-found", $"No open alert has the ID {id}.", "See the list of open alerts.");
-        if (alert.Status == AlertStatus.Closed) throw new HoldfastException(ErrorKind.Conflict, "alert.closed", $"Alert {id} was resolved at {alert.Closed?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.", "No action is needed.");
+        if (alert.Status == AlertStatus.Closed)
+            throw new HoldfastException(ErrorKind.Conflict, "alert.closed",
+                $"Alert {id} was closed at {alert.Closed?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.",
+                "No action is needed.");
         if (alert.Status == AlertStatus.Acknowledged && alert.AcknowledgedBy == by && alert.Comment == comment) return;
         Put(alert with { Status = AlertStatus.Acknowledged, AcknowledgedBy = by, Comment = Clipped(comment) });
     }
@@ -83,7 +99,7 @@ internal sealed class AlertDraft
             if (!_rules.TryGetValue(alert.Rule, out var rule))
             {
                 if (alert.Status == AlertStatus.Pending) _alerts.Remove(alert.Key);
-                else if (alert.Status != AlertStatus.Closed) Close(alert);
+                else if (alert.Status != AlertStatus.Closed) Close(alert, AlertOutcome.Deleted);
                 else Forget(alert);
                 continue;
             }
@@ -151,7 +167,7 @@ internal sealed class AlertDraft
         }
     }
 
-    private void End(Alert alert)
+    private void End(Alert alert, AlertOutcome? outcome)
     {
         if (alert.Status == AlertStatus.Pending)
         {
@@ -162,8 +178,8 @@ internal sealed class AlertDraft
         else if (alert.Status != AlertStatus.Closed)
         {
             var ended = alert with { Holds = false, Ended = _now };
-            if (alert.Flapping) Put(ended);
-            else Close(ended);
+            if (alert.Flapping && outcome is null) Put(ended);
+            else Close(ended, outcome);
         }
     }
 
@@ -185,10 +201,11 @@ internal sealed class AlertDraft
         return next;
     }
 
-    private void Close(Alert alert)
+    private void Close(Alert alert, AlertOutcome? outcome = null)
     {
+        if (outcome is not null) alert = alert with { Signal = alert.Signal with { Hint = outcome.Hint } };
         var closed = alert with { Status = AlertStatus.Closed, Holds = false, Flapping = false, Closed = _now, Telling = null, Muted = null };
-        foreach (var channel in alert.Told) Outbox.Add(closed, "closed", channel);
+        foreach (var channel in alert.Told) Outbox.Add(closed, "closed", channel, outcome);
         Put(closed);
     }
 

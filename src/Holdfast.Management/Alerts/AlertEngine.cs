@@ -19,7 +19,7 @@ public static class AlertEngine
         switch (input)
         {
             case AlertInput.Observed observed:
-                draft.Observe(observed.Source, observed.Signals);
+                draft.Observe(observed.Source, observed.Signals, observed.OutcomeOf);
                 break;
             case AlertInput.Happened happened:
                 draft.Count(happened.Signal, happened.At);

@@ -10,7 +10,11 @@ public abstract record AlertInput
     }
 
     /// <summary>All that a source sees now; what of it was open and is not among this is over. A source that could not look says nothing, and nothing of it closes.</summary>
-    public sealed record Observed(string Source, ImmutableArray<AlertSignal> Signals) : AlertInput;
+    public sealed record Observed(string Source, ImmutableArray<AlertSignal> Signals) : AlertInput
+    {
+        /// <summary>Gets why a signal is no longer seen, or null if its condition has become good.</summary>
+        public Func<AlertSignal, AlertOutcome?>? OutcomeOf { get; init; }
+    }
 
     /// <summary>Something happened once. What happened to one subject at one time counts once, however often it is told.</summary>
     public sealed record Happened(AlertSignal Signal, DateTimeOffset At) : AlertInput;

@@ -14,4 +14,11 @@ namespace Holdfast.Management.Alerts;
 /// <param name="Opened">Since when.</param>
 /// <param name="Count">How often.</param>
 /// <param name="Link">Where the console shows it, as it is when it is sent; null when the settings name no address.</param>
-public sealed record AlertMessage(string Kind, string Alert, string Rule, AlertSeverity Severity, string Subject, string Sentence, string Because, string Hint, DateTimeOffset Opened, int Count, string? Link = null);
+public sealed record AlertMessage(string Kind, string Alert, string Rule, AlertSeverity Severity, string Subject,
+    string Sentence, string Because, string Hint, DateTimeOffset Opened, int Count, string? Link = null)
+{
+    /// <summary>
+    /// Gets <c>replaced</c>, <c>accepted</c> or <c>deleted</c> if an alert closed without being resolved.
+    /// </summary>
+    public string? Outcome { get; init; }
+}

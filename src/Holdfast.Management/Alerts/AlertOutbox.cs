@@ -19,13 +19,20 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
     public static string SubjectOf(string channel) => $"channel:{channel}";
 
     /// <summary>Adds a message about an alert. Its id is made of what it is about, so that whoever decides it again decides the same message.</summary>
-    public void Add(Alert alert, string kind, string channel)
+    public void Add(Alert alert, string kind, string channel, AlertOutcome? outcome = null)
     {
+        var hint = kind != "closed" ? alert.Signal.Hint
+            : outcome?.Hint ?? "The alert is resolved. No action is needed.";
         var signal = alert.Signal;
         Add(new AlertDelivery
         {
             Id = $"{alert.Id}-{alert.Count}-{kind}{(kind == "escalated" ? alert.Steps : "")}-{channel}", Channel = channel, Created = now, NextTry = now,
-            Message = new(kind, alert.Id, alert.Rule, alert.Severity, signal.Subject, signal.Sentence, signal.Because, kind == "closed" ? "The alert is resolved. No action is needed." : signal.Hint, alert.Opened, alert.Count),
+            Message = new(
+                kind, alert.Id, alert.Rule, alert.Severity, signal.Subject, signal.Sentence, signal.Because, hint,
+                alert.Opened, alert.Count)
+            {
+                Outcome = settings.StoresOutcomes ? outcome?.Word : null,
+            },
         });
     }
 

@@ -13,6 +13,12 @@ public sealed record AlertSettings(ImmutableArray<AlertRule> Rules, ImmutableArr
     public ImmutableDictionary<string, AlertSeverity> MinSeverities { get; private init; } =
         ImmutableDictionary<string, AlertSeverity>.Empty;
 
+    /// <summary>Gets what tells whether an alert's subject no longer exists.</summary>
+    public Predicate<string> IsDeleted { get; init; } = _ => false;
+
+    /// <summary>Gets whether every node can read a queued message with an outcome, as from record format 5.</summary>
+    public bool StoresOutcomes { get; init; } = true;
+
     public static AlertSettings Of(
         ImmutableArray<AlertRule> rules,
         ImmutableArray<AlertChannel> channels,

@@ -47,7 +47,7 @@ internal static class AlertText
         var severity = message.Severity.ToString().ToLowerInvariant();
         return message.Kind switch
         {
-            "closed" => "resolved",
+            "closed" => message.Outcome ?? "resolved",
             "test" => "test",
             "escalated" => $"still {severity}",
             "flapping" => $"{severity}, flapping",

@@ -4,6 +4,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.History;
@@ -68,6 +69,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
             await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
             await ObservePoliciesAsync(cancellationToken);
+            await ObserveUnconfirmedAsync(roles, cancellationToken);
             _looked = time.GetTimestamp();
             await TellOfConsoleAsync(now, cancellationToken);
         }
@@ -81,7 +83,18 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         await TellAsync(VmSignals.Source, guests, cancellationToken);
         var all = policies.All;
         if (compliance.HasReported)
-            await TellAsync(ComplianceSignals.Source, ComplianceSignals.Of(compliance.Things, compliance.Unjudged, alerts.State.Alerts.Values, name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], now), cancellationToken);
+        {
+            var items = compliance.Things;
+            var broken = ComplianceSignals.Of(
+                items, compliance.Unjudged, alerts.State.Alerts.Values,
+                name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], now);
+            var observed = new AlertInput.Observed(ComplianceSignals.Source, broken)
+            {
+                OutcomeOf = signal => ComplianceSignals.OutcomeOf(signal, items),
+            };
+            await alerts.TellAsync(observed, cancellationToken);
+        }
+
         await TellAsync(ServiceSignals.Source, ServiceSignals.OfDatabase(repository.State.IsUp ? null : repository.State.Reason), cancellationToken);
         await TellAsync(VaultSignals.Source, VaultSignals.Of(vaults.All), cancellationToken);
         await TellAsync(VaultSignals.ProbeSource, VaultSignals.OfProbes(vaults.All, probes.StatusOf, alerts.State.Alerts.Values, probes.HasOwnTrigger), cancellationToken);
@@ -96,6 +109,14 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         var open = alerts.State.Alerts.Values.Where(alert => alert is { Holds: true, Source: InvalidPolicies.Source });
         var signals = _invalid.Observe(problems, [.. open.Select(one => one.Signal.Subject)], time.GetElapsedTime(0));
         return TellAsync(InvalidPolicies.Source, signals, cancellationToken);
+    }
+
+    private async Task ObserveUnconfirmedAsync(IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    {
+        // Asking for the format here also lets the alerts know of a finished upgrade.
+        var canUpdate = await format.IsReachedAsync(cancellationToken, PolicyJobKeys.SinceFormat);
+        var changes = policies.All.Select(one => (one, JobReconciliation.Of(policies.Compile(one), roles, canUpdate)));
+        await TellAsync(MisdirectedJobs.Source, MisdirectedJobs.Of(changes), cancellationToken);
     }
 
     private async Task TellOfNodesAsync(List<string> nodes, DateTimeOffset now, CancellationToken cancellationToken)

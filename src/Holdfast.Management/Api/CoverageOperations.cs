@@ -139,7 +139,7 @@ internal sealed class CoverageOperations(
                 ErrorKind.Conflict,
                 "coverage.policy-suspended",
                 $"Policy {present.Name} protects {item.Id}, but it is suspended.",
-                "Apply it again without 'suspended: true'."
+                "Remove 'suspended: true' from it."
             );
 
         var obstacle = present is null
@@ -148,7 +148,8 @@ internal sealed class CoverageOperations(
         if (obstacle is not null)
             wanted = wanted with { Retention = new() };
         var retention = obstacle is null
-            ? $"It deletes snapshots after {ProtectionPolicy.KeepWithin}."
+            ? $"It deletes snapshots after {ProtectionPolicy.KeepWithin}. "
+                + $"They can be recovered for another {ProtectionPolicy.UndoPeriod}."
             : $"It keeps all snapshots, because {obstacle}.";
 
         var applied = await policies.PutAsync(wanted.Name, present ?? wanted, by, cancellationToken);

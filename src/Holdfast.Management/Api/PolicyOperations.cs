@@ -9,7 +9,7 @@ namespace Holdfast.Management.Api;
 
 /// <summary>Policies, and what is protected by them.</summary>
 internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService statuses, ComplianceWatch compliance,
-    PolicyRunner runner, PolicyProbe probe)
+    PolicyRunner runner, PolicyProbe probe, Histories.RetentionPreviews retention)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -17,22 +17,30 @@ internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService stat
         PolicyApi.List.HandledBy((_, _) => Task.FromResult<ImmutableArray<Policy>>([.. desk.All.OrderBy(policy => policy.Name, StringComparer.Ordinal).Select(PolicyDesk.Numbered)])),
         PolicyApi.ListStatus.HandledBy((http, _) => statuses.ListAsync(http.RequestAborted)),
         PolicyApi.Get.HandledBy((http, _) => Task.FromResult(PolicyDesk.Numbered(desk.Require(NodeApi.Part(http, "name"))))),
-        PolicyApi.Put.HandledBy((http, by, policy) =>
-            desk.PutAsync(NodeApi.Part(http, "name"), policy, by, http.RequestAborted)),
-        PolicyApi.Delete.HandledBy(async (http, by) =>
+        PolicyApi.Put.HandledBy(async (http, by, policy) =>
         {
-            await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"Policy {NodeApi.Part(http, "name")} and its jobs deleted. Its snapshots are kept.";
+            var stop = http.RequestAborted;
+            var effects = await retention.OfBatchAsync(await desk.PlanAsync(policy, stop), stop);
+            return effects.AddTo(await desk.PutAsync(NodeApi.Part(http, "name"), policy, by, stop));
         }),
-        PolicyApi.Preview.HandledBy(async (http, by, policy) => await probe.AnnotateAsync(
-            await desk.PreviewAsync(policy, http.RequestAborted), policy, by, http.RequestAborted)),
+        PolicyApi.Preview.HandledBy(async (http, by, policy) =>
+        {
+            var batch = await desk.PlanAsync(policy, http.RequestAborted);
+            var effects = retention.OfBatchAsync(batch, http.RequestAborted);
+            var preview = await probe.AnnotateAsync(batch.Previews[0], batch.Policies[0], by, http.RequestAborted);
+            return (await effects).AddTo(preview);
+        }),
         // An empty item, as from an unset variable, must not select all of them.
         PolicyApi.Run.HandledBy((http, by) =>
             runner.RunAsync(NodeApi.Part(http, "name"), http.Request.Query["item"], by, http.RequestAborted)),
-        PolicyApi.Apply.HandledBy(async (http, by, yaml) => Booleans.Parse(http.Request.Query["dryRun"]) is true
-            ? await probe.AnnotateAsync(
-                await desk.WouldApplyAsync(yaml, by.Caller, http.RequestAborted), yaml, by, http.RequestAborted)
-            : await desk.ApplyAsync(yaml, by, http.RequestAborted)),
+        PolicyApi.Apply.HandledBy(async (http, by, yaml) =>
+        {
+            var stop = http.RequestAborted;
+            var effects = await retention.OfBatchAsync(await desk.BatchAsync(yaml, stop), stop);
+            return effects.AddTo(Booleans.Parse(http.Request.Query["dryRun"]) is true
+                ? await probe.AnnotateAsync(await desk.WouldApplyAsync(yaml, by.Caller, stop), yaml, by, stop)
+                : await desk.ApplyAsync(yaml, by, stop));
+        }),
         PolicyApi.ListItems.HandledBy((http, _) => Task.FromResult<ImmutableArray<ThingCompliance>>(
             [.. compliance.Things.Where(thing => (Text(http, "state") is not { } state || thing.State.ToString().Equals(state, StringComparison.OrdinalIgnoreCase)) && (Text(http, "policy") is not { } policy || thing.Policy == policy))])),
     ];

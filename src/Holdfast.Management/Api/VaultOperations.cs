@@ -14,7 +14,8 @@ namespace Holdfast.Management.Api;
 
 /// <summary>Vaults, what is in them, and restores.</summary>
 internal sealed class VaultOperations(
-    VaultDesk desk, VaultWatch probes, CapacityWatch capacity, SnapshotDesk snapshots, RestoreDesk restores)
+    VaultDesk desk, VaultWatch probes, CapacityWatch capacity, SnapshotDesk snapshots, RestoreDesk restores,
+    Policies.PolicyKeeper keeper)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -23,11 +24,14 @@ internal sealed class VaultOperations(
         VaultApi.Put.HandledBy(async (http, by, put) =>
         {
             var name = NodeApi.Part(http, "name");
-            var before = desk.All.FirstOrDefault(vault => vault.Name == name);
-            var warning = await desk.PutAsync(name, put, by, http.RequestAborted);
-            var saved = desk.Require(name);
-            var policies = before is not null && before.ForPolicies != saved.ForPolicies ? " Apply its policies again to update their jobs." : "";
-            return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{policies}{(saved.SheetUnsaved ? " Save its recovery sheet: without the password, the backups cannot be read." : "")}") { Warning = warning };
+            var (created, unfollowed) = await keeper.FollowAsync(
+                name, () => desk.PutAsync(name, put, by, http.RequestAborted), http.RequestAborted);
+            var (saved, warning) = (desk.Require(name), $"{created} {unfollowed}".Trim());
+            var sheet = " Save its recovery sheet: without the password, the backups cannot be read.";
+            return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{(saved.SheetUnsaved ? sheet : "")}")
+            {
+                Warning = warning.Length == 0 ? null : warning,
+            };
         }),
         VaultApi.Delete.HandledBy(async (http, by) =>
         {

@@ -7,7 +7,7 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Api;
 
 /// <summary>What keeps vaults in order: their passwords and locks, and work that takes its time, which is a job of its own.</summary>
-internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work)
+internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work, Policies.PolicyKeeper keeper)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -16,7 +16,11 @@ internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work)
             keys.CreateAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted)),
         VaultApi.ListKeys.HandledBy((http, _) => keys.ListAsync(NodeApi.Part(http, "name"), http.RequestAborted)),
         VaultApi.AddKey.HandledBy(async (http, by, asked) =>
-            new Done(await keys.AddAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
+        {
+            var (name, stop) = (NodeApi.Part(http, "name"), http.RequestAborted);
+            var (message, warning) = await keeper.FollowAsync(name, () => keys.AddAsync(name, asked, by, stop), stop);
+            return new Done(message) { Warning = warning };
+        }),
         VaultApi.RemoveKey.HandledBy((http, by) => keys.RemoveAsync(NodeApi.Part(http, "name"), NodeApi.Part(http, "key"), by, http.RequestAborted)),
         VaultApi.Unlock.HandledBy(async (http, by, asked) =>
             new Done(await keys.UnlockAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),

@@ -22,7 +22,9 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Approvals;
 
 /// <summary>How what a request is about is now, as a text that changes when that does: what was approved is done to what was looked at, or not at all.</summary>
-internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDesk vaults, PeopleDesk people, SettingsDesk settings)
+internal sealed class ActSubjects(
+    AgentLink agent, PolicyDesk policies, PolicyJobService jobs, Histories.UnmanagedService unmanaged, VaultDesk vaults,
+    PeopleDesk people, SettingsDesk settings)
 {
     /// <summary>The stamp of what a request is about; null of what changes all the time, or has nothing to compare.</summary>
     /// <exception cref="HoldfastException">It is not there, or nobody answers.</exception>
@@ -46,7 +48,20 @@ internal sealed class ActSubjects(AgentLink agent, PolicyDesk policies, VaultDes
             return Of((await RoleAsync(request.Name("role"), cancellationToken)).Declaration);
         if (request.Is(PolicyApi.Apply))
             return Of(JsonSerializer.Serialize(await policies.WouldApplyAsync(request.Text(), caller: null, cancellationToken), ApiJson.Default.ApplyResponse));
-        if (request.Is(PolicyApi.Delete))
+        if (request.Is(PolicyApi.Confirm))
+            return Of((await jobs.PlanConfirmationAsync(request.Name("name"), cancellationToken)).Preview.Diff);
+        if (request.BodyFor(RetentionApi.Adopt) is { } adopt)
+        {
+            var plan = await unmanaged.AdoptAsync(request.Name("name"), adopt, by: null, cancellationToken);
+            var rules = PolicyText.Write(policies.Require(request.Name("name")));
+            return Of($"{rules} {string.Join(' ', plan.Histories.Select(one => $"{one.Id} {one.Newest:O}"))}");
+        }
+
+        if (request.BodyFor(RetentionApi.Expire) is { } expire)
+            return Of((await unmanaged.ExpireAsync(request.Name("name"), expire, by: null, cancellationToken)).Message);
+        if (request.Is(VaultApi.Put))
+            return Of(vaults.All.FirstOrDefault(vault => vault.Name == request.Name("name"))?.Location ?? "");
+        if (request.Is(PolicyApi.Delete, PolicyApi.Rename))
             return Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy));
         if (request.Is(PolicyApi.Put))
             return Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : "");

@@ -4,6 +4,7 @@ using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Effects;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Vaults;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
 using YamlDotNet.RepresentationModel;
@@ -13,7 +14,12 @@ using static Holdfast.Contracts.Effects.Effect;
 namespace Holdfast.Management.Approvals;
 
 /// <summary>Judges the requests that declare, run or delete roles, jobs, syncs and policies.</summary>
-internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDeclarationSchema schema)
+internal sealed class DeclarationJudge(
+    AgentLink agent,
+    PolicyDesk policies,
+    Vaults.VaultDesk vaults,
+    IDeclarationSchema schema
+)
 {
     private const int MostNamed = 5;
 
@@ -71,11 +77,31 @@ internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDe
 
     public Impact OfPolicy(Policy policy)
     {
-        var batch = new PolicyBatch([policy], [], "");
+        var batch = new PolicyBatch([PolicyIdentities.Resolve(policy, policies.All)], [], "");
         batch.RequireUnchanged(policies.All);
         return batch.Changes(policies.All) is [{ Action: "update" }]
             ? Impact.Combine([OfRetention(policy), new(Configures, $"Change policy {policy.Name}", DeclarationChange)])
             : OfRetention(policy);
+    }
+
+    /// <summary>The jobs of policies follow their vault, so a new location redirects every backup.</summary>
+    /// <param name="needsApproval">Whether the request would be stored, where no secret may be.</param>
+    public Impact OfVault(string name, VaultPut put, Func<Impact, bool> needsApproval)
+    {
+        var present = vaults.All.FirstOrDefault(vault => vault.Name == name);
+        var (location, login) = VaultPlace.Split(put.Location ?? "");
+        if (!policies.All.Any(policy => policy.Vaults.Contains(name)) || present?.Location == location)
+            return new(Configures, $"Save vault {name}");
+
+        var impact = new Impact(Configures, $"Move vault {name} and its backups to {location}", VaultApi.Put.Acts);
+        return (put.VaultPassword ?? (object?)put.Login ?? login) is null || !needsApproval(impact)
+            ? impact
+            : throw new HoldfastException(
+                ErrorKind.Invalid,
+                "vault.invalid",
+                $"location: moving vault {name} needs approval, so it cannot come with a password or login.",
+                "Change the location first, and set the password or login afterwards. Nothing was changed."
+            );
     }
 
     public async Task<Impact> OfRunAsync(string job, CancellationToken cancellationToken)
@@ -93,7 +119,7 @@ internal sealed class DeclarationJudge(AgentLink agent, PolicyDesk policies, IDe
 
     // A new policy prunes whatever a deleted one of the same name has left.
     private Impact OfRetention(Policy policy) =>
-        policies.All.FirstOrDefault(known => known.Name == policy.Name) switch
+        PolicyIdentities.FindStored(policy, policies.All) switch
         {
             null when !policy.Retention.Keep.IsEmpty => new(
                 Deletes,

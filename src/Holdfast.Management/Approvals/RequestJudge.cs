@@ -45,6 +45,10 @@ internal sealed class RequestJudge(
             return await declarations.OfDeletionAsync(request.Name("role"), cancellationToken);
         if (request.BodyFor(PolicyApi.Put) is { } policy)
             return declarations.OfPolicy(policy with { Name = request.Name("name") });
+        if (request.BodyFor(VaultApi.Put) is { } vault)
+            return declarations.OfVault(request.Name("name"), vault, impact =>
+                impact.FindApproval(settings.Current.SecondPerson) is not null
+            );
         if (request.BodyFor(SettingsApi.Put) is { } asked)
             return new(contract.Effects, $"Set {settings.Require(asked, by)}", [.. ActsOf(settings.Current, asked)]);
 
@@ -82,6 +86,15 @@ internal sealed class RequestJudge(
         if (request.BodyFor(VaultApi.Forget) is { Keep: { } keep })
             return $"Forget snapshots in {request.Name("name")}, keeping "
                 + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"));
+        if (request.BodyFor(PolicyApi.Rename) is { } rename)
+            return $"Rename policy {request.Name("name")} to {rename.Name}";
+        if (request.Is(PolicyApi.Confirm))
+            return $"Overwrite or delete the jobs that differ from policy {request.Name("name")}";
+        if (request.BodyFor(RetentionApi.Adopt) is { } adopt)
+            return $"Put {(adopt.Histories is { } ids ? $"histories {string.Join(", ", ids)}" : "earlier snapshots")} "
+                + $"under the retention of policy {request.Name("name")}";
+        if (request.BodyFor(RetentionApi.Expire) is { } expire)
+            return $"Forget the snapshots of history {expire.History} in vault {request.Name("name")}";
         if (request.BodyFor(FleetApi.Restore) is { } files)
             return $"Restore {(files.Paths is [_, ..] paths ? string.Join(", ", paths) : "all files")} of snapshot "
                 + $"{files.Snapshot} to {files.Target} on fleet machine {request.Name("name")}, overwriting existing files";

@@ -5,6 +5,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
@@ -16,7 +17,9 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Compliance;
 
 /// <summary>Gathers what the compliance report is told from, every few seconds, and keeps the last report.</summary>
-internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, Vaults.VaultWatch vaults, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time, ILogger<ComplianceWatch> logger)
+internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, Vaults.VaultWatch vaults,
+    CoverageWatch coverage, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time,
+    ILogger<ComplianceWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
@@ -27,15 +30,17 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private readonly VerificationHistory _verifications = new(repository);
     private DateTimeOffset _sampled;
     private volatile bool _isOutdated;
-    private ImmutableArray<ThingCompliance> _reported = [];
+    private IReadOnlyList<ThingFacts> _facts = [];
+    private volatile Judgement _last = new([], null, []);
 
-    /// <summary>Gets the last report, with the vaults as they are now.</summary>
+    /// <summary>Gets the report, with the latest listings and with the vaults as they are now.</summary>
     public ImmutableArray<ThingCompliance> Things
     {
         get
         {
             var unreachable = policies.All.ToDictionary(policy => policy.Name, policy => vaults.Unreachable(policy.Vaults));
-            return [.. _reported.Select(thing => ComplianceReport.WithUnreachable(thing, unreachable.GetValueOrDefault(thing.Policy) ?? []))];
+            return [.. Judge().Select(
+                thing => ComplianceReport.WithUnreachable(thing, unreachable.GetValueOrDefault(thing.Policy) ?? []))];
         }
     }
 
@@ -59,7 +64,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             {
                 if (follower.Status is { } cluster)
                 {
-                    _reported = await ReportAsync(cluster, cancellationToken);
+                    _facts = await GatherAsync(cluster, cancellationToken);
                     HasReported = true;
                     await SampleAsync(cancellationToken);
                 }
@@ -76,13 +81,25 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         }
     }
 
-    private async Task<ImmutableArray<ThingCompliance>> ReportAsync(ClusterStatus cluster, CancellationToken cancellationToken)
+    // Every new listing counts at once, so that this report never contradicts coverage.
+    private ImmutableArray<ThingCompliance> Judge()
+    {
+        var (facts, listed, now) = (_facts, coverage.Result, time.GetUtcNow());
+        if (_last is var last && ReferenceEquals(last.Facts, facts) && ReferenceEquals(last.Listed, listed))
+            return last.Things;
+        ImmutableArray<ThingCompliance> things =
+            [.. facts.Select(one => ComplianceReport.Of(CopyVerdicts.WithListings(one, listed), now))];
+        _last = new(facts, listed, things);
+        return things;
+    }
+
+    private async Task<List<ThingFacts>> GatherAsync(ClusterStatus cluster, CancellationToken cancellationToken)
     {
         var all = policies.All;
         var unjudged = ImmutableHashSet.CreateBuilder<string>();
         var now = time.GetUtcNow();
         var jobs = all.IsEmpty ? [] : await agent.CallAsync(JobApi.List, cancellationToken);
-        var things = ImmutableArray.CreateBuilder<ThingCompliance>();
+        List<ThingFacts> things = [];
         foreach (var policy in all)
         {
             var compiled = policies.Compile(policy);
@@ -90,7 +107,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             {
                 // Something that it names is not known now, perhaps because a machine has not told yet: what was said of it last still stands.
                 unjudged.Add(policy.Name);
-                things.AddRange(_reported.Where(thing => thing.Policy == policy.Name));
+                things.AddRange(_facts.Where(thing => thing.Policy.Name == policy.Name));
                 continue;
             }
 
@@ -102,31 +119,34 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                     PolicyJob? Made(string purpose) => compiled.Jobs.FirstOrDefault(job => job.Purpose == purpose && job.Thing == thing.JobKey && job.Vault == vault);
                     var copy = await CopyAsync(vault, Made("backup"), jobs, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
-                    if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases && await CopyAsync(vault, logs, jobs, cancellationToken) is { Snapshots: { } more, NextDue: var due })
+                    if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases
+                        && await CopyAsync(vault, logs, jobs, cancellationToken)
+                            is { Snapshots: var more, NextDue: var due })
                         copy = copy with { Snapshots = [.. bases, .. more], NextDue = due ?? copy.NextDue };
                     string[] writers = [.. new[] { copy.Job, Made("log")?.Name }.OfType<string>()];
-                    var past = await _exposure.ReadAsync(writers, copy.Snapshots ?? [], now, cancellationToken);
+                    var past = await _exposure.ReadAsync(writers, copy.Snapshots, now, cancellationToken);
                     copies.Add(copy with { Past = past });
                 }
 
                 var owner = thing.Role is { } role ? cluster.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
                 var verifiers = compiled.Jobs.Where(job => job.Purpose == "proof" && job.Thing == thing.JobKey);
-                things.Add(ComplianceReport.Of(new ThingFacts
+                things.Add(new ThingFacts
                 {
                     Policy = policy, Thing = thing, Copies = [.. copies], Node = owner,
                     Proofs = await _verifications.ReadAsync(verifiers.Select(job => job.Name), cancellationToken),
                     RoleTakeover = thing.Role is { } name ? Takeover(await WinnerAsync(name, cancellationToken)) : null,
-                }, now));
+                });
             }
         }
 
         Unjudged = unjudged.ToImmutable();
-        return things.ToImmutable();
+        return things;
     }
 
     private async Task<VaultCopy> CopyAsync(string vault, PolicyJob? job, IReadOnlyList<JobInfo> jobs, CancellationToken cancellationToken)
     {
-        if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info) return new VaultCopy(vault, null, null, [], null, null, false, IsJobPending: job is not null && IsPending(job.Name));
+        if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info)
+            return new(vault, null, [], [], null, null, false, IsJobPending: job is not null && IsPending(job.Name));
         _missingSince.Remove(job.Name);
         var detail = await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken);
         var winner = await WinnerAsync(job.Name, cancellationToken);
@@ -143,7 +163,8 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     }
 
     // From the history while the database answers, else from the runs that the ledger keeps: protection is judged without the database too.
-    private async Task<ImmutableArray<TakenSnapshot>?> SnapshotsAsync(PolicyJob job, JobDetail detail, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<TakenSnapshot>> SnapshotsAsync(PolicyJob job, JobDetail detail,
+        CancellationToken cancellationToken)
     {
         var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null })
             .Select(run => new TakenSnapshot(DataTime.Of(run.Started!.Value, run.Figures), run.Ended!.Value,
@@ -189,6 +210,9 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     internal static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
 
     private static JobRun Describe(RunInfo run) => new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended, Retried = run.Retried, Figures = run.Figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
+
+    private sealed record Judgement(
+        IReadOnlyList<ThingFacts> Facts, CoverageResult? Listed, ImmutableArray<ThingCompliance> Things);
 
     private static partial class Log // Event ids 6200-6299: compliance.
     {

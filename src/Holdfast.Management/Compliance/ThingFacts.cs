@@ -33,7 +33,9 @@ public sealed record ThingFacts
 /// <summary>One thing in one vault.</summary>
 /// <param name="Vault">The vault.</param>
 /// <param name="Job">The job that makes its snapshots; null when it does not exist.</param>
-/// <param name="Snapshots">Its newest snapshots, in any order; null when nobody could ask.</param>
+/// <param name="Snapshots">
+/// What its newest runs have saved, in any order. Only a listing proves that it is there.
+/// </param>
 /// <param name="Runs">The last runs of the job, newest first.</param>
 /// <param name="NextDue">When the next run is due; null when none is by itself.</param>
 /// <param name="Takeover">How long a takeover of the job is expected to take if its node dies now; null when it was never measured.</param>
@@ -43,8 +45,13 @@ public sealed record ThingFacts
 /// <param name="IsJobPending">Whether the job has been missing so briefly that it may still be created automatically.</param>
 /// <param name="Past">The maximum age in the history; null if the snapshots cover the whole period.</param>
 public sealed record VaultCopy(
-    string Vault, string? Job, ImmutableArray<TakenSnapshot>? Snapshots, ImmutableArray<JobRun> Runs, DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null, bool IsJobPending = false,
-    PastExposure? Past = null);
+    string Vault, string? Job, ImmutableArray<TakenSnapshot> Snapshots, ImmutableArray<JobRun> Runs,
+    DateTimeOffset? NextDue, TimeSpan? Takeover, bool CanMove, double? Progress = null, string? Trouble = null,
+    bool IsJobPending = false, PastExposure? Past = null)
+{
+    /// <summary>Gets what the vault's listing shows; null while coverage cannot be evaluated.</summary>
+    public Coverage.PolicyCopy? Listing { get; init; }
+}
 
 /// <summary>The maximum age in the period before a time; null if it is unknown.</summary>
 public sealed record PastExposure(DateTimeOffset Until, TimeSpan? Worst);

@@ -52,6 +52,27 @@ internal sealed record ClusterTopology(ClusterStatus Cluster, IReadOnlyDictionar
 
     public bool IsClusterVolume(SharedVolumeSummary disk) => Roles.GetValueOrDefault(disk.Role)?.Volume is not null;
 
+    /// <summary>The mount points that a backup of a whole machine must hold.</summary>
+    public IEnumerable<string> LocalMountsOf(string node) =>
+        (Volumes.GetValueOrDefault(node) ?? [])
+            .Where(volume => volume is { IsLocal: true, IsReadOnly: false })
+            .Select(volume => volume.Mounts[0])
+            .Union(["/"]);
+
+    /// <summary>Places an item on a node or with a role. One with neither may be on any member.</summary>
+    public DataItem Place(DataItem item, string? node, string? role, IEnumerable<string> paths)
+    {
+        node ??= OnlyNode(role);
+        var present = node ?? (role is null ? null : OwnerOf(role));
+        return item with
+        {
+            Node = node,
+            Role = role,
+            Nodes = present is null ? PossibleOwners(role) : [present],
+            Paths = [.. paths.Select(path => Locate(path, present, role))],
+        };
+    }
+
     /// <summary>Finds the file system of a path, as a role or else a node sees it.</summary>
     public DataPath Locate(string path, string? node, string? role)
     {

@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Coverage;
 using Holdfast.Management.Compliance;
+using Holdfast.Model.Verdicts;
 
 namespace Holdfast.Management.Coverage;
 
@@ -13,7 +14,7 @@ internal static class CopyRules
     public static CoverageCopy WithRpo(CoverageCopy copy, TimeSpan? rpo, DateTimeOffset now)
     {
         var limit = rpo ?? ImpliedRpo.Unscheduled;
-        return copy with { RpoSeconds = limit.TotalSeconds, Stale = now - copy.Time > limit };
+        return copy with { RpoSeconds = limit.TotalSeconds, Stale = !Verdict.IsWithin(limit, copy.Time, now) };
     }
 
     /// <param name="item">It has at least one copy.</param>

@@ -18,6 +18,9 @@ internal sealed record CoverageInput(
 
     public IReadOnlyList<Policy> Policies { get; init; } = [];
 
+    /// <summary>Gets the items of those policies.</summary>
+    public IReadOnlyList<(Policy Policy, Policies.ProtectedThing Item)> PolicyItems { get; init; } = [];
+
     public CalendarBook Calendars { get; init; } = CalendarBook.Empty;
 
     public IReadOnlyList<Acceptance> Acceptances { get; init; } = [];

@@ -1,34 +1,43 @@
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Policies;
 using Holdfast.Management.Repository.Rows;
+using Holdfast.Model.Points;
 
 namespace Holdfast.Management.Coverage;
 
 /// <summary>Finds each item's usable restore points and its gaps (ADR 101 and 147). Pure.</summary>
 internal sealed class CoverageRules
 {
-    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
-
     private readonly CoverageInput _input;
-    private readonly string _manifest;
+    private readonly Eligibility _eligibility;
     private readonly StorageLocator _locator;
     private readonly ClosingCommands _commands;
-    private readonly List<(VaultJobFacts Job, SnapshotContent Declared)> _backups;
+    private readonly ContentIndex<(VaultJobFacts Job, SnapshotContent Declared)> _backups;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _walJobs;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _testJobs;
     private readonly ILookup<string, VaultJobFacts> _copyJobs;
     private readonly ILookup<string, VaultJobFacts> _checkJobs;
     private readonly ILookup<string, (string Finder, string Finding)> _damage;
-    private readonly List<Source> _sources;
+    private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyJobs;
+    private readonly ContentIndex<Source> _sources;
 
     private CoverageRules(CoverageInput input)
     {
         _input = input;
-        _manifest = SnapshotMatcher.ManifestPath(input.Topology.Cluster.Name, input.Topology.Cluster.Id);
+        _eligibility = new(input.Now)
+        {
+            AllowedSkew = Eligibility.VerdictSkew,
+            Cluster = input.Topology.Cluster.Id,
+            Predecessors = input.Predecessors,
+        };
         _locator = new(input.Topology);
-        _backups = [.. input.Jobs.Where(job => job.IsBackup).Select(job => (job, job.Declared(input.Topology)))];
+        var backups = input.Jobs.Where(job => job.IsBackup).ToList();
+        _backups = new([.. backups.Select(job => (job, job.Declared(input.Topology)))], backup => backup.Declared);
+        _policyJobs = backups.ToLookup(job => (job.Policy, job.Thing));
         _walJobs = input.Jobs.Where(job => job.IsWal).ToLookup(job => (job.Vault, job.Options.SnapshotHost()));
         _testJobs = input
             .Jobs.Where(job => job.Options is ProofJob)
@@ -48,12 +57,17 @@ internal sealed class CoverageRules
             .ToLookup(found => found.Vault, found => found.Damage);
 
         Dictionary<(string, string?), StoragePlace> places = [];
-        _sources =
-        [
-            .. from series in input.Series
+        var sources =
+            from series in input.Series
             join vault in input.Vaults on series.Vault equals vault.Location
-            select new Source(series, vault, PlaceOf(vault, series.Content.Node)),
-        ];
+            let usable = series.Snapshots.Where(one => Check(series.Content.Facts, one) == Objection.None)
+            select new Source(
+                series,
+                vault,
+                PlaceOf(vault, series.Content.Node),
+                [.. usable.OrderByDescending(one => one.Time)]
+            );
+        _sources = new([.. sources], source => source.Series.Content);
         _commands = new(
             [.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null), IsUsable(vault)))],
             input.IsPrivileged
@@ -74,12 +88,12 @@ internal sealed class CoverageRules
         }
     }
 
-    public static CoverageReport Evaluate(CoverageInput input)
+    public static CoverageResult Evaluate(CoverageInput input)
     {
         input = input with { Vaults = [.. input.Vaults.Select(vault => vault.At(input.Now))] };
         var rules = new CoverageRules(input);
         var items = new ItemInventory(input.Topology, input.Jobs).List().Select(rules.Evaluate).ToList();
-        return new(
+        var report = new CoverageReport(
             items,
             [
                 .. from vault in input.Vaults
@@ -102,20 +116,50 @@ internal sealed class CoverageRules
             ).ToDictionary(),
             Notices = [.. SealingNotices.Of(input), .. ChangedFileNotices.Of(items, input.Series)],
         };
+        return new(report, input.PolicyItems.SelectMany(one => rules.CopiesOf(one.Policy, one.Item)).ToDictionary());
     }
+
+    /// <summary>Judges an item of a policy by the same rules, in each vault that the policy names.</summary>
+    private IEnumerable<((string, string, string), PolicyCopy)> CopiesOf(Policy policy, ProtectedThing thing)
+    {
+        var item = thing.Class.DataOf(thing, _input.Topology);
+        var all = SourcesOf(item);
+        var jobs = _policyJobs[(policy.Name, thing.JobKey)].ToList();
+        foreach (var name in policy.Vaults)
+        {
+            if (_input.Vaults.FirstOrDefault(vault => vault.HasName(name)) is not { } vault)
+                continue;
+            var sources = all.FindAll(source => ReferenceEquals(source.Vault, vault));
+            var point = sources
+                .Where(source => WhyUnusable(source, item) is null)
+                .Max(source => source.Usable is [var newest, ..] ? TimeOf(source, newest) : (DateTimeOffset?)null);
+            var rpo = policy.Rpo ?? ImpliedRpoOf(vault, point ?? _input.Now, jobs) ?? ImpliedRpo.Unscheduled;
+            yield return (
+                (policy.Name, thing.Key, name),
+                new(vault.Problem is null, point, rpo)
+                {
+                    Problem = point is null && sources.Count > 0 ? WhyNewestIsUnusable(item, sources) : null,
+                    ListedRuns = vault.ListedRuns,
+                }
+            );
+        }
+    }
+
+    private List<Source> SourcesOf(DataItem item) =>
+        [.. _sources.Near(item).Where(source => item.Class.Holds(source.Series.Content, item))];
 
     private CoverageItem Evaluate(DataItem item)
     {
-        var sources = _sources.FindAll(source => SnapshotMatcher.Holds(source.Series.Content, item, _manifest));
+        var sources = SourcesOf(item);
         var jobs = JobsOf(item, sources);
         var data = item.Paths.Select(path => _locator.OfPath(path, item.Nodes is [var node] ? node : null)).ToList();
 
         List<(VaultState Vault, CoverageCopy Copy)> copies = [];
         List<(VaultState Vault, TestRestore Test)> tests = [];
-        foreach (var source in sources.Where(source => Objection(source, item) is null))
+        foreach (var source in sources.Where(source => WhyUnusable(source, item) is null))
         {
-            var usable = source.Series.Snapshots.Where(snapshot => Objection(source, snapshot) is null).ToList();
-            if (usable.MaxBy(snapshot => snapshot.Time) is { } newest)
+            var usable = source.Usable;
+            if (usable is [var newest, ..])
                 copies.Add((source.Vault, CopyOf(source, newest, item, data)));
             var location = VaultState.Normalize(source.Vault.Location);
             var testers = _testJobs[(location, source.Series.Content.Host)].Concat(_testJobs[(location, null)]);
@@ -230,7 +274,7 @@ internal sealed class CoverageRules
         var backups =
             from source in sources
             from snapshot in source.Series.Snapshots
-            where Objection(source, snapshot) is null
+            where (Check(source.Series.Content.Facts, snapshot) & ~Objection.LacksData) == 0
             select (source.Series.Content, snapshot);
         if (item.Kind == ItemKinds.Machine && MissingVolumeGap.Find(backups) is { } missing)
             yield return (CoverageGap.VolumeMissing, missing);
@@ -238,58 +282,67 @@ internal sealed class CoverageRules
             yield return gap;
     }
 
-    private string WhyNoRestorePoint(DataItem item, List<Source> sources)
+    private string WhyNoRestorePoint(DataItem item, List<Source> sources) =>
+        sources.Count > 0 ? $"It has no usable restore point. {WhyNewestIsUnusable(item, sources)}"
+        : _input.Vaults.Any(vault => vault.Problem is not null) ? "It has no backup in the vaults that could be listed."
+        : "It has no backup.";
+
+    private string WhyNewestIsUnusable(DataItem item, List<Source> sources)
     {
-        var all = sources.SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot));
-        if (all.OrderByDescending(one => one.snapshot.Time).FirstOrDefault() is not ({ } source, { } newest))
-            return _input.Vaults.Any(vault => vault.Problem is not null)
-                ? "It has no backup in the vaults that could be listed."
-                : "It has no backup.";
-        return $"It has no usable restore point. Its newest snapshot, {newest.Id[..Math.Min(8, newest.Id.Length)]} in vault "
-            + $"{source.Vault.Name}, {Objection(source, newest) ?? Objection(source, item)}.";
+        var (source, newest) = sources
+            .SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
+            .MaxBy(one => one.snapshot.Time);
+        return $"Its newest snapshot, {newest.Id[..Math.Min(8, newest.Id.Length)]} in vault {source.Vault.Name}, "
+            + $"{WhyUnusable(source.Series, newest) ?? WhyUnusable(source, item)}.";
     }
 
     /// <summary>Why no snapshot of a series is usable.</summary>
-    private string? Objection(Source source, DataItem item) =>
-        source.Series.Content.Facts switch
-        {
-            _ when source.Vault.Problem is not null => "cannot be confirmed, because the vault could not be listed",
-            _ when DamageOf(source.Vault).FirstOrDefault().Finder is { } finder =>
-                $"is in a vault that {finder} found damaged",
-            { SafetyCopy: true } => "is a safety copy",
-            { Repaired: true } => "lost data and was repaired",
-            { Incomplete: true } => "is incomplete",
-            _ => SnapshotMatcher.ContentProblem(source.Series.Content, item)
-                ?? SnapshotMatcher.ConsistencyProblem(source.Series.Content, item),
-        };
+    private string? WhyUnusable(Source source, DataItem item) =>
+        source.Vault.Problem is not null ? "cannot be confirmed, because the vault could not be listed"
+        : DamageOf(source.Vault).FirstOrDefault().Finder is { } finder ? $"is in a vault that {finder} found damaged"
+        : SnapshotMatcher.ContentProblem(source.Series.Content, item)
+            ?? SnapshotMatcher.ConsistencyProblem(source.Series.Content, item);
 
     // Any snapshot may refer to the lost data, until a check shows that none does.
     private IEnumerable<(string Finder, string Finding)> DamageOf(VaultState vault) =>
         _damage[VaultState.Normalize(vault.Location)];
 
-    private string? Objection(Source source, SeriesSnapshot snapshot) =>
-        snapshot.IsInTrash ? "is in the trash"
-        : snapshot.Time > _input.Now + ClockSkew ? "is dated in the future"
-        : IsForeign(source.Series.Content.Facts.Cluster, snapshot.Time) ? "belongs to another cluster"
-        : null;
+    private string? WhyUnusable(SnapshotSeries series, SeriesSnapshot snapshot) =>
+        Check(series.Content.Facts, snapshot) switch
+        {
+            Objection.None => null,
+            var all when all.HasFlag(Objection.InTrash) => "is in the trash",
+            var all when all.HasFlag(Objection.InFuture) => "is dated in the future",
+            var all when all.HasFlag(Objection.OtherCluster) => "belongs to another cluster",
+            var all when all.HasFlag(Objection.SafetyCopy) => "is a safety copy",
+            _ => series.Content.Facts.Repaired ? "lost data and was repaired" : "is incomplete",
+        };
 
-    private bool IsForeign(string? cluster, DateTimeOffset time) =>
-        cluster is not null
-        && cluster != _input.Topology.Cluster.Id
-        && !(_input.Predecessors.TryGetValue(cluster, out var restored) && time <= restored);
+    private Objection Check(CatalogFacts facts, SeriesSnapshot snapshot) =>
+        _eligibility.Check(
+            snapshot.Time,
+            facts.Cluster,
+            snapshot.IsInTrash,
+            facts.SafetyCopy,
+            facts.Incomplete || facts.Repaired
+        );
+
+    /// <summary>
+    /// WAL extends only a base backup in the same vault. A run without new WAL saves no snapshot, but counts.
+    /// </summary>
+    private DateTimeOffset TimeOf(Source source, SeriesSnapshot snapshot) =>
+        source.Series.Content is { Facts.DatabaseBackup: not null, Host: var database }
+            ? _walJobs[(VaultState.Normalize(source.Vault.Location), database)]
+                .Select(job => job.WalSaved)
+                .OfType<DateTimeOffset>()
+                .Where(saved => !_eligibility.IsInFuture(saved))
+                .Append(snapshot.Time)
+                .Max()
+            : snapshot.Time;
 
     private CoverageCopy CopyOf(Source source, SeriesSnapshot snapshot, DataItem item, List<StoragePlace> data)
     {
-        var (content, place) = (source.Series.Content, source.Place);
-        // WAL extends only a base backup in the same vault. A run without new WAL saves no snapshot, but counts.
-        var wal = content.Facts.DatabaseBackup is null
-            ? []
-            : _walJobs[(VaultState.Normalize(source.Vault.Location), content.Host)];
-        var time = wal.Select(job => job.WalSaved)
-            .Where(saved => saved <= _input.Now + ClockSkew)
-            .Append(snapshot.Time)
-            .Max()!
-            .Value;
+        var (content, place, time) = (source.Series.Content, source.Place, TimeOf(source, snapshot));
         var offNode = place.IsOffNode(item.Nodes, data);
         return new(
             source.Vault.Name,
@@ -313,9 +366,9 @@ internal sealed class CoverageRules
         var hosts = sources.Select(source => source.Series.Content.Host).ToHashSet();
         return
         [
-            .. from backup in _backups
+            .. from backup in _backups.Near(item, hosts)
             where
-                SnapshotMatcher.Holds(backup.Declared, item, _manifest)
+                item.Class.Holds(backup.Declared, item)
                 || (
                     backup.Declared.Paths.Count == 0
                     && backup.Declared.Host == backup.Job.Name
@@ -335,5 +388,11 @@ internal sealed class CoverageRules
         && SnapshotMatcher.ContentProblem(last, item) is null
         && SnapshotMatcher.ConsistencyProblem(last, item) is not null;
 
-    private sealed record Source(SnapshotSeries Series, VaultState Vault, StoragePlace Place);
+    /// <param name="Usable">Its eligible snapshots, the newest first.</param>
+    private sealed record Source(
+        SnapshotSeries Series,
+        VaultState Vault,
+        StoragePlace Place,
+        List<SeriesSnapshot> Usable
+    );
 }

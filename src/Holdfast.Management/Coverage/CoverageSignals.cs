@@ -59,6 +59,23 @@ internal static class CoverageSignals
         ];
     }
 
+    /// <summary>Why a gap has no signal any more; null if it has closed.</summary>
+    public static AlertOutcome? OutcomeOf(AlertSignal signal, CoverageReport report)
+    {
+        // The summaries of several gaps name no item.
+        if (signal.Subject.LastIndexOf('/') is not (> 0 and var end))
+            return null;
+        var (id, kind) = (signal.Subject[Prefix.Length..end], signal.Subject[(end + 1)..]);
+        if (report.Items.FirstOrDefault(item => item.Id == id) is not { } item)
+            return AlertOutcome.Deleted;
+
+        // Without a restore point, the other gaps are not reported.
+        var gap = item.Gaps.FirstOrDefault(gap => gap.Kind == kind || gap.Kind == CoverageGap.NoRestorePoint);
+        return gap is null ? null
+            : gap.Accepted is null ? AlertOutcome.Replaced
+            : AlertOutcome.Accepted;
+    }
+
     private static string Describe(string kind) =>
         kind switch
         {

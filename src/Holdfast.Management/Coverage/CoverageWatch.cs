@@ -12,6 +12,7 @@ using Holdfast.Management.Policies;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Vaults;
+using Holdfast.Model.Verdicts;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Coverage;
@@ -36,21 +37,31 @@ internal sealed partial class CoverageWatch(
     private const int SmallCatalog = 5000;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     private readonly SeriesCache _series = new(repository, time);
 
     // A listing outlives the request that began it.
     private CancellationToken _stopping;
     private string? _lastError;
+    private volatile bool _isOutdated;
 
     /// <summary>Gets the last report; null before the first, and while coverage cannot be evaluated.</summary>
-    public CoverageReport? Latest { get; private set; }
+    public CoverageReport? Latest => Result?.Report;
+
+    /// <summary>Gets that report with what it found for each policy.</summary>
+    public CoverageResult? Result { get; private set; }
+
+    /// <summary>Brings the next evaluation forward, because a run has ended.</summary>
+    public void MarkOutdated() => _isOutdated = true;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _stopping = cancellationToken;
         while (true)
         {
+            _isOutdated = false;
+            var started = time.GetTimestamp();
             try
             {
                 await PublishAsync(cancellationToken);
@@ -59,25 +70,28 @@ internal sealed partial class CoverageWatch(
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
                 // Whatever it was, a report must not end the service.
-                Latest = null;
+                Result = null;
                 if (_lastError != error.Message)
                     Log.NotEvaluated(logger, error.Message);
                 _lastError = error.Message;
             }
 
-            await Task.Delay(Latest is null ? RetryInterval : Interval, time, cancellationToken);
+            // An early evaluation is followed by a rest of four times its length.
+            var (earliest, latest) = (time.GetElapsedTime(started) * 4, Latest is null ? RetryInterval : Interval);
+            for (var waited = TimeSpan.Zero; waited < latest && !(_isOutdated && waited > earliest); waited += Tick)
+                await Task.Delay(Tick, time, cancellationToken);
         }
     }
 
     /// <summary>Evaluates coverage for a user.</summary>
     /// <exception cref="HoldfastException">Code <c>repository.down</c>, or what the agent says.</exception>
     public async Task<CoverageReport> ReportAsync(CancellationToken cancellationToken) =>
-        (await EvaluateAsync(inBackground: false, cancellationToken)).Report;
+        (await EvaluateAsync(inBackground: false, cancellationToken)).Result.Report;
 
     private async Task PublishAsync(CancellationToken cancellationToken)
     {
         var accepted = acceptances.All;
-        var (report, isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
+        var ((report, _), isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
         if (!isSettled)
             return; // After a failover, alerts stay as they are until every vault was tried.
 
@@ -88,11 +102,15 @@ internal sealed partial class CoverageWatch(
         var hasOwnTrigger =
             report.Summary.OpenGaps == 0 || await format.IsReachedAsync(cancellationToken, CoverageSignals.SinceFormat);
         var signals = CoverageSignals.Of(report, open, hasOwnTrigger).AddRange(FleetCoverage.Signals(report, open));
-        await alerts.TellAsync(new AlertInput.Observed(CoverageSignals.Source, signals), cancellationToken);
+        var observed = new AlertInput.Observed(CoverageSignals.Source, signals)
+        {
+            OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, report),
+        };
+        await alerts.TellAsync(observed, cancellationToken);
         await acceptances.RemoveClosedAsync(report, accepted, cancellationToken);
     }
 
-    private async Task<(CoverageReport Report, bool IsSettled)> EvaluateAsync(
+    private async Task<(CoverageResult Result, bool IsSettled)> EvaluateAsync(
         bool inBackground,
         CancellationToken cancellationToken
     )
@@ -111,10 +129,15 @@ internal sealed partial class CoverageWatch(
             cancellationToken
         );
 
-        var (report, isSettled) = await JudgeAsync();
+        var (result, isSettled) = await JudgeAsync();
 
         // A gap may have been closed by a run that is not listed yet.
-        var urgent = UrgentVaults(report, jobs);
+        var urgent = UrgentVaults(result.Report, jobs);
+        urgent.UnionWith(
+            from copy in result.Copies
+            where !Verdict.IsWithin(copy.Value.Rpo, copy.Value.Point, time.GetUtcNow())
+            select VaultState.Normalize(vaults.LocationOf(copy.Key.Vault))
+        );
         if (
             sources
                 .Where(source =>
@@ -127,14 +150,14 @@ internal sealed partial class CoverageWatch(
         )
         {
             await WaitForListingsAsync(behind, cancellationToken);
-            (report, isSettled) = await JudgeAsync();
+            (result, isSettled) = await JudgeAsync();
         }
 
         if (isSettled)
-            Latest = report;
-        return (report, isSettled);
+            Result = result;
+        return (result, isSettled);
 
-        async Task<(CoverageReport, bool)> JudgeAsync()
+        async Task<(CoverageResult, bool)> JudgeAsync()
         {
             var settled = sources.All(lister.WasTried);
             var states = sources.Select(lister.StateOf).ToList();
@@ -144,11 +167,16 @@ internal sealed partial class CoverageWatch(
             {
                 IsPrivileged = Environment.IsPrivilegedProcess,
                 Policies = policies.All,
+                PolicyItems =
+                [
+                    .. policies.All.SelectMany(one => policies.Compile(one).Things, (policy, item) => (policy, item)),
+                ],
                 Calendars = calendars,
                 Acceptances = acceptances.All,
                 Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),
             };
-            return (FleetCoverage.Extend(CoverageRules.Evaluate(input), machines, input), settled);
+            var found = CoverageRules.Evaluate(input);
+            return (found with { Report = FleetCoverage.Extend(found.Report, machines, input) }, settled);
         }
     }
 

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Coverage;
 
@@ -7,6 +8,12 @@ namespace Holdfast.Management.Coverage;
 internal sealed record DataItem(string Kind, string Name, IReadOnlyList<PolicyThing> Selection)
 {
     public string Id => $"{Kind}:{Name}";
+
+    /// <summary>Gets the kind of policy item that decides which snapshots hold it.</summary>
+    public ItemKind Class { get; init; } = ItemKindCatalog.Default.Of(ThingKind.Tree);
+
+    /// <summary>Gets whether its files are of no use if they were read while they changed.</summary>
+    public bool NeedsConsistency { get; init; }
 
     /// <summary>Gets the only node on which it can be; null if it moves or is on several.</summary>
     public string? Node { get; init; }
@@ -22,7 +29,7 @@ internal sealed record DataItem(string Kind, string Name, IReadOnlyList<PolicyTh
     /// <summary>Gets whether a file backup would now record each of its paths: a data directory, or a running VM's disks.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>Gets the names under which a database is backed up.</summary>
+    /// <summary>Gets the names under which a database is backed up, or the path of a manifest.</summary>
     public IReadOnlyList<string> BackupNames { get; init; } = [];
 
     /// <summary>Gets a database's system identifier; null if it is unknown.</summary>

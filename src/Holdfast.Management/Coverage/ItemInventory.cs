@@ -2,6 +2,8 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Coverage;
 
@@ -46,29 +48,24 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
 
     private static PolicyThing DisksOf(string role) => Select(ThingKind.SharedVolume, $"{role}/*");
 
-    private DataItem Cluster() =>
-        new(ItemKinds.Cluster, topology.Cluster.Name, [Select(ThingKind.Cluster, topology.Cluster.Name)])
-        {
-            Nodes = topology.Members,
-        };
+    /// <summary>Describes an item of a policy as its own kind does.</summary>
+    private DataItem Whole(ThingKind type, string name, string? node)
+    {
+        var item = new ProtectedThing(type, name, node, null, [], []);
+        return item.Class.DataOf(item, topology) with { Selection = [Select(type, name)] };
+    }
+
+    private DataItem Cluster() => Whole(ThingKind.Cluster, topology.Cluster.Name, null);
 
     private IEnumerable<DataItem> Machines() =>
         from node in topology.Cluster.Nodes
         where node.Kind != NodeKind.Witness
-        let mounts = (topology.Volumes.GetValueOrDefault(node.Name) ?? [])
-            .Where(volume => volume is { IsLocal: true, IsReadOnly: false })
-            .Select(volume => volume.Mounts[0])
-        select At(
-            new(ItemKinds.Machine, node.Name, [Select(ThingKind.Machine, node.Name)]),
-            node.Name,
-            null,
-            mounts.Union(["/"])
-        );
+        select Whole(ThingKind.Machine, node.Name, node.Name);
 
     private IEnumerable<DataItem> Disks() =>
         from disk in topology.Disks
         let isVolume = topology.IsClusterVolume(disk)
-        select At(
+        select topology.Place(
             new(isVolume ? ItemKinds.Volume : ItemKinds.Disk, isVolume ? disk.Role : disk.Id, [DisksOf(disk.Role)]),
             null,
             disk.Role,
@@ -87,6 +84,8 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
             var backups = jobs.Select(job => job.Options).OfType<DatabaseJob>().Where(job => job.Role == name);
             yield return new(ItemKinds.Database, name, [Select(ThingKind.Database, name)])
             {
+                Class = ItemKindCatalog.Default.Of(ThingKind.Database),
+                NeedsConsistency = true,
                 Role = name,
                 Nodes = topology.PossibleOwners(name),
                 SystemId = topology.SystemIds.GetValueOrDefault(name),
@@ -115,11 +114,13 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
                 };
             var item = new DataItem(ItemKinds.Database, name, [selection])
             {
+                Class = ItemKindCatalog.Default.Of(ThingKind.Database),
+                NeedsConsistency = true,
                 BackupNames = server.BackupNames,
                 IsRecorded = server.Data is not null,
                 RoleDisks = [.. disks.Select(disk => disk.Id)],
             };
-            yield return At(
+            yield return topology.Place(
                 item,
                 server.Node,
                 server.Role,
@@ -136,9 +137,15 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
             foreach (var machine in machines)
             {
                 var name = machines.Count == 1 ? role.Name.Value : $"{role.Name}/{machine.Name}";
-                var item = At(new(ItemKinds.VirtualMachine, name, []), null, role.Name.Value, machine.Phrases("disks"));
+                var item = topology.Place(
+                    new(ItemKinds.VirtualMachine, name, []),
+                    null,
+                    role.Name.Value,
+                    machine.Phrases("disks")
+                );
                 yield return item with
                 {
+                    NeedsConsistency = true,
                     IsRecorded = topology.OwnerOf(role.Name.Value) is not null,
                     Selection =
                     [
@@ -160,7 +167,7 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
         from endpoint in sync.Endpoints
         let node = endpoint.Role is null ? endpoint.Node : null
         let selection = Select(ThingKind.Tree, Path.TrimEndingDirectorySeparator(endpoint.Path), node, endpoint.Role)
-        select At(
+        select topology.Place(
             new(ItemKinds.SyncEndpoint, $"{sync.Name}/{endpoint.Name}", [selection]),
             node,
             endpoint.Role,
@@ -180,19 +187,10 @@ internal sealed class ItemInventory(ClusterTopology topology, IReadOnlyList<Vaul
             job.Role
         )
         let name = NameOf(path, job.Node, job.Role)
-        select At(new(isImage ? ItemKinds.Image : ItemKinds.Directory, name, [selection]), job.Node, job.Role, [path]);
-
-    /// <summary>Places an item on a node or with a role. One with neither may be on any member.</summary>
-    private DataItem At(DataItem item, string? node, string? role, IEnumerable<string> paths)
-    {
-        node ??= topology.OnlyNode(role);
-        var present = node ?? (role is null ? null : topology.OwnerOf(role));
-        return item with
-        {
-            Node = node,
-            Role = role,
-            Nodes = present is null ? topology.PossibleOwners(role) : [present],
-            Paths = [.. paths.Select(path => topology.Locate(path, present, role))],
-        };
-    }
+        select topology.Place(
+            new(isImage ? ItemKinds.Image : ItemKinds.Directory, name, [selection]),
+            job.Node,
+            job.Role,
+            [path]
+        );
 }

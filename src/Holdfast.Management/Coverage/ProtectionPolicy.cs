@@ -10,6 +10,7 @@ namespace Holdfast.Management.Coverage;
 internal static class ProtectionPolicy
 {
     public const string KeepWithin = "30d";
+    public const string UndoPeriod = "7d";
     private const int HashDigits = 6;
 
     /// <summary>Items with the same selection, such as the disks of a role, get the same policy.</summary>
@@ -31,7 +32,11 @@ internal static class ProtectionPolicy
             Things = [.. item.Selection],
             Vaults = [vault.Name],
             Schedule = new() { When = "every 24h", Required = node is null ? [] : [node] },
-            Retention = new() { Keep = ImmutableSortedDictionary<string, string>.Empty.Add("within", KeepWithin) },
+            Retention = new()
+            {
+                Keep = ImmutableSortedDictionary<string, string>.Empty.Add("within", KeepWithin),
+                Delay = UndoPeriod,
+            },
             Rpo = hasWal ? TimeSpan.FromMinutes(15) : TimeSpan.FromHours(36),
         };
     }

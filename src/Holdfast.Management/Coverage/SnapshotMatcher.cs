@@ -11,28 +11,18 @@ internal static class SnapshotMatcher
 
     public static string ManifestPath(string name, string id) => $"/holdfast-cluster/{name}/{id}/manifest.json";
 
-    /// <param name="manifest">The <see cref="ManifestPath"/> of this cluster.</param>
-    public static bool Holds(SnapshotContent content, DataItem item, string manifest)
+    /// <summary>Whether a snapshot of files holds every path of an item.</summary>
+    public static bool HoldsFiles(SnapshotContent content, DataItem item)
     {
-        if (content.Facts.DatabaseBackup is { } type)
-            return type != "log" && item.Kind == ItemKinds.Database && IsBackupOf(content, item);
-
-        switch (item.Kind)
+        if (content.Facts.DatabaseBackup is not null)
+            return false;
+        for (var index = 0; index < item.Paths.Count; index++)
         {
-            case ItemKinds.Cluster:
-                return content.Paths.Contains(manifest);
-            case ItemKinds.Machine:
-                return content.Node == item.Node
-                    && (content.Facts.Machine || item.Paths.All(path => content.Paths.Contains(path.Path)));
-            default:
-                foreach (var path in item.Paths)
-                {
-                    if (!HoldsFiles(content, item, path))
-                        return false;
-                }
-
-                return item.Paths.Count > 0;
+            if (!HoldsFiles(content, item, item.Paths[index]))
+                return false;
         }
+
+        return item.Paths.Count > 0;
     }
 
     /// <summary>The consistency of the item's data. That of the whole snapshot is lower if it has other, live files.</summary>
@@ -48,6 +38,13 @@ internal static class SnapshotMatcher
     {
         if (content.Facts.DatabaseId is { } saved && item.SystemId is { } current && saved != current)
             return $"is of the database with system identifier {saved}, but {item.Name} now has {current}";
+
+        if (
+            content.Facts.Source is { } origin
+            && item is { IsRecorded: true, Paths: [var directory] }
+            && Path.TrimEndingDirectorySeparator(origin) != directory.Path
+        )
+            return $"is of the data directory {origin}, and not of {directory.Path}";
 
         foreach (var data in item.Paths)
         {
@@ -77,14 +74,14 @@ internal static class SnapshotMatcher
         var isExpected =
             item.Paths.Any(data => recorded?.ContainsKey(data.Path) == true)
             || (item.IsRecorded && content.Facts.Consistency is "crash" or "application");
-        return item.Kind is ItemKinds.Database or ItemKinds.VirtualMachine && isExpected && missing is [var first, ..]
+        return item.NeedsConsistency && isExpected && missing is [var first, ..]
             ? $"has no record of {first.Path}"
             : null;
     }
 
     /// <summary>Why the files of a database or VM in such a snapshot may be torn; null if they are not.</summary>
     public static string? ConsistencyProblem(SnapshotContent content, DataItem item) =>
-        item.Kind is not (ItemKinds.Database or ItemKinds.VirtualMachine) || content.Facts.DatabaseBackup is not null
+        !item.NeedsConsistency || content.Facts.DatabaseBackup is not null
             ? null
             : ConsistencyOf(content, item) switch
             {
@@ -95,11 +92,6 @@ internal static class SnapshotMatcher
                 "live" => "is a live copy of files that could change",
                 _ => "is a copy of files whose consistency is unknown",
             };
-
-    // Its paths are the same for every database, so only its name tells which one it is.
-    private static bool IsBackupOf(SnapshotContent content, DataItem item) =>
-        item.BackupNames.Contains(content.Host)
-        && (item.Role is not null || (item.Node ?? content.Node) == content.Node);
 
     private static bool HoldsFiles(SnapshotContent content, DataItem item, DataPath data)
     {

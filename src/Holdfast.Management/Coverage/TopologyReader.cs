@@ -122,13 +122,15 @@ internal sealed class TopologyReader(
         }
     }
 
-    private async Task<IReadOnlyDictionary<string, RoleSpec>> RolesAsync(
+    /// <summary>Returns every role by name. Those of a large cluster may be a minute old.</summary>
+    public async Task<IReadOnlyDictionary<string, RoleSpec>> RolesAsync(
         bool inBackground,
         CancellationToken cancellationToken
     )
     {
         if (
             _roles is { Specs.Count: > MaxUncachedRoles } cached
+            && cached.Generation == policies.Generation
             && follower.Status is { } cluster
             && cluster.Roles.Count == cached.Specs.Count
             && cluster.Roles.All(role => cached.Specs.ContainsKey(role.Name))
@@ -136,10 +138,11 @@ internal sealed class TopologyReader(
         )
             return cached.Specs;
 
+        var generation = policies.Generation;
         var specs = (await policies.RolesAsync(cancellationToken))
             .DistinctBy(role => role.Name)
             .ToDictionary(role => role.Name.Value);
-        _roles = new(time.GetTimestamp(), specs);
+        _roles = new(time.GetTimestamp(), generation, specs);
         return specs;
     }
 
@@ -161,5 +164,5 @@ internal sealed class TopologyReader(
         }
     }
 
-    private sealed record CachedRoles(long At, Dictionary<string, RoleSpec> Specs);
+    private sealed record CachedRoles(long At, int Generation, Dictionary<string, RoleSpec> Specs);
 }

@@ -41,8 +41,10 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         var failure = last is not null && IsOnlySlow(source) ? null : Unreachable(source);
         return new(source.Location, source.RegisteredName)
         {
+            Aliases = source.Aliases,
             Listed = last?.Listed,
             ListedOn = last?.Nodes ?? [],
+            ListedRuns = (last?.Source.Runs ?? []).ToHashSet(),
             Damage = last?.Damage,
             FailedTests = last?.FailedTests,
             SlowSince = source.Access.Select(probes.SlowSince).Append(overdue).Min(),

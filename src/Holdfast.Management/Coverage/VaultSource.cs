@@ -14,6 +14,9 @@ internal sealed record VaultSource(
     IReadOnlyList<string> Runs
 )
 {
+    /// <summary>Gets every name under which its location is registered.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
     /// <summary>The registered vaults, and the others that a job has written to. Pure.</summary>
     public static IReadOnlyList<VaultSource> Of(
         IReadOnlyList<VaultRecord> registered,
@@ -35,7 +38,10 @@ internal sealed record VaultSource(
                 same.First().Name,
                 [.. same.DistinctBy(vault => NodeKey(same.Key, vault))],
                 RunsIn(same.Key)
-            ),
+            )
+            {
+                Aliases = [.. same.Select(vault => vault.Name)],
+            },
             .. from same in writers
             where !named.Contains(same.Key) && same.Any(job => job.Options is not CheckJob)
             let access = same.Where(job => job.Options is not CheckJob)
@@ -44,8 +50,10 @@ internal sealed record VaultSource(
             select new VaultSource(access.First().Location, null, [.. access], RunsIn(same.Key)),
         ];
 
-        List<string> RunsIn(string vault) => [.. writers[vault].Select(job => $"{job.Name}:{job.Info!.Last!.Id}")];
+        List<string> RunsIn(string vault) => [.. writers[vault].Select(job => RunKey(job.Name, job.Info!.Last!.Id))];
     }
+
+    public static string RunKey(string job, string run) => $"{job}:{run}";
 
     private static string? NodeKey(string location, VaultRecord vault) =>
         VaultPlace.IsOnServer(location) ? null : vault.Node;

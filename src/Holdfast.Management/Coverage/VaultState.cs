@@ -11,10 +11,16 @@ internal sealed record VaultState(string Location, string? RegisteredName)
 {
     public string Name => RegisteredName ?? VaultPlace.Split(Location).Place;
 
+    /// <summary>Gets the other names under which its location is registered.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
     public DateTimeOffset? Listed { get; init; }
 
     /// <summary>Gets the nodes that listed it. A directory is wherever they have that path.</summary>
     public IReadOnlyList<string> ListedOn { get; init; } = [];
+
+    /// <summary>Gets the last run of each of its jobs at that time, as <c>JOB:RUN</c>.</summary>
+    public IReadOnlySet<string> ListedRuns { get; init; } = new HashSet<string>();
 
     /// <summary>Gets why its catalog cannot be trusted; null if it can.</summary>
     public string? Problem { get; init; }
@@ -36,6 +42,8 @@ internal sealed record VaultState(string Location, string? RegisteredName)
                 Problem = $"It has not answered since {Words.Time(SlowSince!.Value)}.",
             }
             : this;
+
+    public bool HasName(string name) => RegisteredName == name || Aliases.Contains(name);
 
     public static string Normalize(string location) => location.Length > 1 ? location.TrimEnd('/') : location;
 }

@@ -164,6 +164,6 @@ internal static class FleetCoverage
         };
         var name = ProtectionPolicy.ShortName(machine.Name, $"{Kind}:{machine.Name}");
         return $"printf %s '{{kind: Policy, name: {name}, fleet: [{{machines: {machine.Name}, paths: [{path}]}}], "
-            + "schedule: every 24h, rpo: 3d, retention: {keep: {within: 30d}}}' | holdfast apply -f -";
+            + "schedule: every 24h, rpo: 3d, retention: {keep: {within: 30d}, delay: 7d}}' | holdfast apply -f -";
     }
 }

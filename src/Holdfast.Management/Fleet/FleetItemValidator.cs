@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Fleet;
 
@@ -29,7 +29,7 @@ internal static partial class FleetItemValidator
         "command-timeout",
     ];
 
-    public static void Validate(Policy policy, Action<string, string> report)
+    public static void Validate(Policy policy, ItemKindCatalog kinds, Action<string, string> report)
     {
         if (policy.Fleet is not { } items)
             return;
@@ -46,10 +46,13 @@ internal static partial class FleetItemValidator
                 continue;
             }
 
-            if (!names.Add(FleetJobCompiler.NameOf(item)))
-                report(field, $"is the second item named {FleetJobCompiler.NameOf(item)}. Give it its own 'name'.");
+            if (!names.Add(FleetJobCompiler.NameOf(item, kinds)))
+                report(
+                    field,
+                    $"is the second item named {FleetJobCompiler.NameOf(item, kinds)}. Give it its own 'name'."
+                );
             CheckSelection(item, field, report);
-            CheckSource(item, field, report);
+            CheckSource(item, kinds, field, report);
         }
 
         CheckPolicyKeys(policy, report);
@@ -72,72 +75,47 @@ internal static partial class FleetItemValidator
             report($"{field}.label", $"is '{label}'; it must be one label of 1 to 63 letters, digits and - _ . = :");
     }
 
-    private static void CheckSource(PolicyFleetItem item, string field, Action<string, string> report)
+    private static void CheckSource(
+        PolicyFleetItem item,
+        ItemKindCatalog kinds,
+        string field,
+        Action<string, string> report
+    )
     {
-        bool[] sources =
-        [
-            !item.Paths.IsEmpty,
-            item.Command is not null,
-            item.WholeMachine == true,
-            item.Image is not null,
-            item.Database is not null,
-        ];
-        if (sources.Count(given => given) != 1)
+        // A kind that refines another one has the same word.
+        if (kinds.All.Where(one => one.Matches(item)).DistinctBy(one => one.Word).ToList() is not [var kind])
         {
             report(field, "needs exactly one of these keys: paths, command, whole-machine, image or database.");
             return;
         }
 
         foreach (var (index, path) in item.Paths.Index())
-        {
-            if (Line($"paths[{index}]", path) && !IsAbsolute(path))
-                Report($"paths[{index}]", $@"is '{path}'; it must be an absolute path, such as /home or 'C:\Users'.");
-            else if (path is not null && Pattern.IsPattern(path))
-                Report($"paths[{index}]", "cannot be a pattern. Specify the parent directory and use exclude.");
-        }
-
+            Line($"paths[{index}]", path);
         foreach (var (index, pattern) in item.Exclude.Index())
             Line($"exclude[{index}]", pattern);
-        if (!item.Exclude.IsEmpty && item is { Paths.IsEmpty: true, WholeMachine: null })
-            Report("exclude", "applies only to paths and whole-machine.");
-        if (item is { AllowEmpty: true } and not { Image: null, Database: null })
-            Report("allowEmpty", "does not apply to an image or a database.");
-
         if (item.Command is not null)
             Line("command", item.Command);
+        kind.Validate(item, Report);
+
+        if (!item.Exclude.IsEmpty && !kind.Keys.HasFlag(ItemKeys.Exclude))
+            Report("exclude", "applies only to paths and whole-machine.");
+        if (item.AllowEmpty == true && !kind.Keys.HasFlag(ItemKeys.AllowEmpty))
+            Report("allowEmpty", "does not apply to an image or a database.");
+        if (item.SqlServer is not null && !kind.Keys.HasFlag(ItemKeys.SqlServer))
+            Report(SqlServerSource.Key, "needs exactly one path: the directory that SQL Server backs up into.");
         if (item is { Command: null, File: not null })
             Report("file", "applies only to a command.");
-        if (item.Command is not null && !FileName().IsMatch(item.File ?? ""))
-            Report("file", "must name the command's output with letters, digits, '.', '_' and '-', such as shop.bak.");
-
         if (item.MinSize is { } size && (item.Command is null || !ByteSize.TryParse(size, out _)))
             Report("min-size", "must be a size such as 10M, and applies only to a command.");
-        if (item.SqlServer is { } sqlServer)
-            SqlServerSource.Read(sqlServer, item.Paths, item.AllowEmpty == true || !item.Exclude.IsEmpty, Report);
-
-        if (item.Image is { } image && !IsLinuxPath(image))
-            Report("image", "must be the absolute path of a device or an image file on Linux.");
-        if (item.Database is null)
-        {
-            if (item.Data is not null || item.Engine is not null)
-                Report(item.Data is null ? "engine" : "data", "applies only to a database.");
-            return;
-        }
-
-        if (!FileName().IsMatch(item.Database))
-            Report("database", "must be a name of letters, digits, '.', '_' and '-'.");
-        if (!IsLinuxPath(item.Data ?? ""))
-            Report("data", "must be the absolute path of the data directory on Linux.");
-        if (item.Engine is not null && EngineCapabilities.Find(item.Engine) is null)
-            Report("engine", $"is '{item.Engine}'; it must be {EngineCapabilities.Choices}.");
+        if (item is { Database: null } and not { Data: null, Engine: null })
+            Report(item.Data is null ? "engine" : "data", "applies only to a database.");
 
         void Report(string key, string message) => report($"{field}.{key}", message);
 
-        bool Line(string key, string? text)
+        void Line(string key, string? text)
         {
-            if (!IsLine(text))
+            if (!ItemPlaces.IsLine(text))
                 Report(key, @"must be one line without control characters. Put a Windows path in 'single quotes'.");
-            return IsLine(text);
         }
     }
 
@@ -167,7 +145,7 @@ internal static partial class FleetItemValidator
             report(JobFields.Of("backup", key), NotForFleet);
         foreach (var key in (string[])["pre-command", "post-command"])
         {
-            if (rules.TryGetValue(key, out var command) && !IsLine(command.Text))
+            if (rules.TryGetValue(key, out var command) && !ItemPlaces.IsLine(command.Text))
                 report(JobFields.Of("backup", key), "must be one line for fleet items.");
         }
 
@@ -195,21 +173,9 @@ internal static partial class FleetItemValidator
         }
     }
 
-    // The machine protocol sends each value as one line.
-    private static bool IsLine(string? text) => !string.IsNullOrWhiteSpace(text) && !text.Any(char.IsControl);
-
-    private static bool IsLinuxPath(string path) => IsLine(path) && path.StartsWith('/') && !Pattern.IsPattern(path);
-
-    private static bool IsAbsolute(string path) =>
-        path is ['/', ..] or ['\\', '\\', _, ..]
-        || (path is [var drive, ':', '\\' or '/', ..] && char.IsAsciiLetter(drive));
-
     [GeneratedRegex(@"^[a-z0-9*?-]{1,63}\z")]
     private static partial Regex NamePattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9_.=:-]{1,63}\z")]
     private static partial Regex Label();
-
-    [GeneratedRegex(@"^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}\z")]
-    private static partial Regex FileName();
 }

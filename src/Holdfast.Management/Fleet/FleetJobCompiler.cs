@@ -5,11 +5,11 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration.Jobs;
-using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Fleet;
 
@@ -36,22 +36,12 @@ internal static class FleetJobCompiler
         return list with { Revision = Convert.ToHexStringLower(hash)[..16] };
     }
 
-    public static string KindOf(PolicyFleetItem item) =>
-        item switch
-        {
-            { Command: not null } => "command",
-            { WholeMachine: true } => "machine",
-            { Image: not null } => "image",
-            { Database: not null } => "database",
-            { SqlServer: not null } => SqlServerSource.FleetKind,
-            _ => "files",
-        };
+    public static string NameOf(PolicyFleetItem item, ItemKindCatalog? kinds = null) =>
+        item.Name ?? (kinds ?? ItemKindCatalog.Default).Of(item).FleetWord!;
 
-    public static string NameOf(PolicyFleetItem item) => item.Name ?? KindOf(item);
-
-    /// <summary>Depends only on the two names, because the job's snapshots are retained under it.</summary>
+    /// <summary>Depends only on the policy's ID and the item's name, because snapshots are retained under it.</summary>
     public static string JobNameOf(Policy policy, PolicyFleetItem item) =>
-        PolicyNames.Of(policy.Name, $"{policy.Name}/{NameOf(item)}", FleetItemText.Key, NameOf(item), null);
+        PolicyNames.Of(policy.Identity, $"{policy.Identity}/{NameOf(item)}", FleetItemText.Key, NameOf(item), null);
 
     /// <summary>Reads job keys as the fleet server will.</summary>
     public static JobSpec? ReadSchedule(
@@ -72,22 +62,25 @@ internal static class FleetJobCompiler
     public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(PolicySchedule schedule) =>
         schedule.Rules.SetItem("schedule", PropertyValue.Of(schedule.When));
 
-    private static FleetJob Compile(Policy policy, PolicyFleetItem item, IReadOnlyCollection<PolicyVault> vaults) =>
-        new(
+    private static FleetJob Compile(Policy policy, PolicyFleetItem item, IReadOnlyCollection<PolicyVault> vaults)
+    {
+        var kind = ItemKindCatalog.Default.Of(item);
+        var (paths, file, engine) = kind.FleetSource(item);
+        return new(
             JobNameOf(policy, item),
             policy.Name,
             item.Machines,
             item.Label,
-            KindOf(item),
-            (item.Image ?? item.Data) is { } path ? [path] : item.Paths,
+            kind.FleetWord!,
+            paths,
             item.Exclude,
             KeysOf(policy.Schedule),
             policy.Retention,
             (int?)policy.Rpo?.TotalSeconds,
             policy.Suspended,
             item.Command,
-            item.File ?? item.Database,
-            item.Database is null ? null : item.Engine ?? EngineCapabilities.Default.Name,
+            file,
+            engine,
             policy.Verification.CheckWhen,
             // A vault that was unregistered must not stop the backups. The policy's status reports it.
             [
@@ -100,4 +93,5 @@ internal static class FleetJobCompiler
             MinBytes: ByteSize.TryParse(item.MinSize ?? "", out var minimum) ? minimum : null,
             SqlServer: item.SqlServer
         );
+    }
 }

@@ -41,6 +41,8 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly JobKeeper _jobs;
     private readonly FleetLink _fleet;
     private readonly CapacityWatch _capacity;
+    private readonly PolicyDesk _policies;
+    private readonly CoverageWatch _coverage;
     private readonly ComplianceWatch _compliance;
     private readonly ReportWatch _reports;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
@@ -70,10 +72,12 @@ internal sealed class ServiceParts : IAsyncDisposable
         var format = new FormatGuard(agent);
         var probes = new VaultWatch(agent, vaults, _follower, format, time);
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
-        var policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format, schema);
-        var compliance = _compliance = new ComplianceWatch(
-            agent, policies, probes, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
-        var keeper = new PolicyKeeper(policies, time, loggers.CreateLogger<PolicyKeeper>());
+        var policies = _policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format,
+            schema);
+        var policyJobs = new PolicyJobService(agent, policies, format, _fleet, _repository);
+        var keeper = new PolicyKeeper(policies, policyJobs, time, loggers.CreateLogger<PolicyKeeper>());
+        var expiry = new Histories.RetentionPreviews(agent, policies, vaults, _follower, format, time);
+        var unmanaged = new Histories.UnmanagedService(agent, policies, policyJobs, vaults, expiry);
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
         _collector = new Collector(_repository, new AgentJournals(agent, time), policies.OriginOf, time, loggers.CreateLogger<Collector>());
 
@@ -89,9 +93,14 @@ internal sealed class ServiceParts : IAsyncDisposable
         var alertStore = new AlertStore(documents, _repository, row => _follower.Tell(StreamEvent.Of("alert", row, RestJson.Default.AlertRow)));
         var backfill = new StoreBackfill(agent, alertStore, _repository, policies.OriginOf);
         var history = new HistoryKeeper(agent, documents, connection, _follower, _collector, backfill, options, time, loggers.CreateLogger<HistoryKeeper>());
-        _alerts = new AlertService(alertStore, sender, () => alertDesk.Settings, time, loggers.CreateLogger<AlertService>());
-        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates, _repository, history, vaults, probes, format, time, loggers.CreateLogger<AlertWatch>());
-        var heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time, loggers.CreateLogger<Heartbeat>());
+        AlertSettings AlertSettingsNow() => alertDesk.Settings with
+        {
+            StoresOutcomes = format.Known >= Contracts.Policies.PolicyJobKeys.SinceFormat,
+            IsDeleted = subject => _follower.Status is { } status && AlertSubjects.IsDeleted(
+                subject, status, policies.All.Select(one => one.Name), vaults.All.Select(one => one.Name),
+                alertDesk.Channels.Select(one => one.Name)),
+        };
+        _alerts = new AlertService(alertStore, sender, AlertSettingsNow, time, loggers.CreateLogger<AlertService>());
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
@@ -99,7 +108,15 @@ internal sealed class ServiceParts : IAsyncDisposable
         var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());
         var acceptances = new AcceptanceStore(documents);
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
-        var coverage = new CoverageWatch(agent, topology, new VaultLister(vaults, probes, _repository, time), policies, vaults, fleetWatch, acceptances, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
+        var coverage = _coverage = new CoverageWatch(agent, topology,
+            new VaultLister(vaults, probes, _repository, time), policies, vaults, fleetWatch, acceptances, _repository,
+            _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
+        var compliance = _compliance = new ComplianceWatch(
+            agent, policies, probes, coverage, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
+        var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates,
+            _repository, history, vaults, probes, format, time, loggers.CreateLogger<AlertWatch>());
+        var heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time,
+            loggers.CreateLogger<Heartbeat>());
 
         // Vault capacity and reports.
         var sizes = new CapacityHistory(_repository.Samples, time);
@@ -114,10 +131,12 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
-        var subjects = new ActSubjects(agent, policies, vaults, people, settings);
+        var subjects = new ActSubjects(agent, policies, policyJobs, unmanaged, vaults, people, settings);
         _approvals = new ApprovalDesk(new ApprovalStore(documents), new ApprovalRun(() => operations, subjects.StampAsync, people.LevelOf).CarryOutAsync, subjects.StampAsync, time, loggers.CreateLogger<ApprovalDesk>());
         _approvals.Changed += () => _follower.Tell(new StreamEvent("approval", "{}"));
-        var gate = new ApprovalGate(_approvals, new RequestJudge(new DeclarationJudge(agent, policies, schema), people, settings, new DisasterRecovery.JournalSurvey(agent, vaults, _follower, time).ListAsync), () => settings.Current.SecondPerson);
+        var judge = new RequestJudge(new DeclarationJudge(agent, policies, vaults, schema), people, settings,
+            new DisasterRecovery.JournalSurvey(agent, vaults, _follower, time).ListAsync);
+        var gate = new ApprovalGate(_approvals, judge, () => settings.Current.SecondPerson);
         operations.AddRange((IEnumerable<Operation>)
         [
             .. _signIn.Operations,
@@ -129,14 +148,18 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, probes, _capacity,
                 new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()),
-                new RestoreDesk(agent, vaults, jobs, _follower, format)).All(),
+                new RestoreDesk(agent, vaults, jobs, _follower, format), keeper).All(),
             .. new BackupCalendarOperations(policies, _repository, time).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
             .. new DisasterRecovery.DisasterRecoveryService(agent, vaults, jobs, format, new(agent, vaults, _follower, time), time).Operations(),
-            .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work).All(),
+            .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work, keeper).All(),
             .. new PolicyOperations(
-                policies, new PolicyStatusService(agent, policies, probes, _fleet, coverage, time), compliance,
-                new PolicyRunner(agent, policies), new PolicyProbe(agent, policies, vaults, _follower, time)).All(),
+                policies,
+                new PolicyStatusService(agent, policies, probes, _fleet, coverage, compliance, topology, policyJobs),
+                compliance,
+                new PolicyRunner(agent, policies), new PolicyProbe(agent, policies, vaults, _follower, time),
+                expiry).All(),
+            .. new RetentionOperations(policies, policyJobs, expiry, unmanaged).All(),
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository,
                 time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
@@ -183,6 +206,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _approvals.Dispose();
+        _policies.Dispose();
         _webhooks.Dispose();
         _limits.Dispose();
         _fleet.Dispose();
@@ -208,6 +232,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             _work.Tell(run.Row.Job);
             _jobs.Tell();
             _compliance.MarkOutdated();
+            _coverage.MarkOutdated();
             if (run.Row.Vault is { } vault) _capacity.MarkUsed(vault);
         }
     }

@@ -11,6 +11,9 @@ namespace Holdfast.Management.Policies;
 /// <param name="Jobs">The jobs that do it, by name.</param>
 public sealed record CompiledPolicy(string Policy, ImmutableArray<PolicyProblem> Problems, ImmutableArray<PolicyProblem> Warnings, ImmutableArray<ProtectedThing> Things, ImmutableArray<PolicyJob> Jobs)
 {
+    /// <summary>Gets the policy's first name.</summary>
+    public string Id { get; init; } = Policy;
+
     /// <summary>Gets what it may mean beside those and nobody can say now: jobs of these do not retire.</summary>
     public ImmutableArray<UntoldThing> Untold { get; init; } = [];
 

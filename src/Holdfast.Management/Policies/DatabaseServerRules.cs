@@ -40,18 +40,11 @@ internal static class DatabaseServerRules
             yield return ("passwordSecret", "must be a name from 'holdfast secret list', not the password.");
     }
 
-    /// <summary>The keys of a policy that need <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
-    public static IEnumerable<string> FindNewKeys(Policy policy) =>
-        policy
-            .Things.Select(item => FindNewKey(item.Server))
-            .Concat((policy.Fleet ?? []).Select(item => FindNewEngine(item.Engine)))
-            .Append(policy.Rpo is { TotalMinutes: < 1 } rpo ? $"rpo: {Durations.Format(rpo)}" : null)
-            .OfType<string>();
-
-    private static string? FindNewEngine(string? name) =>
+    public static string? FindNewEngine(string? name) =>
         EngineCapabilities.Find(name)?.SinceFormat > 1 ? $"engine: {name}" : null;
 
-    private static string? FindNewKey(DatabaseServer? server) =>
+    /// <summary>The first key that needs <see cref="EngineCapabilities.BinaryLogFormat"/>.</summary>
+    public static string? FindNewKey(DatabaseServer? server) =>
         server switch
         {
             { BinaryLog: true } => "binary-log",

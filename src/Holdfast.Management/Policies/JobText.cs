@@ -42,6 +42,8 @@ internal sealed class JobText(string name, string run)
 
     public JobText Add(IEnumerable<(string Key, string Text)> keys) => keys.Aggregate(this, (job, entry) => job.Add(entry.Key, entry.Text));
 
+    public JobText With(Func<JobText, JobText> add) => add(this);
+
     public override string ToString() => _fields.ToString();
 
     private JobText Done(YamlBuilder _) => this;

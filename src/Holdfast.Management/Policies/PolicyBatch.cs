@@ -3,6 +3,7 @@ using Holdfast.Cluster;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
 
@@ -12,6 +13,15 @@ namespace Holdfast.Management.Policies;
 /// <param name="Others">The roles, jobs and calendars of the same file; empty for none.</param>
 internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArray<PolicyPreview> Previews, string Others)
 {
+    /// <summary>Gets each policy's items and jobs, in the same order.</summary>
+    public ImmutableArray<CompiledPolicy> Compiled { get; init; } = [];
+
+    /// <summary>Gets the histories with which they were compiled.</summary>
+    public ItemHistories Histories { get; init; } = ItemHistories.Empty;
+
+    /// <summary>Gets whether the cluster's record format lets jobs have a <see cref="JobDigest"/>.</summary>
+    public bool HasDigests { get; init; }
+
     /// <summary>Gets what any node is asked to apply: one declaration, so that it is judged and stored as one. Empty when nothing is.</summary>
     public string Declaration => string.Join("\n---\n", Others.Length == 0 ? Declarations : Declarations.Prepend(Others));
 
@@ -41,7 +51,8 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     public void RequireUnchanged(ImmutableArray<Policy> present)
     {
         foreach (var policy in Policies)
-            Revisions.Require(policy.Revision, present.FirstOrDefault(known => known.Name == policy.Name), policy with { Revision = null }, PolicyJson.Default.Policy, "policy.changed", $"policy {policy.Name}");
+            Revisions.Require(policy.Revision, Stored(present, policy), policy with { Revision = null },
+                PolicyJson.Default.Policy, "policy.changed", $"policy {policy.Name}");
     }
 
     /// <summary>What happens to each policy.</summary>
@@ -49,8 +60,18 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     public IReadOnlyList<PolicyChange> Changes(ImmutableArray<Policy> present) =>
     [
         .. Policies.Select(policy => new PolicyChange(
-            policy.Name, present.FirstOrDefault(known => known.Name == policy.Name) is not { } before ? "create" : PolicyText.Write(before) == PolicyText.Write(policy with { Revision = null }) ? "unchanged" : "update")),
+            policy.Name,
+            Stored(present, policy) is not { } before ? "create"
+            : PolicyText.Write(before) == PolicyText.Write(policy with { Revision = null }) ? "unchanged"
+            : "update")),
     ];
 
-    private IEnumerable<string> Declarations => Previews.SelectMany(preview => preview.Jobs).Where(job => job.Action is "create" or "update").Select(job => job.Declaration!);
+    private IEnumerable<string> Declarations =>
+        from policy in Compiled.Zip(Previews)
+        from job in policy.First.Jobs
+        where policy.Second.Jobs.Any(change => change.Name == job.Name && change.Action is "create" or "update")
+        select HasDigests ? JobDigest.Declare(job) : job.Declaration;
+
+    private static Policy? Stored(ImmutableArray<Policy> present, Policy policy) =>
+        present.FirstOrDefault(known => known.Identity == policy.Identity);
 }

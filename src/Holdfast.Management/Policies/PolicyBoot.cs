@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Policies;
 
@@ -28,7 +29,7 @@ internal static class PolicyBoot
     public static string? YamlKeyOf(string field) =>
         All.Where(entry => entry.Field == field).Select(entry => $"verification.{entry.Key}").FirstOrDefault();
 
-    public static void Validate(Policy policy, Action<string, string> report)
+    public static void Validate(Policy policy, IEnumerable<ItemKind> kinds, Action<string, string> report)
     {
         var keys = Keys(policy.Verification).ToDictionary(entry => entry.Key, entry => PropertyValue.Of(entry.Text));
         var reader = new JobOptionsReader(policy.Name, keys);
@@ -39,7 +40,7 @@ internal static class PolicyBoot
             return;
         if (policy.Verification.ProofWhen is null)
             report("verification.proofWhen", "is required when boot verification is on.");
-        if (!policy.Things.Any(item => item is { Kind: ThingKind.Image or ThingKind.Machine }))
+        if (!kinds.Any(kind => kind.CanBoot))
             report("verification.boot", "applies only to images and machines, and the policy has none.");
     }
 }

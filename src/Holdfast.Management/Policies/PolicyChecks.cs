@@ -14,7 +14,7 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
     private const string ReadPeriod = "30d";
 
     // Two checks that differ only in these keys do the same work.
-    private static readonly string[] OwnKeys = ["policy", "zone", "history"];
+    private static readonly string[] OwnKeys = ["policy", "zone", "history", .. PolicyJobKeys.NewKeys];
 
     private bool IsOff => policy.Verification.CheckWhen == PolicyVerification.OnDemand;
 
@@ -29,8 +29,8 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
     public static bool IsDoneBy(PolicyJob check, RoleSpec other) =>
         check.IsDefaultCheck
         && other is { Deleting: false, Desired: DesiredState.Online, Resources: [var job] }
-        && job.Text("policy") is { } owner
-        && owner != PolicyPlan.PolicyOf(check.Role)
+        && PolicyPlan.PolicyIdOf(other) is { } owner
+        && owner != PolicyPlan.PolicyIdOf(check.Role)
         && WorkOf(job).SequenceEqual(WorkOf(check.Role.Resources[0]))
         && other.Affinity.SequenceEqual(check.Role.Affinity)
         // Each node may have its own vault under one path.
@@ -72,7 +72,7 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
             yield return new(
                 "verification.checkRead",
                 "is not set, and checks only confirm that all packs are present until the upgrade is finished. "
-                    + "Apply the policy again after 'holdfast cluster upgrade --finish'."
+                    + "After 'holdfast cluster upgrade --finish', the new check waits for 'holdfast policy confirm'."
             );
         foreach (var vault in vaults.Where(IsMetered))
             yield return new(

@@ -5,7 +5,7 @@ using Holdfast.Management.Fleet;
 
 namespace Holdfast.Management.Policies;
 
-/// <summary>Adds to a policy's status what coverage has found about its vaults and items. Pure.</summary>
+/// <summary>Adds the verdicts on its items, and the damage in its vaults, to a policy's status. Pure.</summary>
 internal static class PolicyCoverage
 {
     /// <param name="coverage">Null while it is unknown.</param>
@@ -13,7 +13,7 @@ internal static class PolicyCoverage
         PolicyStatusInfo status,
         Policy policy,
         CoverageReport? coverage,
-        DateTimeOffset now
+        IEnumerable<ThingCompliance> items
     )
     {
         if (coverage is null)
@@ -23,11 +23,15 @@ internal static class PolicyCoverage
                     Reason = "Its RPO and vault checks have not been evaluated yet.",
                 }
                 : status;
-        var worst = Findings(policy, coverage, now).Prepend(status).MinBy(finding => finding.Status)!;
+        var worst = Findings(policy, coverage, items).Prepend(status).MinBy(finding => finding.Status)!;
         return worst with { Fleet = status.Fleet };
     }
 
-    private static IEnumerable<PolicyStatusInfo> Findings(Policy policy, CoverageReport coverage, DateTimeOffset now)
+    private static IEnumerable<PolicyStatusInfo> Findings(
+        Policy policy,
+        CoverageReport coverage,
+        IEnumerable<ThingCompliance> items
+    )
     {
         foreach (var vault in policy.Vaults)
         {
@@ -35,31 +39,19 @@ internal static class PolicyCoverage
                 yield return new(policy.Name, PolicyStatus.Failed, $"Vault {vault} failed its check: {finding}");
         }
 
-        foreach (var item in coverage.Items.Where(item => item.Policies.Contains(policy.Name)))
+        foreach (var item in items.Where(item => item.Policy == policy.Name && item.Overdue))
+            yield return new(policy.Name, PolicyStatus.Missed, $"{item.DisplayName}: {item.Sentence}");
+
+        // A fleet machine has a vault of its own, which the policy does not name.
+        var machines = coverage.Items.Where(item =>
+            item.Kind == FleetCoverage.Kind && item.Policies.Contains(policy.Name)
+        );
+        foreach (var (machine, gap) in machines.SelectMany(machine => machine.Gaps, (machine, gap) => (machine, gap)))
         {
-            var name = DisplayNames.OfItem(item.Id);
-
-            // A fleet machine has a vault of its own, which the policy does not name.
-            foreach (var gap in item.Kind == FleetCoverage.Kind ? item.Gaps : [])
-            {
-                if (gap.Kind == CoverageGap.CheckFailed)
-                    yield return new(policy.Name, PolicyStatus.Failed, $"{name}: {gap.Reason}");
-                else if (gap.Kind == CoverageGap.RpoMissed)
-                    yield return new(policy.Name, PolicyStatus.Missed, $"{name}: {gap.Reason}");
-            }
-
-            // Coverage applies the shortest RPO of an item's policies. A policy answers only for its own.
-            if (policy.Rpo is null && item.RpoSeconds is not null)
-                continue;
-            foreach (var copy in item.Copies.Where(copy => copy.Stale && policy.Vaults.Contains(copy.Vault)))
-            {
-                if ((policy.Rpo is null ? copy : CopyRules.WithRpo(copy, policy.Rpo, now)) is { Stale: true } late)
-                    yield return new(
-                        policy.Name,
-                        PolicyStatus.Missed,
-                        $"The newest backup of {name} in vault {copy.Vault} is {CopyRules.AgeOf(item, late, now)}."
-                    );
-            }
+            if (gap.Kind == CoverageGap.CheckFailed)
+                yield return new(policy.Name, PolicyStatus.Failed, $"{machine.DisplayName}: {gap.Reason}");
+            else if (gap.Kind == CoverageGap.RpoMissed)
+                yield return new(policy.Name, PolicyStatus.Missed, $"{machine.DisplayName}: {gap.Reason}");
         }
     }
 }

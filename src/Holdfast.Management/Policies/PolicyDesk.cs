@@ -13,15 +13,25 @@ using Holdfast.Management.Link;
 using Holdfast.Management.Machines;
 using Holdfast.Management.People;
 using Holdfast.Management.Vaults;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
 internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines,
     VaultDesk vaults, FleetLink fleet, Recoveries.FormatGuard format, IDeclarationSchema schema)
+    : IDisposable
 {
     public const string Document = "policies";
     private readonly PolicyBook _book = new(schema);
+    private readonly SemaphoreSlim _changing = new(1);
+    private int _generation;
+
+    /// <summary>Gets a number that grows whenever this service may have changed a policy's jobs.</summary>
+    public int Generation => Volatile.Read(ref _generation);
+
+    public ItemHistories Histories =>
+        documents.Find(StoredItemHistories.Document, StoredItemHistories.Default.ItemHistories) ?? ItemHistories.Empty;
 
     /// <summary>Gets every policy.</summary>
     public ImmutableArray<Policy> All => documents.Find(Document, PolicyJson.Default.PoliciesRecord)?.Policies ?? [];
@@ -35,22 +45,31 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         ?? throw new HoldfastException(ErrorKind.NotFound, "policy.not-found", $"Policy {name} does not exist.", "List policies with 'holdfast policy list' or GET /api/v1/policies.");
 
     /// <summary>A policy with the things that it protects and its jobs, as things are now.</summary>
-    public CompiledPolicy Compile(Policy policy) => Edition is var edition && edition.Compiled.TryGetValue(policy, out var compiled) ? compiled : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory, schema);
+    public CompiledPolicy Compile(Policy policy) =>
+        Edition is var edition && edition.Compiled.TryGetValue(policy, out var compiled) ? compiled
+            : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory, schema, histories: edition.Histories);
+
+    /// <summary>Compiles jobs that every node can run, also during a rolling upgrade.</summary>
+    public async Task<CompiledPolicy> CompileForNodesAsync(
+        Policy policy, ItemHistories histories, CancellationToken cancellationToken)
+    {
+        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
+        return canHeal && histories == Histories
+            ? Compile(policy)
+            : PolicyCompiler.Compile(policy, Edition.Vaults, Edition.Inventory, schema, canHeal, histories);
+    }
 
     /// <summary>What a policy would change.</summary>
-    public async Task<PolicyPreview> PreviewAsync(Policy policy, CancellationToken cancellationToken)
-    {
-        var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen, and the inventory is not empty for want of that.
-        var preview = PolicyPlan.Preview(await CompileForNodesAsync(policy, cancellationToken), roles);
-        return FleetPolicyReport.Annotate(preview, policy, await FleetOfAsync([policy], cancellationToken));
-    }
+    public Task<PolicyBatch> PlanAsync(Policy policy, CancellationToken cancellationToken) =>
+        PlanAsync([policy], "", cancellationToken);
 
     /// <summary>Takes a policy: checked whole, kept, and its jobs brought to what it says.</summary>
     /// <exception cref="HoldfastException">Codes <c>policy.invalid</c>, naming every mistake, <c>policy.changed</c>; or what applying its jobs says.</exception>
     public async Task<PolicyPreview> PutAsync(string name, Policy policy, Person by, CancellationToken cancellationToken)
     {
         if (policy.Name != name) throw new HoldfastException(ErrorKind.Invalid, "policy.invalid", $"name: '{policy.Name}' does not match '{name}' in the URL.", "Nothing was changed.");
-        var batch = new PolicyBatch([policy], [await PreviewAsync(policy, cancellationToken)], "");
+        using var turn = await LockAsync(cancellationToken);
+        var batch = await PlanAsync(policy, cancellationToken);
         batch.ThrowIfInvalid(named: false);
         batch.RequireUnchanged(All);
         var (_, delay) = await TakeAsync(batch, by, cancellationToken);
@@ -61,7 +80,10 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <exception cref="HoldfastException">Codes <c>declaration.invalid</c>, <c>policy.invalid</c>, naming every mistake, <c>policy.changed</c>; or what applying it says.</exception>
     public async Task<ApplyResponse> ApplyAsync(string yaml, Person by, CancellationToken cancellationToken)
     {
-        if (await BatchAsync(yaml, cancellationToken) is not { } batch) return await ApplyAsync(yaml, dryRun: false, by.Caller, cancellationToken);
+        if (!PolicyDocuments.HasPolicy(yaml))
+            return await ApplyAsync(yaml, dryRun: false, by.Caller, cancellationToken);
+        using var turn = await LockAsync(cancellationToken);
+        var batch = (await BatchAsync(yaml, cancellationToken))!;
         var changes = batch.Changes(All);
         var (applied, delay) = await TakeAsync(batch, by, cancellationToken);
         return Told(batch, changes, delay is null ? applied : applied with { Warnings = [.. applied.Warnings ?? [], delay.ToString()] });
@@ -81,10 +103,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <exception cref="HoldfastException">Code <c>policy.not-found</c>.</exception>
     public async Task RemoveAsync(string name, Person by, CancellationToken cancellationToken)
     {
-        var hasFleetItems = Require(name).Fleet is not null;
-        var preview = PolicyPlan.Deletion(name, await RolesAsync(cancellationToken));
+        using var turn = await LockAsync(cancellationToken);
+        var (id, hasFleetItems) = (Require(name).Identity, Require(name).Fleet is not null);
+        var preview = PolicyPlan.Deletion(id, await RolesAsync(cancellationToken));
         // The jobs first: what breaks off between leaves a policy that can be removed again, and no jobs that are nobody's.
         await RetireAsync(preview.Jobs.Select(job => job.Name), by, cancellationToken);
+        await SaveAsync(Histories.Without(id), audit: null, cancellationToken);
         await documents.ChangeAsync(Document, PolicyJson.Default.PoliciesRecord, record => new PoliciesRecord([.. (record?.Policies ?? []).Where(other => other.Name != name)]), by.Did($"removed policy {name}"), cancellationToken);
         if (hasFleetItems) await fleet.SyncAsync(cancellationToken); // After a failure, the fleet watch retries and alerts.
     }
@@ -119,37 +143,41 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         return roles;
     }
 
-    /// <summary>Gives what came to be the jobs that a policy wants for it; nobody asked for it, so nothing else changes.</summary>
-    /// <param name="roles">What there is (<see cref="RolesAsync(CancellationToken)"/>).</param>
-    /// <param name="checks">Whether to create the check jobs, or all others.</param>
-    /// <returns>The new jobs.</returns>
-    public async Task<ImmutableArray<string>> GrowAsync(
-        Policy policy, IReadOnlyList<RoleSpec> roles, bool checks, CancellationToken cancellationToken)
+    /// <summary>
+    /// Waits until nothing else changes policies or their jobs, so that no change undoes a newer one.
+    /// </summary>
+    public async Task<IDisposable> LockAsync(CancellationToken cancellationToken)
     {
-        var compiled = checks ? await CompileForNodesAsync(policy, cancellationToken) : Compile(policy);
-        var missing = PolicyPlan.ByItself(compiled, roles).RemoveAll(job => (job.Purpose == "check") != checks);
-        if (!missing.IsEmpty) await ApplyAsync(string.Join("\n---\n", missing.Select(job => job.Declaration)), dryRun: false, caller: null, cancellationToken);
-        return [.. missing.Select(job => job.Name)];
+        await _changing.WaitAsync(cancellationToken);
+        return new Turn(this);
     }
 
-    /// <summary>Deletes the jobs of <see cref="PolicyPlan.SurplusLogJobs"/>, and returns them. Their snapshots stay.</summary>
-    public async Task<ImmutableArray<string>> DeleteSurplusLogJobsAsync(Policy policy, IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    public async Task SaveAsync(ItemHistories histories, DocumentAudit? audit, CancellationToken cancellationToken)
     {
-        var surplus = PolicyPlan.SurplusLogJobs(Compile(policy), roles);
-        foreach (var job in surplus) await agent.CallAsync(RoleApi.Delete.At(job), cancellationToken);
-        return surplus;
+        if (histories == Histories) return;
+        var type = StoredItemHistories.Default.ItemHistories;
+        await documents.ChangeAsync(StoredItemHistories.Document, type, _ => histories, audit, cancellationToken);
     }
+
+    /// <summary>Stores policies in place of those with their IDs. Their jobs are left to the caller.</summary>
+    public Task StoreAsync(PolicyBatch batch, DocumentAudit audit, CancellationToken cancellationToken) =>
+        documents.ChangeAsync(
+            Document, PolicyJson.Default.PoliciesRecord,
+            record =>
+            {
+                var present = record?.Policies ?? [];
+                batch.RequireUnchanged(present); // Again, on what is there at that moment.
+                var others = present.ExceptBy(batch.Policies.Select(one => one.Identity), one => one.Identity);
+                return new([.. others, .. batch.Policies.Select(policy => policy with { Revision = null })]);
+            },
+            audit, cancellationToken);
+
+    public void Dispose() => _changing.Dispose();
 
     /// <summary>The policy and the thing that a job is for; null for one that somebody wrote by hand.</summary>
     public JobOrigin? OriginOf(string job) => Edition.Origins.GetValueOrDefault(job);
 
-    private PolicyBook.Edition Edition => _book.Of(All, vaults.ForPolicies, machines.Inventory());
-
-    /// <summary>Compiles jobs that every node can run, also during a rolling upgrade.</summary>
-    private async Task<CompiledPolicy> CompileForNodesAsync(Policy policy, CancellationToken cancellationToken) =>
-        await format.HasAsync(CheckJob.HealingFormat, cancellationToken)
-            ? Compile(policy)
-            : PolicyCompiler.Compile(policy, Edition.Vaults, Edition.Inventory, schema, canHeal: false);
+    private PolicyBook.Edition Edition => _book.Of(All, vaults.ForPolicies, machines.Inventory(), Histories);
 
     private static ImmutableArray<Policy> Read(PolicyDocuments documents)
     {
@@ -160,31 +188,51 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     private static ApplyResponse Told(PolicyBatch batch, IReadOnlyList<PolicyChange> changes, ApplyResponse planned) =>
         planned with
         {
-            Changes = [.. planned.Changes, .. batch.Retiring.Select(job => new RoleChange(job, "delete", [], [], IsJob: true))], Policies = changes,
+            Changes =
+            [
+                .. planned.Changes.Select(WithoutDigest),
+                .. batch.Retiring.Select(job => new RoleChange(job, "delete", [], [], IsJob: true)),
+            ],
+            Policies = changes,
             Warnings = (planned.Warnings ?? []).Concat(batch.ItemWarnings).ToList() is { Count: > 0 } warnings ? warnings : null,
         };
 
+    private static RoleChange WithoutDigest(RoleChange change) =>
+        change with
+        {
+            Fields = [.. change.Fields.Where(
+                one => !one.Path.EndsWith(PolicyJobKeys.Digest, StringComparison.Ordinal))],
+        };
+
     /// <summary>A declaration as one batch, checked; null when there is no policy in it.</summary>
-    private async Task<PolicyBatch?> BatchAsync(string yaml, CancellationToken cancellationToken)
+    public async Task<PolicyBatch?> BatchAsync(string yaml, CancellationToken cancellationToken)
     {
         var documents = PolicyDocuments.Of(yaml);
         if (documents.Policies.Length == 0) return null;
-        var policies = Read(documents);
-        // What a policy names may be declared in the same file; what is wrong with that is told by whoever applies it.
-        var declared = documents.Others.Length == 0 ? [] : schema.Read(documents.Others, "declaration", null).Roles.Select(role => role.Name.Value);
-        var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen.
-        var edition = Edition;
-        var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(declared)] };
-        var view = await FleetOfAsync(policies, cancellationToken);
-        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
-        var previews = PolicyPlan.PreviewAll(
-            policies.Select(policy => PolicyCompiler.Compile(policy, edition.Vaults, inventory, schema, canHeal)),
-            roles);
-        var annotated = previews.Zip(policies, (preview, policy) => FleetPolicyReport.Annotate(preview, policy, view));
-        var batch = new PolicyBatch(policies, [.. annotated], documents.Others);
+        var batch = await PlanAsync(Read(documents), documents.Others, cancellationToken);
         batch.ThrowIfInvalid(named: true);
         batch.RequireUnchanged(All);
         return batch;
+    }
+
+    private async Task<PolicyBatch> PlanAsync(
+        ImmutableArray<Policy> declared, string others, CancellationToken cancellationToken)
+    {
+        var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen.
+        var edition = Edition;
+
+        // What a policy names may be declared in the same file; what is wrong with that is told by whoever applies it.
+        var names = others.Length == 0 ? []
+            : schema.Read(others, "declaration", null).Roles.Select(one => one.Name.Value);
+        var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(names)] };
+        var view = await FleetOfAsync(declared, cancellationToken);
+        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
+        var canFollow = await format.HasAsync(PolicyJobKeys.SinceFormat, cancellationToken);
+        var batch = new PolicyPlanner(edition.Policies, edition.Vaults, inventory, schema, canHeal, canFollow)
+            .Plan(declared, edition.Histories, roles);
+        var previews = batch.Previews.Zip(batch.Policies,
+            (one, policy) => FleetPolicyReport.Annotate(one, policy, view));
+        return batch with { Previews = [.. previews], Others = others };
     }
 
     private async Task<FleetView> FleetOfAsync(ImmutableArray<Policy> policies, CancellationToken cancellationToken) =>
@@ -195,62 +243,27 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     {
         await RequireFormatAsync(batch, cancellationToken);
         await TryAsync(batch, by.Caller, cancellationToken);
-        var names = batch.Policies.Select(policy => policy.Name).ToHashSet(StringComparer.Ordinal);
-        var changesFleet = batch.Policies.Concat(All.Where(policy => names.Contains(policy.Name))).Any(policy => policy.Fleet is not null);
-        await documents.ChangeAsync(
-            Document, PolicyJson.Default.PoliciesRecord, record =>
-            {
-                var present = record?.Policies ?? [];
-                batch.RequireUnchanged(present); // Again, on what is there at that moment.
-                return new PoliciesRecord([.. present.Where(other => !names.Contains(other.Name)), .. batch.Policies.Select(policy => policy with { Revision = null })]);
-            }, by.Did($"set policy {string.Join(", ", names.Order(StringComparer.Ordinal))}"), cancellationToken);
+        var ids = batch.Policies.Select(policy => policy.Identity).ToHashSet(StringComparer.Ordinal);
+        var changesFleet = batch.Policies.Concat(All.Where(policy => ids.Contains(policy.Identity)))
+            .Any(policy => policy.Fleet is not null);
+        var names = string.Join(", ", batch.Policies.Select(policy => policy.Name).Order(StringComparer.Ordinal));
+        await StoreAsync(batch, by.Did($"set policy {names}"), cancellationToken);
+        await SaveAsync(batch.Histories, audit: null, cancellationToken);
         var applied = batch.Declaration.Length == 0 ? new ApplyResponse([]) : await ApplyAsync(batch.Declaration, dryRun: false, by.Caller, cancellationToken);
         await RetireAsync(batch.Retiring, by, cancellationToken);
         return (applied, changesFleet ? FleetPolicyReport.Delay(await fleet.SyncAsync(cancellationToken)) : null);
     }
 
-    // The service can move to a node of record format 1, which would refuse the stored policy.
     private async Task RequireFormatAsync(PolicyBatch batch, CancellationToken cancellationToken)
     {
-        if (batch.Policies.FirstOrDefault(policy => policy.Verification.Boot == true) is { } booting)
-            Cluster.Upgrades.RecordFormat.RequireKey("verification.boot", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {booting.Name}");
-        if (batch.Policies.FirstOrDefault(policy => policy.Things.Any(item => item.Kind == ThingKind.Cluster)) is { } protecting)
-            Cluster.Upgrades.RecordFormat.RequireKey("cluster", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {protecting.Name}");
-        if (batch.Policies.FirstOrDefault(policy => policy.Things.Any(item => item.Kind == ThingKind.Machine)) is { } whole)
-            Cluster.Upgrades.RecordFormat.RequireKey("machine", 2, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {whole.Name}");
-        if (batch.Policies.FirstOrDefault(policy => policy.Consistency is not null) is { } consistent)
-            Cluster.Upgrades.RecordFormat.RequireKey(BackupSettings.ConsistencyKey, BackupSettings.ConsistencyFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {consistent.Name}");
-        if (batch.Policies.FirstOrDefault(policy => policy.Fleet is not null) is { } remote)
-            Cluster.Upgrades.RecordFormat.RequireKey(FleetItemText.Key, Contracts.Fleet.FleetServerLink.SinceFormat, (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format, $"Policy {remote.Name}");
-        foreach (var policy in batch.Policies.Where(policy => policy.Things.Any(item => item.SqlServer is not null)
-            || policy.Fleet?.Any(item => item is not { SqlServer: null, MinSize: null }) == true))
+        foreach (var (policy, compiled) in batch.Policies.Zip(batch.Compiled))
         {
-            var key = policy.Fleet?.Any(item => item.MinSize is not null) == true ? "min-size" : SqlServerSource.Key;
-            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
-            Cluster.Upgrades.RecordFormat.RequireKey(
-                key, SqlServerSource.SinceFormat, current, $"Policy {policy.Name}");
+            foreach (var (key, needed) in PolicyFormats.FindNewKeys(policy, compiled))
+            {
+                if (!await format.HasAsync(needed, cancellationToken))
+                    Cluster.Upgrades.RecordFormat.RequireKey(key, needed, format.Known, $"Policy {policy.Name}");
+            }
         }
-
-        if (batch.Policies.FirstOrDefault(PolicyChecks.NeedsHealingFormat) is { } reading)
-        {
-            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
-            Cluster.Upgrades.RecordFormat.RequireKey(
-                "verification.read", CheckJob.HealingFormat, current, $"Policy {reading.Name}");
-        }
-
-        foreach (var policy in batch.Policies)
-        {
-            if (DatabaseServerRules.FindNewKeys(policy).FirstOrDefault() is not { } key) continue;
-            var current = (await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format;
-            Cluster.Upgrades.RecordFormat.RequireKey(
-                key, Contracts.Databases.EngineCapabilities.BinaryLogFormat, current, $"Policy {policy.Name}");
-        }
-
-        var items = batch.Policies.SelectMany(policy => policy.Things);
-        if (items.FirstOrDefault(item => item is { AllowEmpty: true } or { Kind: ThingKind.Tree, Name: [_, .., '/'] }) is not { } newer) return;
-        if ((await agent.CallAsync(UpgradeApi.Get, cancellationToken)).Format >= 2) return;
-        throw new HoldfastException(ErrorKind.Conflict, "format.not-yet", $"{newer.Name}: allow-empty and a trailing slash need record format 2. Nothing was changed.",
-            "Upgrade every node, then run 'holdfast cluster upgrade --finish'.");
     }
 
     private async Task<ApplyResponse> TryAsync(PolicyBatch batch, string? caller, CancellationToken cancellationToken) =>
@@ -263,4 +276,13 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
 
     private Task<ApplyResponse> ApplyAsync(string yaml, bool dryRun, string? caller, CancellationToken cancellationToken) =>
         agent.CallAsync(ClusterApi.Apply.With("dryRun", dryRun), yaml, cancellationToken, caller);
+
+    private sealed class Turn(PolicyDesk desk) : IDisposable
+    {
+        public void Dispose()
+        {
+            Interlocked.Increment(ref desk._generation);
+            desk._changing.Release();
+        }
+    }
 }

@@ -1,71 +1,107 @@
-using Holdfast.Cluster;
-using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Policies;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Policies;
 
-/// <summary>Gives new things the jobs that policies want for them: a volume that was mounted, a machine that joined. The only jobs it deletes are log jobs that would split a WAL archive.</summary>
-internal sealed partial class PolicyKeeper(PolicyDesk policies, TimeProvider time, ILogger<PolicyKeeper> logger)
+/// <summary>Makes the jobs follow their policies when a vault or the inventory changes (ADR 162).</summary>
+internal sealed partial class PolicyKeeper(
+    PolicyDesk policies,
+    PolicyJobService jobs,
+    TimeProvider time,
+    ILogger<PolicyKeeper> logger
+)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
 
-    /// <summary>Keeps until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         for (var delay = FirstDelay; ; delay = Interval)
         {
             await Task.Delay(delay, time, cancellationToken);
-            if (policies.All is not { IsEmpty: false } all) continue;
-            try
-            {
-                var roles = (await policies.RolesAsync(cancellationToken)).ToList();
-                foreach (var policy in all) await TryGrowAsync(policy, roles, cancellationToken);
-            }
-            catch (HoldfastException notNow)
-            {
-                Log.NotLooked(logger, notNow.Message);
-            }
+            await ReconcileAsync(_ => true, cancellationToken);
         }
     }
 
-    private async Task TryGrowAsync(Policy policy, List<RoleSpec> roles, CancellationToken cancellationToken)
+    /// <summary>Changes a vault's registration, and updates the jobs of its policies at once.</summary>
+    /// <returns>The result of the change, and a warning if a job does not have the vault's new settings.</returns>
+    public async Task<(T Result, string? Warning)> FollowAsync<T>(
+        string vault,
+        Func<Task<T>> change,
+        CancellationToken token
+    )
     {
+        // A job of an earlier release can be recognized as unedited only while it still matches its policy.
+        await ReconcileAsync(UsesVault, token);
+        var result = await change();
+        var problems = await ReconcileAsync(UsesVault, token);
+        return (result, problems.Count == 0 ? null : string.Join(' ', problems));
+
+        bool UsesVault(Policy policy) => !policy.Things.IsEmpty && policy.Vaults.Contains(vault);
+    }
+
+    /// <returns>One sentence for each policy whose jobs still differ from it.</returns>
+    private async Task<List<string>> ReconcileAsync(Func<Policy, bool> isChosen, CancellationToken token)
+    {
+        List<string> problems = [];
+        if (!policies.All.Any(isChosen))
+            return problems;
+        using var turn = await policies.LockAsync(token);
         try
         {
-            await GrowAsync(checks: false);
-            if (await policies.DeleteSurplusLogJobsAsync(policy, roles, cancellationToken) is { IsEmpty: false } deleted) Log.LogJobsDeleted(logger, policy.Name, string.Join(", ", deleted), policy.Vaults[0]);
-
-            // A check may run on other nodes. If one of them refuses it, new items must still get their backups.
-            await GrowAsync(checks: true);
+            var roles = (await policies.RolesAsync(token)).ToList();
+            foreach (var policy in policies.All.Where(isChosen))
+            {
+                try
+                {
+                    await jobs.ReconcileAsync(policy, roles, (verb, names) => Report(policy, verb, names), token);
+                    if (policies.Compile(policy).Problems is [var first, ..])
+                        problems.Add($"The jobs of policy {policy.Name} are unchanged: {PolicyText.AsWritten(first)}");
+                    else if ((await jobs.CompareAsync(policy, roles, token)).Unconfirmed is [_, ..] held)
+                        problems.Add(PolicyStatusRules.DescribeUnconfirmed(policy.Name, held));
+                }
+                catch (HoldfastException error)
+                {
+                    Log.NotReconciled(logger, policy.Name, error.Message); // The others are still looked after.
+                    problems.Add($"The jobs of policy {policy.Name} are not updated yet: {error.Message}");
+                }
+            }
         }
-        catch (HoldfastException notNow)
+        catch (HoldfastException error)
         {
-            Log.NotGrown(logger, policy.Name, notNow.Message); // The others are looked after all the same.
+            Log.NotRead(logger, error.Message);
+            problems.Add($"The jobs of its policies are not updated yet: {error.Message}");
         }
 
-        async Task GrowAsync(bool checks)
-        {
-            if (await policies.GrowAsync(policy, roles, checks, cancellationToken) is not { IsEmpty: false } jobs)
-                return;
-            Log.Grown(logger, policy.Name, string.Join(", ", jobs));
-            roles.AddRange(await policies.RolesAsync(jobs, cancellationToken)); // Others may share a new check.
-        }
+        return problems;
+    }
+
+    private void Report(Policy policy, string verb, IEnumerable<string> names)
+    {
+        var list = string.Join(", ", names);
+        if (verb == "deleted")
+            Log.LogJobsDeleted(logger, policy.Name, list, policy.Vaults[0]);
+        else
+            Log.Written(logger, policy.Name, verb, list);
     }
 
     private static partial class Log // Event ids 6320-6339: policies.
     {
-        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} created missing jobs: {Jobs}")]
-        public static partial void Grown(ILogger logger, string policy, string jobs);
+        [LoggerMessage(6320, LogLevel.Information, "Policy {Policy} {Verb} jobs: {Jobs}")]
+        public static partial void Written(ILogger logger, string policy, string verb, string jobs);
 
         [LoggerMessage(6321, LogLevel.Warning, "Cannot reconcile policy {Policy}: {Reason}")]
-        public static partial void NotGrown(ILogger logger, string policy, string reason);
+        public static partial void NotReconciled(ILogger logger, string policy, string reason);
 
         [LoggerMessage(6322, LogLevel.Warning, "Cannot reconcile policies: {Reason}")]
-        public static partial void NotLooked(ILogger logger, string reason);
+        public static partial void NotRead(ILogger logger, string reason);
 
-        [LoggerMessage(6323, LogLevel.Warning, "Policy {Policy} deleted log jobs {Jobs}, which split WAL between vaults; WAL now goes only to {Vault}. Take a new base backup")]
+        [LoggerMessage(
+            6323,
+            LogLevel.Warning,
+            "Policy {Policy} deleted log jobs {Jobs}, which split WAL between vaults; WAL now goes only to {Vault}. "
+                + "Take a new base backup"
+        )]
         public static partial void LogJobsDeleted(ILogger logger, string policy, string jobs, string vault);
     }
 }

@@ -13,6 +13,10 @@ public static class PolicyPlan
     /// <summary>The policy that made a job; null for a role that none made.</summary>
     public static string? PolicyOf(RoleSpec role) => JobOf(role)?.Text("policy");
 
+    /// <summary>The first name of that policy, by which it owns the job.</summary>
+    public static string? PolicyIdOf(RoleSpec role) =>
+        JobOf(role) is { } job ? PolicyJobKeys.PolicyIdOf(job.Properties) : null;
+
     /// <summary>The key of the thing that a job of a policy is about; null when it is about none.</summary>
     public static string? ThingOf(RoleSpec role) => JobOf(role)?.Text("thing");
 
@@ -29,14 +33,14 @@ public static class PolicyPlan
         var diff = new List<string>();
         foreach (var job in compiled.Jobs)
         {
-            var present = byName.GetValueOrDefault(job.Name);
+            var present = byName.GetValueOrDefault(job.Name) is { } stored ? JobDigest.Remove(stored) : null;
             if (present is null && existing.FirstOrDefault(role => PolicyChecks.IsDoneBy(job, role)) is { } shared)
             {
                 warnings.Add(new("", $"Job {shared.Name} of another policy already checks vault {job.Vault}."));
                 continue;
             }
 
-            if (present is not null && PolicyOf(present) != compiled.Policy)
+            if (present is not null && PolicyIdOf(present) != compiled.Id)
                 problems.Add(new("name", $"would create job {job.Name}, but an unrelated role has that name; rename one of them."));
             var changes = SpecDiff.Between(present, Over(present, job.Role));
             // Of a new job every line would be new, most of them what every job has; its declaration is in the preview.
@@ -47,7 +51,7 @@ public static class PolicyPlan
         // What a mistake keeps from being compiled is not gone: nothing retires because of one, nor because of a machine that is away and told nobody what it has.
         if (compiled.Problems.IsEmpty)
         {
-            foreach (var gone in Left(compiled.Policy, [.. compiled.Jobs.Select(job => job.Name)], existing))
+            foreach (var gone in Left(compiled.Id, [.. compiled.Jobs.Select(job => job.Name)], existing))
             {
                 var thing = ThingOf(gone);
                 // A vault that the policy let go is no question to the machine: only one that nobody knows any more may have moved.
@@ -58,8 +62,6 @@ public static class PolicyPlan
         }
 
         if (jobs.Any(job => job.Action == "retire")) warnings.Add(new("", "Snapshots of the removed jobs stay in their vaults, and retention no longer applies to them."));
-        var retiring = jobs.Where(job => job.Action == "retire").Select(job => job.Name).ToHashSet();
-        warnings.AddRange(ReplacedJobs.Of(compiled, existing).Where(replaced => retiring.Contains(replaced.Job)).Select(replaced => new PolicyProblem("things", replaced.Warning)));
         return new([.. problems], [.. warnings], string.Join('\n', diff), [.. jobs.OrderBy(job => job.Name, StringComparer.Ordinal)]);
     }
 
@@ -80,18 +82,8 @@ public static class PolicyPlan
         }
     }
 
-    /// <summary>What deleting a policy changes: all of its jobs retire.</summary>
+    /// <summary>What deleting the policy with an ID changes: all of its jobs retire.</summary>
     public static PolicyPreview Deletion(string policy, IReadOnlyCollection<RoleSpec> existing) => Preview(new CompiledPolicy(policy, [], [], [], []), existing);
-
-    /// <summary>
-    /// The part of what a policy changes that may be applied without a person: jobs of things that came to be, as their machine says itself and not what was kept of it. Nothing retires and nothing
-    /// changes because a machine that is away told less.
-    /// </summary>
-    public static ImmutableArray<PolicyJobChange> ByItself(CompiledPolicy compiled, IReadOnlyCollection<RoleSpec> existing) =>
-        Preview(compiled, existing) is { Problems.IsEmpty: true } preview
-            // A check may need to run where an item is, so it waits until one is known.
-            && !compiled.Things.IsEmpty
-            ? [.. preview.Jobs.Where(job => job.Action == "create" && !IsUntold(compiled, job.Thing))] : [];
 
     /// <summary>
     /// The policy's log jobs that compete with the one it wants for a database. The first release made one per vault; each empties the spool, so every vault gets WAL with gaps.
@@ -101,18 +93,21 @@ public static class PolicyPlan
         // Only beside a job that exists: the spool must never be left without one.
         var served = compiled.Jobs.Where(job => job.Purpose == "log" && existing.Any(role => role.Name.Value == job.Name && !role.Deleting)).Select(job => job.Thing).ToHashSet();
         return compiled.Problems.IsEmpty
-            ? [.. Left(compiled.Policy, [.. compiled.Jobs.Select(job => job.Name)], existing).Where(role => JobOf(role)?.Text("type") == "log" && served.Contains(ThingOf(role))).Select(role => role.Name.Value)]
+            ? [.. Left(compiled.Id, [.. compiled.Jobs.Select(job => job.Name)], existing)
+                .Where(role => JobOf(role)?.Text("type") == "log" && served.Contains(ThingOf(role)))
+                .Select(role => role.Name.Value)]
             : [];
     }
 
-    private static bool IsUntold(CompiledPolicy compiled, string? thing) => thing is not null && compiled.Untold.Any(untold => untold.Covers(thing));
+    internal static bool IsUntold(CompiledPolicy compiled, string? thing) =>
+        thing is not null && compiled.Untold.Any(untold => untold.Covers(thing));
 
     private static IEnumerable<RoleSpec> Left(string policy, HashSet<string> wanted, IReadOnlyCollection<RoleSpec> existing) =>
-        existing.Where(role => PolicyOf(role) == policy && !wanted.Contains(role.Name.Value) && !role.Deleting);
+        existing.Where(role => PolicyIdOf(role) == policy && !wanted.Contains(role.Name.Value) && !role.Deleting);
 
     /// <summary>The role as it would be stored: maintenance and what else is no part of a declaration stays.</summary>
     private static RoleSpec Over(RoleSpec? present, RoleSpec declared) =>
         new DeclarationResult([declared], [], new HashSet<string> { $"roles.{declared.Name}.desired" }).Over(present, declared);
 
-    private static ResourceSpec? JobOf(RoleSpec role) => role.Resources.FirstOrDefault(resource => resource.Type == JobRoles.ResourceType);
+    private static ResourceSpec? JobOf(RoleSpec role) => PolicyJobKeys.JobOf(role);
 }

@@ -81,8 +81,7 @@ internal sealed class PolicyProbe(
         foreach (var (item, vault, node) in backups)
         {
             yield return new("vaults", vault.Name, node ?? vault.Node, new(LookKind.Probe, vault.Location));
-            var paths = item.Kind is ThingKind.Tree or ThingKind.Image ? item.Paths : [];
-            foreach (var path in item.Server?.Data is { } data ? [data] : paths)
+            foreach (var path in item.Class.ProbedPaths(item))
                 yield return new("things", path, node, new(LookKind.Directories, Path: path) { User = user });
         }
     }

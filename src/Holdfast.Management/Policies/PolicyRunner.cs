@@ -19,7 +19,7 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
                 ErrorKind.Conflict,
                 "policy.suspended",
                 $"Policy {name} is suspended.",
-                "Remove 'suspended' from the policy, and apply it again."
+                "Remove 'suspended' from the policy."
             );
 
         var jobs = SelectBackups(policy, item, await agent.CallAsync(JobApi.List, stop));
@@ -35,7 +35,7 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
                 wanted.Name,
                 DisplayNames.OfJob(name, wanted.Thing, null, wanted.Vault),
                 null,
-                "It has no backup job yet. Apply the policy again to create it."
+                "It has no backup job yet. One is created within two minutes."
             )
         );
         var warnings = compiled

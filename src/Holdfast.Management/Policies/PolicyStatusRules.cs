@@ -34,17 +34,22 @@ internal static class PolicyStatusRules
             : new(policy.Name, PolicyStatus.Active, isNew ? "Not every backup job has run yet." : null);
     }
 
-    /// <summary>Adds the backup jobs that still run although the job of their role has replaced them.</summary>
-    public static PolicyStatusInfo WithReplaced(PolicyStatusInfo status, IReadOnlyList<string> jobs) =>
-        jobs.Count == 0
-            ? status
-            : status with
-            {
-                Reason = (
-                    $"{status.Reason} One job now backs up a role's disks together. "
-                    + $"Apply the policy again to delete {string.Join(", ", jobs)}."
-                ).TrimStart(),
-            };
+    /// <summary>Adds the changes to its jobs that wait for confirmation.</summary>
+    public static PolicyStatusInfo WithUnconfirmed(PolicyStatusInfo status, JobReconciliation changes)
+    {
+        if (changes.Unconfirmed is not [_, ..] jobs)
+            return status;
+        if (changes.Misdirected is [var job, ..] && status.Status > PolicyStatus.Blocked)
+            status = status with { Status = PolicyStatus.Blocked, Reason = DescribeMisdirected(job), Job = job };
+        var reason = $"{status.Reason} {DescribeUnconfirmed(status.Policy, jobs)}".TrimStart();
+        return status with { Reason = reason, Unconfirmed = jobs };
+    }
+
+    public static string DescribeMisdirected(string job) => $"Job {job} does not back up to the policy's vault.";
+
+    public static string DescribeUnconfirmed(string policy, IReadOnlyList<string> jobs) =>
+        $"Job {jobs[0]}{(jobs.Count == 1 ? " differs" : $" and {jobs.Count - 1} more differ")} from policy {policy}. "
+        + $"Review that with 'holdfast policy confirm {policy} --dry-run'.";
 
     private static PolicyStatusInfo? OfJob(string policy, JobInfo job)
     {

@@ -16,7 +16,9 @@ internal sealed class PolicyStatusService(
     VaultWatch vaults,
     FleetLink fleet,
     CoverageWatch coverage,
-    TimeProvider time
+    Compliance.ComplianceWatch compliance,
+    TopologyReader topology,
+    PolicyJobService reconciler
 )
 {
     public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
@@ -26,6 +28,10 @@ internal sealed class PolicyStatusService(
         var machines = policies.All.Any(policy => policy.Fleet is not null)
             ? await fleet.SyncAsync(cancellationToken)
             : FleetView.None;
+        var roles = policies.All.IsEmpty
+            ? []
+            : (await topology.RolesAsync(inBackground: false, cancellationToken)).Values.ToList();
+        var items = compliance.Things.ToLookup(item => item.Policy);
         List<PolicyStatusInfo> statuses = [];
         foreach (var policy in policies.All.OrderBy(policy => policy.Name, StringComparer.Ordinal))
         {
@@ -35,12 +41,9 @@ internal sealed class PolicyStatusService(
             var compiled = policies.Compile(policy);
             var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
             status = FleetPolicyReport.Annotate(status, policy, machines);
-            status = PolicyCoverage.Annotate(status, policy, coverage.Latest, time.GetUtcNow());
-            var strays = byPolicy[null]
-                .Select(job => job.Name)
-                .Where(name => name.StartsWith($"{policy.Name}-", StringComparison.Ordinal));
-            var replaced = ReplacedJobs.Of(compiled, await policies.RolesAsync(strays, cancellationToken));
-            statuses.Add(PolicyStatusRules.WithReplaced(status, [.. replaced.Select(job => job.Job)]));
+            status = PolicyCoverage.Annotate(status, policy, coverage.Latest, items[policy.Name]);
+            var changes = await reconciler.CompareAsync(policy, roles, cancellationToken);
+            statuses.Add(PolicyStatusRules.WithUnconfirmed(status, changes));
         }
 
         return statuses;

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Fleet;
+using Holdfast.Management.Policies.Kinds;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Policies;
@@ -39,13 +40,15 @@ public static class PolicyText
     };
 
     /// <summary>Reads every policy of a text; documents that are something else are refused.</summary>
-    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName) => Read(yaml, fileName, (_, _) => []);
+    public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(
+        string yaml, string fileName, ItemKindCatalog? kinds = null) =>
+        Read(yaml, fileName, kinds ?? ItemKindCatalog.Default, (_, _) => []);
 
     /// <summary>Reads policies, and adds those checks of <c>apply</c> that need no cluster.</summary>
     public static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems, ImmutableArray<DeclarationProblem> Warnings) Check(string yaml, string fileName, IDeclarationSchema schema)
     {
         List<DeclarationProblem> warnings = [];
-        var (policies, problems) = Read(yaml, fileName, (policy, locate) =>
+        var (policies, problems) = Read(yaml, fileName, ItemKindCatalog.Default, (policy, locate) =>
         {
             var compiled = PolicyCompiler.CompileSample(policy, schema);
             warnings.AddRange(compiled.Warnings.Select(locate));
@@ -54,7 +57,9 @@ public static class PolicyText
         return (policies, problems, [.. warnings]);
     }
 
-    private static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(string yaml, string fileName, Func<Policy, Func<PolicyProblem, DeclarationProblem>, ImmutableArray<PolicyProblem>> checkValid)
+    private static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(
+        string yaml, string fileName, ItemKindCatalog kinds,
+        Func<Policy, Func<PolicyProblem, DeclarationProblem>, ImmutableArray<PolicyProblem>> checkValid)
     {
         var reading = new YamlReading(fileName);
         var policies = ImmutableArray.CreateBuilder<Policy>();
@@ -67,9 +72,10 @@ public static class PolicyText
             }
 
             var before = reading.Problems.Count;
-            if (ReadOne(root, reading) is not { } policy || reading.Problems.Count > before) continue;
+            if (ReadOne(root, kinds, reading) is not { } policy || reading.Problems.Count > before) continue;
             DeclarationProblem Locate(PolicyProblem problem) => reading.Locate($"policies.{policy.Name}.{AsTyped(KeyOf(problem.Field), root)}", problem.Message, root);
-            var problems = PolicyValidator.Validate(policy) is { IsEmpty: false } invalid ? invalid : checkValid(policy, Locate);
+            var problems = PolicyValidator.Validate(policy, kinds) is { IsEmpty: false } invalid ? invalid
+                : checkValid(policy, Locate);
             foreach (var problem in problems.Select(Locate)) reading.Report(problem.Path, problem.Message, root);
             policies.Add(policy);
         }
@@ -78,12 +84,18 @@ public static class PolicyText
         return (policies.ToImmutable(), [.. reading.Problems]);
     }
 
-    /// <summary>Writes a policy as <see cref="Read(string, string)"/> reads it; defaults are left out.</summary>
+    /// <summary>
+    /// Writes a policy as <see cref="Read(string, string, ItemKindCatalog?)"/> reads it; defaults are left out.
+    /// </summary>
     /// <param name="documentedKeys">Writes items, directory and verify instead of the first release's things, tree and proof.</param>
-    public static string Write(Policy policy, bool documentedKeys = false)
+    public static string Write(Policy policy, bool documentedKeys = false, ItemKindCatalog? kinds = null)
     {
-        var root = new YamlBuilder().Add("kind", "Policy").Add("name", policy.Name).Add("description", policy.Description).Add("suspended", policy.Suspended ? "true" : null).Add("user", policy.User);
-        root.Add(documentedKeys ? "items" : "things", policy.Things.Select(thing => WriteThing(thing, documentedKeys)));
+        kinds ??= ItemKindCatalog.Default;
+        var root = new YamlBuilder().Add("kind", "Policy").Add("name", policy.Name).Add("id", policy.Id)
+            .Add("description", policy.Description).Add("suspended", policy.Suspended ? "true" : null)
+            .Add("user", policy.User);
+        root.Add(documentedKeys ? "items" : "things",
+            policy.Things.Select(thing => WriteThing(thing, kinds.Of(thing), documentedKeys)));
         root.Add(FleetItemText.Key, (policy.Fleet ?? []).Select(FleetItemText.Write));
         root.Add("vaults", policy.Vaults);
         var schedule = new YamlBuilder().Add("when", policy.Schedule.When);
@@ -100,9 +112,11 @@ public static class PolicyText
         return root.ToString();
     }
 
-    private static YamlBuilder WriteThing(PolicyThing thing, bool documentedKeys)
+    private static YamlBuilder WriteThing(PolicyThing thing, ItemKind kind, bool documentedKeys)
     {
-        var node = new YamlBuilder().Add(documentedKeys && thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind), thing.Name).Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add("file-systems", thing.FileSystems)
+        var node = new YamlBuilder().Add(documentedKeys ? kind.DocumentedWord : kind.Word, thing.Name)
+            .Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude)
+            .Add("file-systems", thing.FileSystems)
             .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
         if (thing.SqlServer is { } sqlServer) node.Add(SqlServerSource.Key, sqlServer);
         if (thing.Server is { } server)
@@ -113,7 +127,7 @@ public static class PolicyText
         return node;
     }
 
-    private static Policy? ReadOne(YamlNode root, YamlReading reading)
+    private static Policy? ReadOne(YamlNode root, ItemKindCatalog kinds, YamlReading reading)
     {
         if (YamlFields.Of(root, "", reading) is not { } fields) return null;
         fields.Take("kind");
@@ -121,9 +135,11 @@ public static class PolicyText
         if (name is null && !reading.IsReported("name")) reading.Report("name", "is required.", root);
         var policy = new Policy
         {
-            Name = name ?? "", Description = fields.TakeText("description"), User = fields.TakeText("user"),
+            Name = name ?? "", Id = fields.TakeText("id"),
+            Description = fields.TakeText("description"), User = fields.TakeText("user"),
             Suspended = fields.TakeBoolean("suspended", false), Consistency = fields.TakeText("consistency"),
-            Things = ReadThings(fields, reading), Fleet = FleetItemText.Read(fields, reading), Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
+            Things = ReadThings(fields, kinds, reading), Fleet = FleetItemText.Read(fields, reading),
+            Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
             Retention = Within(fields, "retention", reading) is { } retention ? ReadRetention(retention, reading) : new(),
             Verification = Within(fields, "verification", reading) is { } verification ? ReadVerification(verification) : new(),
             Rpo = TakeSpan(fields, "rpo"), Rto = TakeSpan(fields, "rto"), AlertChannels = Texts(fields, "alert-channels"), Revision = fields.TakeText("revision"),
@@ -178,7 +194,7 @@ public static class PolicyText
         return verification;
     }
 
-    private static ImmutableArray<PolicyThing> ReadThings(YamlFields fields, YamlReading reading)
+    private static ImmutableArray<PolicyThing> ReadThings(YamlFields fields, ItemKindCatalog kinds, YamlReading reading)
     {
         var key = fields.KeyOrAlias("things", "items");
         if (fields.Take(key) is not { } node) return [];
@@ -188,20 +204,25 @@ public static class PolicyText
             return [];
         }
 
-        return [.. list.Children.Select((item, index) => YamlFields.Of(item, $"{key}[{index}]", reading) is { } thing ? ReadThing(thing, item, reading) : null).OfType<PolicyThing>()];
+        return [.. list.Children.Select((item, index) => YamlFields.Of(item, $"{key}[{index}]", reading) is { } thing
+            ? ReadThing(thing, item, kinds, reading) : null).OfType<PolicyThing>()];
     }
 
-    private static PolicyThing? ReadThing(YamlFields fields, YamlNode item, YamlReading reading)
+    private static PolicyThing? ReadThing(YamlFields fields, YamlNode item, ItemKindCatalog kinds, YamlReading reading)
     {
         ThingKind? kind = null;
         string? name = null;
         string? kindKey = null;
-        foreach (var candidate in new[] { ThingKind.Tree, ThingKind.Volume, ThingKind.SharedVolume, ThingKind.Image, ThingKind.Database, ThingKind.Cluster, ThingKind.Machine })
+        // The key 'node' also says where an item of another kind is.
+        var named = kinds.Plain.Where(one => one.Type != ThingKind.Node).ToList();
+        foreach (var candidate in named)
         {
-            var key = candidate == ThingKind.Tree ? fields.KeyOrAlias("tree", "directory") : ProtectedThing.KindWord(candidate);
+            var key = candidate.DocumentedWord == candidate.Word
+                ? candidate.Word
+                : fields.KeyOrAlias(candidate.Word, candidate.DocumentedWord);
             if (fields.TakeText(key) is not { } text) continue;
             if (kind is not null) reading.Report(fields.Path, $"has both {kindKey} and {key}; an item has exactly one type.", item);
-            (kind, kindKey, name) = (candidate, key, text);
+            (kind, kindKey, name) = (candidate.Type, key, text);
         }
 
         var node = fields.TakeText("node");
@@ -214,7 +235,10 @@ public static class PolicyText
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,
         };
         fields.RefuseRest("protected item");
-        if (kind is null && !reading.IsReported(fields.Path)) reading.Report(fields.Path, "needs one of these keys: directory, volume, shared-volume, image, database, cluster, machine or node.", item);
+        if (kind is null && !reading.IsReported(fields.Path)) {
+            var keys = string.Join(", ", named.Select(one => one.DocumentedWord));
+            reading.Report(fields.Path, $"needs one of these keys: {keys} or node.", item);
+        }
         return kind is null ? null : thing;
     }
 

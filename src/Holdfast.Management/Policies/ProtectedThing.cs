@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Policies.Kinds;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
 
@@ -26,7 +28,10 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     public bool HasWal => IsReplicated || Server is { Spool: not null } or { BinaryLog: true };
 
     /// <summary>Gets what tells it from every other thing, whichever policy protects it: <c>tree:/srv@a</c>.</summary>
-    public string Key => $"{KindWord(Kind)}:{Name}{(Node is not null ? $"@{Node}" : Role is not null && Kind is ThingKind.Tree or ThingKind.Image or ThingKind.Database ? $"@role/{Role}" : "")}";
+    public string Key => Class.IdOf(this).ToString();
+
+    /// <summary>Gets the class of its kind.</summary>
+    public ItemKind Class { get => field ?? ItemKindCatalog.Default.Of(Kind); init; }
 
     /// <summary>Gets the disks of its role that one job backs up together with it; null if it has jobs of its own.</summary>
     public ProtectedThing? Group { get; init; }
@@ -34,6 +39,6 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     /// <summary>Gets the <see cref="PolicyJob.Thing"/> of the jobs that protect it.</summary>
     public string JobKey => (Group ?? this).Key;
 
-    /// <summary>The word for a kind, as in the API.</summary>
-    public static string KindWord(ThingKind kind) => kind == ThingKind.SharedVolume ? "shared-volume" : kind.ToString().ToLowerInvariant();
+    /// <summary>Gets what the names of its jobs are computed from, unless it has had another key.</summary>
+    public JobStem Stem => RoleBackups.IsGroup(Key) ? RoleBackups.StemOf(Key) : new(Key, Name);
 }

@@ -1,19 +1,21 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
 
 /// <summary>Puts the disks of a role into one job, so that each run saves one snapshot of them all. Pure.</summary>
-/// <remarks>
-/// A group's key lists its disks: <c>shared-volume:db/data+db/wal</c>. Another set of disks is another job, so the runs
-/// of a job never count towards the RPO of a disk that they did not read.
-/// </remarks>
+/// <remarks>A group's key lists its disks: <c>shared-volume:db/data+db/wal</c>.</remarks>
 internal static class RoleBackups
 {
     private const string Prefix = "shared-volume:";
     private const char Separator = '+';
 
     public static bool IsGroup(string key) => DisksOf(key).Length > 1;
+
+    /// <summary>Returns what the job names of one disk, or of a role's group of disks, are computed from.</summary>
+    public static JobStem StemOf(string key) =>
+        new(key, IsGroup(key) ? key[Prefix.Length..].Split('/')[0] : key[Prefix.Length..]);
 
     /// <summary>Returns the key of each disk that a job's key stands for; none for other kinds of items.</summary>
     public static string[] DisksOf(string? key) =>

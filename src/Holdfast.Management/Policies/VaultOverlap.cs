@@ -15,9 +15,7 @@ internal static class VaultOverlap
         where vault.Location.StartsWith('/')
         let directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(vault.Location))
         from thing in things
-        where
-            thing.Kind is not (ThingKind.Image or ThingKind.Database or ThingKind.Cluster or ThingKind.Machine)
-            && Reads(thing, directory, inventory)
+        where !thing.Class.SkipsVault && Reads(thing, directory, inventory)
         select new PolicyProblem(
             "things",
             $"include vault {vault.Name}, so every backup of {thing.Name} also stores the vault's own files, and the vault keeps growing. "
@@ -29,7 +27,7 @@ internal static class VaultOverlap
         if (thing.Exclude.Any(pattern => Excludes(pattern, directory)))
             return false;
         var root = thing.Paths.Where(path => Contains(path, directory)).MaxBy(path => path.Length);
-        if (root is null || thing.Kind == ThingKind.Tree)
+        if (root is null || !thing.Class.StaysOnOneFileSystem)
             return root is not null;
 
         // The other kinds stay within one file system.

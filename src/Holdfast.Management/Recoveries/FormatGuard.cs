@@ -9,6 +9,9 @@ internal sealed class FormatGuard(AgentLink agent)
 {
     private volatile int _known; // The format never decreases, and asking waits for nodes that are down.
 
+    /// <summary>Gets the format as it was last read; 0 before that.</summary>
+    public int Known => _known;
+
     /// <exception cref="HoldfastException"><c>format.not-yet</c>.</exception>
     public async Task RequireAsync(
         string subject,

@@ -53,7 +53,7 @@ internal static class SnapshotKinds
             ListingHelpers.ListSnapshots,
             vault,
             node,
-            new(LookKind.Snapshots, Snapshot: id),
+            new(LookKind.Snapshots, Snapshot: id) { FindImage = true },
             cancellationToken
         );
         return snapshots.FirstOrDefault(one =>
@@ -73,7 +73,12 @@ internal static class SnapshotKinds
         SnapshotLine snapshot,
         CancellationToken cancellationToken
     ) =>
-        snapshot.Paths is [var path] && await HasMarkerAsync(vaults, vault, node, snapshot.Id, path, cancellationToken);
+        snapshot.IsImage
+        // A node of an earlier release does not say what its restore engine would decide.
+        ?? (
+            snapshot is { Paths: [var path], Volumes.Count: > 0 }
+            && await HasMarkerAsync(vaults, vault, node, snapshot.Id, path, cancellationToken)
+        );
 
     private static async Task<bool> HasMarkerAsync(
         VaultDesk vaults,
@@ -106,16 +111,13 @@ internal static class SnapshotKinds
     {
         RecoveryDeclaration.RequireId(id);
 
-        // Each question to a node opens the vault, and the catalog can answer the first one.
+        // Each question to a node opens the vault. A snapshot without a volume is no image.
         if (
             await vaults.FindCatalogedAsync(vault, id, cancellationToken)
-                is { Paths: [var path], Machine: false, DatabaseBackup: null, Status: not "forgotten" } row
+                is { Volumes: [], Machine: false, DatabaseBackup: null, Status: not "forgotten" } row
             && row.Consistency != SnapshotRow.UnknownConsistency
         )
-        {
-            var isImage = await HasMarkerAsync(vaults, vault, node: null, id, path, cancellationToken);
-            return new(isImage ? SnapshotKind.Image : SnapshotKind.Files);
-        }
+            return new(SnapshotKind.Files);
 
         var snapshot = await FindAsync(vaults, vault, node: null, id, cancellationToken);
         if (IsMachine(snapshot))

@@ -13,7 +13,7 @@ namespace Holdfast.Management.Vaults;
 /// <summary>Vaults themselves, in whose name it is asked: made, their passwords, their locks. A helper on a node does it.</summary>
 internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults, FormatGuard format)
 {
-    private const string UpdateJobs = "Apply the vault's policies again, and update password-file in its other jobs.";
+    private const string UpdateJobs = "Update password-file in the jobs and roles that you declared yourself.";
 
     /// <summary>The passwords that open a vault, without them.</summary>
     public async Task<IReadOnlyList<VaultKey>> ListAsync(string name, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using Holdfast.Model.Points;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 
@@ -23,13 +24,18 @@ internal sealed class DataLineage
     }
 
     /// <summary>A database is the same on any disk. Older MariaDB snapshots have no ID, so its disk counts.</summary>
-    public IEnumerable<(string Name, string Id)> Identify(Snapshot snapshot) =>
-        DatabaseFacts.Of(snapshot) switch
+    public RestorePoint Describe(Snapshot snapshot, DatabaseFacts facts)
+    {
+        var point = snapshot.ToPoint();
+        return point with
         {
-            { } facts when facts.Id != facts.Name => [(facts.Name, Resolve(facts.Name, facts.Id))],
-            { Server: { } server } facts => [($"database {facts.Name}", server), .. DataChains.FileSystemsOf(snapshot)],
-            _ => DataChains.FileSystemsOf(snapshot),
+            Type = facts.Type == DatabaseBackupType.Log ? PointType.Log : PointType.BaseBackup,
+            Data =
+                facts.Id != facts.Name ? [(facts.Name, Resolve(facts.Name, facts.Id))]
+                : facts.Server is { } server ? [($"database {facts.Name}", server), .. point.Data]
+                : point.Data,
         };
+    }
 
     private string Resolve(string name, string id) =>
         _successors.TryGetValue((name, id), out var next) ? Resolve(name, next) : id;

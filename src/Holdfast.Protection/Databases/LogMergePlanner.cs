@@ -7,8 +7,6 @@ namespace Holdfast.Protection.Databases;
 /// <summary>Chooses the log snapshots that are merged, and describes the result. Pure.</summary>
 internal static class LogMergePlanner
 {
-    private const string RunTag = "hf:run=";
-
     // Fixed periods, so that a vault and its copy merge alike. A month has 240.
     private static readonly TimeSpan Period = TimeSpan.FromHours(3);
 
@@ -54,7 +52,7 @@ internal static class LogMergePlanner
 
     /// <summary>The tags that a part has in common with its merged snapshot.</summary>
     public static IEnumerable<string> SharedTagsOf(Snapshot part) =>
-        part.Tags.Where(tag => !tag.StartsWith(RunTag, StringComparison.Ordinal));
+        part.Tags.Where(tag => !tag.StartsWith(ReservedTags.Run, StringComparison.Ordinal));
 
     /// <summary>Everything by which a filter or a keep rule could tell two parts apart.</summary>
     private static string GroupOf(DatabaseSnapshot entry)

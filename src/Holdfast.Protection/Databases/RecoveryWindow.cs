@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 
 namespace Holdfast.Protection.Databases;
@@ -7,14 +8,16 @@ internal static class RecoveryWindow
 {
     /// <summary>The IDs of a group's base backups, back to the newest that leads to the window's start.</summary>
     public static IEnumerable<string> BasesOf(
-        ForgetGroup group,
+        IEnumerable<DatabaseSnapshot> group,
         IReadOnlyList<DatabaseSnapshot> databases,
         KeepRules rules,
         DateTimeOffset now
     )
     {
-        var past = group.Decisions.Select(decision => decision.Snapshot).Where(snapshot => snapshot.Time <= now);
-        var bases = DatabaseCatalog.Of([.. past]).OrderByDescending(entry => entry.Snapshot.Time).ToList();
+        var bases = group
+            .Where(entry => entry.Snapshot.Time <= now)
+            .OrderByDescending(entry => entry.Snapshot.Time)
+            .ToList();
         if (rules.Within.IsZero || bases.Count == 0)
             yield break;
 
@@ -29,13 +32,23 @@ internal static class RecoveryWindow
                 yield return entry.Snapshot.Id;
                 if (
                     EndOf(entry) <= start
-                    && KeepPlanner.IsComplete(entry.Snapshot)
+                    && entry.Snapshot.ToPoint().IsSound
                     && !logs.Exists(log => entry.LogRules?.Bypasses(log, entry) == true)
                 )
                     break;
             }
         }
     }
+
+    /// <summary>Leaves out the gaps that retention has made on purpose, before the start of the window.</summary>
+    /// <param name="chain">The oldest first.</param>
+    public static IEnumerable<ClosedLogGap> Concerning(
+        IEnumerable<ClosedLogGap> gaps,
+        IEnumerable<DatabaseSnapshot> chain
+    ) =>
+        chain.Select(entry => entry.Snapshot.Facts.LogWindowStart).LastOrDefault(time => time is not null) is { } start
+            ? gaps.Where(gap => EndOf(gap.NextBase) > start)
+            : gaps;
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) =>
         backup.DataTime is { } stop && stop > backup.Snapshot.Time ? stop : backup.Snapshot.Time;

@@ -1,3 +1,5 @@
+using Holdfast.Model.Points;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 
@@ -13,21 +15,45 @@ public static class ForgetPlanner
     /// <param name="rules">The rules; without any nothing is forgotten.</param>
     /// <param name="now">The time.</param>
     /// <param name="delay">How long what is forgotten stays in the trash; zero for not at all.</param>
-    /// <param name="identify">Returns the names and IDs of a snapshot's data; null for its file systems.</param>
+    /// <param name="describe">Describes a snapshot to the model; null where there are no databases.</param>
     /// <exception cref="HoldfastException"><c>forget.removes-all</c>: the rules keep nothing of a group.</exception>
     public static ForgetPlan ByRules(
         IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter, SnapshotGrouping grouping, KeepRules rules,
-        DateTimeOffset now, TimeSpan delay, Func<Snapshot, IEnumerable<(string Name, string Id)>>? identify = null)
+        DateTimeOffset now, TimeSpan delay, Func<Snapshot, RestorePoint>? describe = null)
     {
         var subject = snapshots.Where(snapshot => snapshot.DeleteAfter() is null && filter.Matches(snapshot));
-        List<ForgetGroup> groups =
-        [
-            .. from named in grouping.Group(subject)
-            from chain in DataChains.Split(named, identify ?? DataChains.FileSystemsOf)
-            select new ForgetGroup(chain.Key, KeepPlanner.Decide(chain.Snapshots, rules, now)),
-        ];
+        var groups = grouping.Group(subject).SelectMany(group => Decide(group, rules, now, describe));
+        return Of([.. groups], snapshots, filter.Owner, rules, now, delay);
+    }
+
+    /// <summary>Applies the rules to each database or file system in a group.</summary>
+    public static IEnumerable<ForgetGroup> Decide(
+        SnapshotGroup named, KeepRules rules, DateTimeOffset now, Func<Snapshot, RestorePoint>? describe = null)
+    {
+        var points = named.Snapshots.Select(describe ?? SnapshotPoints.ToPoint).ToList();
+        var snapshots = new Dictionary<RestorePoint, Snapshot>(
+            points.Zip(named.Snapshots, KeyValuePair.Create), ReferenceEqualityComparer.Instance);
+        return from chain in DataChains.Split(points)
+            let decisions = KeepPlanner.Decide(chain.Points, rules, now)
+            select new ForgetGroup(
+                named.Key with { Data = chain.Data },
+                [.. decisions.Select(decision => KeepDecision.Of(snapshots[decision.Point], decision))]);
+    }
+
+    /// <summary>Completes a plan from the decisions, with what is due in the trash.</summary>
+    /// <param name="owner">Tells the snapshots of other clusters, whose trash is left alone.</param>
+    /// <exception cref="HoldfastException"><c>forget.removes-all</c>: the rules keep nothing of a group.</exception>
+    public static ForgetPlan Of(
+        IReadOnlyList<ForgetGroup> groups,
+        IEnumerable<Snapshot> snapshots,
+        SnapshotSelector? owner,
+        KeepRules rules,
+        DateTimeOffset now,
+        TimeSpan delay)
+    {
         foreach (var group in groups) RequireMatch(group, rules);
-        var own = snapshots.Where(snapshot => filter.Owner?.IsOfOtherCluster(snapshot) != true);
+
+        var own = snapshots.Where(snapshot => owner?.IsOfOtherCluster(snapshot) != true);
         var unkept = groups.SelectMany(group => group.Decisions).Where(decision => !decision.Keep);
         return new(groups, [.. unkept.Select(decision => decision.Snapshot)], Due(own, now), Until(now, delay));
     }

@@ -15,6 +15,7 @@ namespace Holdfast.Vault.Keeping;
 public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, ForgetPlan> decide, TimeProvider time)
 {
     private readonly ExclusiveTurns _turns = new(vault, time);
+    private readonly DamagedSnapshots _damaged = new(vault);
     private readonly ConcurrentDictionary<string, bool> _removed = [];
     private readonly ConcurrentDictionary<string, bool> _written = [];
 
@@ -36,7 +37,8 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         Inventory = await SnapshotInventory.ReadAsync(vault, token);
         if (!ToleratesDamage && Inventory.Damaged.Count > 0)
             Inventory = new(await SnapshotFiles.ListForRemovalAsync(vault, token), []); // Throws the cause.
-        return decide(Inventory);
+        await _damaged.LoadAsync(token);
+        return await DecideAsync(token);
     }
 
     /// <returns>What was done.</returns>
@@ -61,7 +63,7 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         async Task TurnAsync(VaultLock held, CancellationToken going)
         {
             if (await RefreshAsync(going))
-                plan = decide(Inventory);
+                plan = await DecideAsync(going);
 
             // The rules now count on a snapshot that is gone, so they might remove the last one.
             if (_removed.Keys.Except(RemovalsOf(plan).Select(removal => removal.Id)).Any())
@@ -88,6 +90,14 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
             .Damaged.Select(file => new Removal(file.Name, null, null))
             .Concat(plan.Forget.Select(snapshot => new Removal(snapshot.Id, snapshot, plan.DeleteAfter)))
             .Concat(plan.Purge.Select(snapshot => new Removal(snapshot.Id, snapshot, null)));
+
+    private async Task<ForgetPlan> DecideAsync(CancellationToken token)
+    {
+        ForgetPlan plan;
+        do plan = decide(_damaged.Mark(Inventory));
+        while (await _damaged.ExamineAsync(plan, token));
+        return plan;
+    }
 
     private bool IsPending(Removal removal) => !_removed.ContainsKey(removal.Id);
 

@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Vault.Keeping;
@@ -12,4 +13,7 @@ public sealed record KeepDecision(Snapshot Snapshot, IReadOnlyList<string> Reaso
 
     /// <summary>Gets whether one of the user's rules keeps it, and not only a safeguard such as a legal hold.</summary>
     internal bool MatchesRule { get; init; }
+
+    public static KeepDecision Of(Snapshot snapshot, PointDecision decision) =>
+        new(snapshot, decision.Reasons) { MatchesRule = decision.MatchesRule };
 }

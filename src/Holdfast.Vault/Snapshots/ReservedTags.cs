@@ -11,6 +11,9 @@ public static class ReservedTags
     /// <summary>What is left of a snapshot that lost blobs, written by a repair.</summary>
     public const string Repaired = "hf:repaired";
 
+    /// <summary>Begins the tag with the ID of the job run that made a snapshot.</summary>
+    public const string Run = "hf:run=";
+
     /// <summary>What every reserved tag begins with.</summary>
     public const string Prefix = "hf:";
 

@@ -65,6 +65,9 @@ public sealed record Snapshot
     /// <summary>Gets the recovery that depends on it. Not stored in the snapshot; set by <see cref="Locks.SnapshotPins.MarkAsync"/>.</summary>
     public Locks.SnapshotPin? Pin { get; init; }
 
+    /// <summary>Gets whether it needs lost data or failed a test restore. Not stored; set for retention.</summary>
+    public bool IsDamaged { get; init; }
+
     /// <summary>Gets its id through all changes of tags, and in every vault it was copied to.</summary>
     public string LastingId => Original?.ToString() ?? Id;
 

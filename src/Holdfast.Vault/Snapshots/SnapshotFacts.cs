@@ -52,6 +52,18 @@ public sealed record SnapshotFacts
     /// <summary>Gets the ID of the cluster that made it; null outside a cluster and in snapshots of earlier releases.</summary>
     public string? Cluster { get; init; }
 
+    /// <summary>Gets the policy or job that made it; null for a command, a log and an earlier release.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>Gets the IDs of the histories that its item had adopted, so that the vault alone links them.</summary>
+    public IReadOnlyList<string> FormerHistories { get; init; } = [];
+
+    /// <summary>Gets the data directory that a job's base backup was told to read.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>Gets the time before which, as of this base backup, retention may leave gaps in the log.</summary>
+    public DateTimeOffset? LogWindowStart { get; init; }
+
     /// <summary>Gets whether a recovery saved it before erasing a disk. Such a snapshot is only used when named by ID.</summary>
     public bool IsSafetyCopy { get; init; }
 
@@ -118,7 +130,9 @@ public sealed record SnapshotFacts
         var type = SnapshotType.Unknown;
         long? delta = null;
         long? used = null;
-        string? node = null, cluster = null, recoveryKey = null;
+        string? node = null, cluster = null, recoveryKey = null, owner = null, source = null;
+        DateTimeOffset? window = null;
+        List<string> former = [];
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
@@ -136,6 +150,10 @@ public sealed record SnapshotFacts
                 case "type" when value == "incremental": type = SnapshotType.Incremental; break;
                 case "consistency" when ConsistencyNames.Parse(value) is { } level: consistency = level; break;
                 case "cluster" when value.Length > 0: cluster = value; break;
+                case "owner" when value.Length > 0: owner = value; break;
+                case "former" when value.Length > 0: former.Add(value); break;
+                case "source" when value.Length > 0: source = value; break;
+                case "log-window" when TryTime(value, out var start): window = start; break;
                 case "recovery-key" when value.Length > 0: recoveryKey = value; break;
                 case "safety-copy" when value == "yes": safetyCopy = true; break;
                 case "incomplete" when value == "yes": incomplete = true; break;
@@ -167,6 +185,7 @@ public sealed record SnapshotFacts
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
             FileSystems = fileSystems, ChangedFiles = changed,
+            Owner = owner, FormerHistories = former, Source = source, LogWindowStart = window,
         };
     }
 
@@ -176,6 +195,10 @@ public sealed record SnapshotFacts
         if (Type != SnapshotType.Unknown) yield return Fact("type", Type == SnapshotType.Full ? "full" : "incremental");
         if (Consistency != SnapshotConsistency.Unknown) yield return Fact("consistency", Consistency.ToName());
         if (Cluster is { } cluster) yield return Fact("cluster", cluster);
+        if (Owner is { } owner) yield return Fact("owner", owner);
+        foreach (var history in FormerHistories) yield return Fact("former", history);
+        if (Source is { } directory) yield return Fact("source", directory);
+        if (LogWindowStart is { } start) yield return Fact("log-window", $"{start:O}");
         if (RecoveryKey is { } key) yield return Fact("recovery-key", key);
         if (IsSafetyCopy) yield return Fact("safety-copy", "yes");
         if (IsIncomplete) yield return Fact("incomplete", "yes");
@@ -205,6 +228,9 @@ public sealed record SnapshotFacts
     private static string Fact(string key, string value) => $"{Prefix}{key}={Uri.EscapeDataString(value)}";
 
     private static SnapshotRest? RestOf(string value) => value switch { "none" => SnapshotRest.None, "shared" => SnapshotRest.Shared, "node" => SnapshotRest.Node, _ => null };
+
+    private static bool TryTime(string value, out DateTimeOffset time) =>
+        DateTimeOffset.TryParseExact(value, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
 
     private static bool TryBytes(string value, out long bytes) => long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out bytes);
 }

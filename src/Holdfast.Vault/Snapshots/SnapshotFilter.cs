@@ -29,7 +29,7 @@ public sealed record SnapshotFilter
     public DateTimeOffset LatestUntil { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>Reads <c>tag,tag</c>.</summary>
-    public static IReadOnlyList<string> TagList(string text) => [.. text.Split(',').Select(tag => tag.Trim())];
+    public static IReadOnlyList<string> TagList(string text) => Model.Retention.TagLists.Parse(text);
 
     /// <summary>Whether a snapshot is chosen.</summary>
     public bool Matches(Snapshot snapshot) =>
@@ -41,15 +41,6 @@ public sealed record SnapshotFilter
         && (TagLists.Count == 0 || TagLists.Any(list => HasAll(snapshot, list)));
 
     /// <summary>Whether all tags of a list are there.</summary>
-    public static bool HasAll(Snapshot snapshot, IReadOnlyList<string> tags)
-    {
-        foreach (var tag in tags)
-        {
-            // As restic: the empty tag settles it for a snapshot without any.
-            if (tag.Length == 0 && snapshot.Tags.Count == 0) return true;
-            if (!snapshot.HasTag(tag)) return false;
-        }
-
-        return true;
-    }
+    public static bool HasAll(Snapshot snapshot, IReadOnlyList<string> tags) =>
+        Model.Retention.TagLists.HasAll(snapshot.Tags, tags);
 }

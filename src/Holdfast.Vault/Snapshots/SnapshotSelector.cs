@@ -1,23 +1,11 @@
 using System.Globalization;
+using Holdfast.Model.Points;
 
 namespace Holdfast.Vault.Snapshots;
 
 /// <summary>Decides which snapshots a recovery or a seed may use without being given an ID (ADR 99). Pure.</summary>
-public sealed record SnapshotSelector(DateTimeOffset Now)
+public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
 {
-    /// <summary>Gets how far a snapshot may be dated ahead of this machine's clock.</summary>
-    public static TimeSpan ClockSkew { get; } = TimeSpan.FromHours(1);
-
-    /// <summary>Gets the ID of the cluster whose snapshots are wanted; null for any.</summary>
-    public string? Cluster { get; init; }
-
-    /// <summary>Gets the clusters that it was restored from, by ID, each with the time of the restore.</summary>
-    public IReadOnlyDictionary<string, DateTimeOffset> Predecessors { get; init; } =
-        new Dictionary<string, DateTimeOffset>();
-
-    /// <summary>Gets the latest time at which a snapshot may have begun; null for any.</summary>
-    public DateTimeOffset? AsOf { get; init; }
-
     /// <summary>Whether a snapshot is incomplete or was repaired.</summary>
     public static bool LacksData(Snapshot snapshot) =>
         snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
@@ -29,39 +17,28 @@ public sealed record SnapshotSelector(DateTimeOffset Now)
                 + "Files may be torn or from different times."
             : null;
 
-    public bool IsInFuture(Snapshot snapshot) => snapshot.Time - Now > ClockSkew;
+    public bool IsInFuture(Snapshot snapshot) => IsInFuture(snapshot.Time);
 
-    /// <summary>A predecessor that still runs after the restore has its own data from then on.</summary>
-    public bool IsOfOtherCluster(Snapshot snapshot) =>
-        Cluster is not null
-        && snapshot.Facts.Cluster is { } other
-        && other != Cluster
-        && !(Predecessors.TryGetValue(other, out var restored) && snapshot.Time <= restored);
+    public bool IsOfOtherCluster(Snapshot snapshot) => IsOfOtherCluster(snapshot.Time, snapshot.Facts.Cluster);
 
-    public bool Accepts(Snapshot snapshot) => !Objections(snapshot).Any();
+    public bool Accepts(Snapshot snapshot) => Check(snapshot) == Objection.None;
 
     /// <summary>Why a snapshot is not eligible, as clauses such as <c>it is in the trash</c>.</summary>
-    public IEnumerable<string> Objections(Snapshot snapshot)
-    {
-        if (IsOfOtherCluster(snapshot) && snapshot.Facts.Cluster is { } other)
+    public IEnumerable<string> Objections(Snapshot snapshot) =>
+        from objection in Enum.GetValues<Objection>()
+        where (Check(snapshot) & objection) != 0
+        let other = snapshot.Facts.Cluster
+        select objection switch
         {
-            if (!Predecessors.ContainsKey(other))
-                yield return $"it belongs to another cluster (ID {other})";
-            else
-                yield return $"it belongs to another cluster (ID {other}), which made it after this one was restored from it";
-        }
-
-        if (snapshot.DeleteAfter() is not null)
-            yield return "it is in the trash";
-        if (snapshot.Facts.IsSafetyCopy)
-            yield return "it is a safety copy that a recovery saved before erasing a disk";
-        if (IsInFuture(snapshot))
-            yield return "it is dated in the future, unless this machine's clock is wrong";
-        else if (IsAfterAsOf(snapshot.Time))
-            yield return $"it is later than --as-of {Format(AsOf!.Value)}";
-        if (LacksData(snapshot))
-            yield return "it is incomplete or was repaired";
-    }
+            Objection.OtherCluster when Predecessors.ContainsKey(other!) =>
+                $"it belongs to another cluster (ID {other}), which made it after this one was restored from it",
+            Objection.OtherCluster => $"it belongs to another cluster (ID {other})",
+            Objection.InTrash => "it is in the trash",
+            Objection.SafetyCopy => "it is a safety copy that a recovery saved before erasing a disk",
+            Objection.InFuture => "it is dated in the future, unless this machine's clock is wrong",
+            Objection.AfterAsOf => $"it is later than --as-of {Format(AsOf!.Value)}",
+            _ => "it is incomplete or was repaired",
+        };
 
     /// <summary>Selects the newest eligible snapshot.</summary>
     /// <param name="candidates">The snapshots of one item, in any order.</param>
@@ -105,14 +82,8 @@ public sealed record SnapshotSelector(DateTimeOffset Now)
     private static string Format(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    // Listings show whole seconds, and a time that is copied from one must select that snapshot.
-    private bool IsAfterAsOf(DateTimeOffset time) =>
-        AsOf is { } limit
-        && (
-            limit.UtcTicks % TimeSpan.TicksPerSecond == 0
-                ? time.ToUnixTimeSeconds() > limit.ToUnixTimeSeconds()
-                : time > limit
-        );
+    private Objection Check(Snapshot one) =>
+        Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one));
 
     private IEnumerable<string> Doubts(Snapshot snapshot, string item)
     {

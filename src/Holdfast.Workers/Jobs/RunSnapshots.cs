@@ -11,9 +11,6 @@ namespace Holdfast.Workers.Jobs;
 /// <summary>The snapshot of a run: each run has one, however many attempts it takes.</summary>
 internal static class RunSnapshots
 {
-    /// <summary>Tags a snapshot with its run, so that one which the ledger does not know can be told apart.</summary>
-    public const string RunTag = "hf:run=";
-
     /// <summary>What writes it: with the run's tags, its machine and the shared volumes there, and once the ledger has granted its name.</summary>
     /// <param name="assignment">The run.</param>
     /// <param name="talk">Where the name is claimed.</param>
@@ -21,8 +18,9 @@ internal static class RunSnapshots
     /// <param name="trees">The sources of a file backup, which explain a consistency below the minimum.</param>
     public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held, HeldTrees? trees = null) => new()
     {
-        Tags = [.. tags, RunTag + assignment.Run], Claim = talk.ClaimAsync, Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
-        Facts = facts => facts with
+        Tags = [.. tags, ReservedTags.Run + assignment.Run], Claim = talk.ClaimAsync,
+        Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
+        Facts = facts => assignment.WithOrigin(facts) with
         {
             Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)],
             Devices = [.. assignment.Attached.Where(volume => held.Volumes.Contains(volume.Id)).Select(volume => (volume.Id, volume.Device))],

@@ -48,6 +48,8 @@ internal static class VaultLines
         {
             Consistency = snapshot.Facts.Consistency.ToName(),
             Cluster = snapshot.Facts.Cluster,
+            Owner = snapshot.Facts.Owner,
+            Source = snapshot.Facts.Source,
             RecoveryKey = snapshot.Facts.RecoveryKey,
             SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,

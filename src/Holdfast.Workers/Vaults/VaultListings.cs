@@ -4,6 +4,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Healing;
@@ -85,15 +86,26 @@ internal static class VaultListings
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         if (await SnapshotFiles.TryLoadAsync(vault.Repository, request.Snapshot, stop) is { } exact)
-            return [VaultLines.ToLine(exact)];
+            return [await DescribeAsync(exact)];
         var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
         var all = await SnapshotFiles.ListAsync(vault.Repository, omit, stop);
         var filter = SnapshotSelection.Any(context.Time) with { Trash = true };
         var chosen = SnapshotSelection.Choose(all, request.Snapshot is { } name ? [name] : [], filter);
+        if (request.FindImage && chosen is [var only])
+            return [await DescribeAsync(only)];
         SnapshotLine[] lines = [.. chosen.OrderBy(snapshot => snapshot.Time).Select(VaultLines.ToLine)];
         return lines.Length <= MaxFullLines
             ? lines
             : [.. lines.Select(line => line with { Summary = null, Parent = null })];
+
+        async Task<SnapshotLine> DescribeAsync(Snapshot snapshot) =>
+            snapshot.ToLine() with
+            {
+                IsImage = request.FindImage
+                    ? ImageSnapshot.MayBeOne(snapshot)
+                        && await ImageSnapshot.FindAsync(await vault.LockedAsync(stop), snapshot, stop) is not null
+                    : null,
+            };
     }
 
     private static async Task<CatalogPage> ListCatalogPageAsync(

@@ -14,6 +14,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.DisasterRecovery.Appliances;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Workers.Jobs;
 

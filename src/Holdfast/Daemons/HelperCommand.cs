@@ -24,6 +24,7 @@ internal static class HelperCommand
             VolumeListing.Handlers,
             RestorePreviews.Handlers,
             MaintenancePreviews.Handlers,
+            Workers.Jobs.RetentionCalls.Handlers,
             VaultChanges.Handlers,
             SnapshotChanges.Handlers,
             PlanningQueries.Handlers,

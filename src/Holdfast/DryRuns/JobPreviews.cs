@@ -14,6 +14,8 @@ internal static class JobPreviews
     {
         var job = (await agent.CallAsync(JobApi.Get.At(name), stop)).Job;
         var effect = $"Would run {job.Kind} job {name} on {job.Owner ?? "the next eligible node"}.";
+        if (job.Kind == "prune")
+            return [effect, .. await ListExpiringAsync(agent, name, stop)];
         return job.RerunOverwrites is { } target
             ? [effect, $"It would overwrite the changes made in {target} since its last run."]
             : [effect];
@@ -69,6 +71,46 @@ internal static class JobPreviews
             $"Would delete policy {name} and its jobs.",
             .. DryRun.List("It would no longer protect", items.Select(item => item.Name)),
             .. DryRun.List("Its snapshots would stay in", policy.Vaults),
+            .. await ExpiringWithoutAsync(agent, name, stop),
         ];
+    }
+
+    /// <summary>
+    /// Says what other policies expire once a policy no longer keeps it, or that this could not be counted.
+    /// </summary>
+    public static async Task<IReadOnlyList<string>> ExpiringWithoutAsync(
+        NodeApiClient agent,
+        string name,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            var preview = await agent.CallAsync(PolicyApi.PreviewDeletion.At(name), stop);
+            return [.. preview.Warnings.Select(warning => warning.Message)];
+        }
+        catch (HoldfastException older) when (older.Kind == ErrorKind.NotFound && older.Code != "policy.not-found")
+        {
+            return []; // The management service runs on a node that has not been upgraded yet.
+        }
+    }
+
+    private static async Task<string[]> ListExpiringAsync(NodeApiClient agent, string name, CancellationToken stop)
+    {
+        try
+        {
+            var report = await agent.CallAsync(RetentionApi.ListExpiring.At(name), stop);
+            var unlisted = report.RestorePoints - report.Expiring.Count;
+            return
+            [
+                Management.Histories.RetentionText.Expiry(report),
+                .. report.Expiring.Select(one => $"  {one.Id[..8]}  {Phrases.Instant(one.Time)}  {one.Host}"),
+                .. unlisted > 0 ? [$"  and {unlisted} older ones"] : (string[])[],
+            ];
+        }
+        catch (HoldfastException error)
+        {
+            return [$"The snapshots that it would forget could not be listed: {error.Message}"];
+        }
     }
 }

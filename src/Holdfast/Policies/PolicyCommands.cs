@@ -14,7 +14,9 @@ namespace Holdfast.Cli.Policies;
 internal static class PolicyCommands
 {
     public static VerbGroup Create() => new(
-        "policy", "List, run, preview and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.", "holdfast policy list", "holdfast policy preview -f policies.yaml")
+        "policy",
+        "List, run, preview, rename and delete backup policies. Create one with 'kind: Policy' and 'holdfast apply'.",
+        "holdfast policy list", "holdfast policy preview -f policies.yaml")
     {
         List(),
         Status(),
@@ -22,7 +24,8 @@ internal static class PolicyCommands
         PolicyRunCommands.Run(),
         PolicyRunCommands.History(),
         Preview(),
-        Delete(),
+        PolicyHistoryCommands.Rename(), PolicyHistoryCommands.Confirm(), PolicyHistoryCommands.Unmanaged(),
+        PolicyHistoryCommands.Adopt(), PolicyHistoryCommands.Expire(), Delete(),
     };
 
     private static Verb List() => new Verb("list", "List the policies.", "holdfast policy list")
@@ -91,7 +94,11 @@ internal static class PolicyCommands
             .Destructive((run, stop) => JobPreviews.DeletePolicyAsync(run.Agent, run.Get(name), stop))
             .Does(async (run, cancellationToken) =>
             {
-                Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? Its snapshots are kept.");
+                var expiring = run.Get(yes)
+                    ? []
+                    : await JobPreviews.ExpiringWithoutAsync(run.Agent, run.Get(name), cancellationToken);
+                var fate = expiring.Count == 0 ? "Its snapshots are kept." : string.Join(' ', expiring);
+                Confirmation.Ask(run, yes, $"Delete policy {run.Get(name)} and its jobs? {fate}");
                 run.Report.Done(await run.Agent.CallAsync(PolicyApi.Delete.At(run.Get(name)), cancellationToken));
             });
     }

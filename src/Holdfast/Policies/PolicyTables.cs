@@ -5,6 +5,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.Policies;
+using Holdfast.Management.Policies.Kinds;
 using PolicyText = Holdfast.Management.Policies.PolicyText;
 
 namespace Holdfast.Cli.Policies;
@@ -28,7 +29,8 @@ internal static class PolicyTables
             var status = statuses.FirstOrDefault(known => known.Policy == policy.Name)?.Status ?? (policy.Suspended ? PolicyStatus.Suspended : PolicyStatus.Unknown);
             table.Row(
                 policy.Name, Phrases.Word(status), policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
-                string.Join(", ", policy.Things.Select(thing => $"{(thing.Kind == ThingKind.Tree ? "directory" : ProtectedThing.KindWord(thing.Kind))} {thing.Name}")
+                string.Join(", ",
+                    policy.Things.Select(thing => $"{ItemKindCatalog.Default.Of(thing).DocumentedWord} {thing.Name}")
                     .Concat((policy.Fleet ?? []).Select(item => $"fleet {item.Machines ?? $"label {item.Label}"}"))));
         }
 

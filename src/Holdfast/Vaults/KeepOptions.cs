@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 

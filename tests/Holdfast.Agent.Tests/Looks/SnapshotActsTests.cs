@@ -28,5 +28,6 @@ public sealed class SnapshotActsTests
         Assert.Throws<HoldfastException>(() => Of("5c657874", Tag with { PasswordFile = "" }));
     }
 
-    private static void Of(string snapshot, SnapshotActRequest request) => _ = SnapshotActs.HereAsync(snapshot, request, helpers: null!, default);
+    private static void Of(string snapshot, SnapshotActRequest request) =>
+        _ = SnapshotActs.HereAsync(snapshot, request, helpers: null!, view: null!, now: default, default);
 }

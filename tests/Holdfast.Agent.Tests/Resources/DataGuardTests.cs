@@ -230,22 +230,22 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         await OpenAsync("second");
 
         Assert.Equal("second", Assert.Single(View.ExpectedData(Role, job)!.Mismatches).Found[0]);
-        Assert.Equal("first", Assert.Single(_guard.ExpectVault(job with { Name = new("other") })!.Ids));
+        Assert.Equal("first", Assert.Single(_guard.ExpectVault(Role, job with { Name = new("other") })!.Ids));
         var otherNode = new DataGuard(new("b"), _store, _feed, TimeProvider.System);
-        Assert.Equal(elsewhere, string.Concat(otherNode.ExpectVault(job)!.Ids));
+        Assert.Equal(elsewhere, string.Concat(otherNode.ExpectVault(Role, job)!.Ids));
 
-        Task OpenAsync(string id) => _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(job)!, id, default);
+        Task OpenAsync(string id) => _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(Role, job)!, id, default);
     }
 
     [Fact]
     public async Task Each_SFTP_user_has_its_own_vault_at_a_relative_path()
     {
         var job = await DeclareAsync("job", "vault", PropertyValue.Of("sftp://anna@backup/vault"));
-        await _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(job)!, "first", default);
+        await _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(Role, job)!, "first", default);
         var other = job.Properties.SetItem("vault", PropertyValue.Of("sftp://ben@backup/vault"));
 
-        Assert.Single(_guard.ExpectVault(job)!.Ids);
-        Assert.Empty(_guard.ExpectVault(job with { Properties = other })!.Ids);
+        Assert.Single(_guard.ExpectVault(Role, job)!.Ids);
+        Assert.Empty(_guard.ExpectVault(Role, job with { Properties = other })!.Ids);
     }
 
     [Fact]

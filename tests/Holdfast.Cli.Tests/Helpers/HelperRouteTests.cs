@@ -136,7 +136,14 @@ public sealed class HelperRouteTests : IAsyncLifetime
 
         async Task<SnapshotLine> ChangeOldestAsync(SnapshotActRequest request)
         {
-            await SnapshotActs.HereAsync((await SnapshotsAsync())[0].Id, request, Helpers, default);
+            await SnapshotActs.HereAsync(
+                (await SnapshotsAsync())[0].Id,
+                request,
+                Helpers,
+                view: null!,
+                now: default,
+                default
+            );
             return (await SnapshotsAsync())[0];
         }
     }
@@ -167,6 +174,7 @@ public sealed class HelperRouteTests : IAsyncLifetime
         var output = await new NodeLook(
             new(LookKind.UnfinishedRecoveries),
             unusable,
+            view: null!,
             TimeProvider.System,
             default
         ).RunAsync();
@@ -197,6 +205,7 @@ public sealed class HelperRouteTests : IAsyncLifetime
                 PasswordFile = Sealed,
             },
             Helpers,
+            view: null!,
             TimeProvider.System,
             default
         ).RunAsync();

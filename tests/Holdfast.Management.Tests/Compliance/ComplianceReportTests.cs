@@ -3,6 +3,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Coverage;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Tests.Policies;
 
@@ -52,12 +53,12 @@ public sealed class ComplianceReportTests
     {
         ThingFacts[] unknown =
         [
-            Facts(Copy(5) with { Snapshots = null }),
-            Facts(Copy(5), Copy(5) with { Vault = "far", Snapshots = null }),
-            Facts(Copy(-60)),
+            Facts(Copy(5) with { Listing = null }),
+            Facts(Copy(5), Copy(5) with { Vault = "far", Listing = Listing(5) with { IsListed = false } }),
+            Facts(Copy(5) with { Listing = Listing(300) with { ListedRuns = new HashSet<string>() } }),
             Facts(Copy(5)) with { Policy = PolicySamples.Gold with { Suspended = true } },
             Facts(Copy(5)) with { Policy = PolicySamples.Gold with { Rpo = null } },
-            Facts(Copy(5) with { Snapshots = [] }) with { Since = Now.AddHours(-1) },
+            Facts(Empty) with { Since = Now.AddHours(-1) },
             Facts(),
         ];
 
@@ -67,13 +68,21 @@ public sealed class ComplianceReportTests
     [Fact]
     public void What_was_never_backed_up_is_broken_once_the_time_for_it_is_over()
     {
-        var never = Facts(Copy(5) with { Snapshots = [] }) with { Since = Now.AddHours(-3) };
+        var never = Facts(Empty) with { Since = Now.AddHours(-3) };
 
         Assert.Equal(ComplianceState.Broken, ComplianceReport.Of(never, Now).State);
         Assert.Equal(ComplianceState.Broken, ComplianceReport.Of(never with { Since = null }, Now).State);
-        Assert.Equal(ComplianceState.Unknown, ComplianceReport.Of(Facts(Copy(5) with { Snapshots = [], Runs = [] }), Now).State);
+        Assert.Equal(ComplianceState.Unknown, ComplianceReport.Of(Facts(Empty with { Runs = [] }), Now).State);
         Assert.Equal(ComplianceState.Broken, ComplianceReport.Of(Facts(Copy(5) with { Job = null }), Now).State);
         Assert.Equal(ComplianceState.Unknown, ComplianceReport.Of(Facts(Copy(5) with { Job = null, IsJobPending = true }), Now).State);
+    }
+
+    [Fact]
+    public void A_recent_run_does_not_count_once_a_later_listing_lacks_its_snapshot()
+    {
+        var standing = ComplianceReport.Of(Facts(Copy(5) with { Listing = Listing(5) with { Point = null } }), Now);
+
+        Assert.Equal((ComplianceState.Broken, true, null), (standing.State, standing.Overdue, standing.AgeSeconds));
     }
 
     [Fact]
@@ -81,7 +90,8 @@ public sealed class ComplianceReportTests
     {
         var copy = Copy(180);
 
-        var standing = ComplianceReport.Of(Facts(copy with { Snapshots = [.. copy.Snapshots!.Value, new(Now.AddMinutes(-1), Now.AddMinutes(10))] }), Now);
+        var standing = ComplianceReport.Of(
+            Facts(copy with { Snapshots = [.. copy.Snapshots, new(Now.AddMinutes(-1), Now.AddMinutes(10))] }), Now);
 
         Assert.Equal(ComplianceState.Broken, standing.State);
     }
@@ -143,7 +153,7 @@ public sealed class ComplianceReportTests
         var copy = Copy(minutes);
         var incomplete = new TakenSnapshot(Now.AddMinutes(-5), Now.AddMinutes(-4), IsIncomplete: true);
 
-        var standing = ComplianceReport.Of(Facts(copy with { Snapshots = copy.Snapshots!.Value.Add(incomplete) }), Now);
+        var standing = ComplianceReport.Of(Facts(copy with { Snapshots = copy.Snapshots.Add(incomplete) }), Now);
 
         Assert.Equal((expected, (double?)minutes * 60), (standing.State, standing.AgeSeconds));
         Assert.Contains("could not read some files", standing.Sentence, StringComparison.Ordinal);
@@ -153,7 +163,19 @@ public sealed class ComplianceReportTests
 
     private static VaultCopy Copy(int minutesOld) => new(
         "office", "gold-1", [new(Now.AddMinutes(-minutesOld), Now.AddMinutes(-minutesOld + 3), 10_000_000_000)],
-        [Run(JobState.Completed, Now.AddHours(-1), 6), Run(JobState.Failed, Now.AddHours(-2), 60), Run(JobState.Completed, Now.AddHours(-3), 5), Run(JobState.Completed, Now.AddHours(-4), 40)], Now.AddMinutes(1), TimeSpan.FromSeconds(90), CanMove: true);
+        [Run(JobState.Completed, Now.AddHours(-1), 6), Run(JobState.Failed, Now.AddHours(-2), 60),
+            Run(JobState.Completed, Now.AddHours(-3), 5), Run(JobState.Completed, Now.AddHours(-4), 40)],
+            Now.AddMinutes(1), TimeSpan.FromSeconds(90), CanMove: true)
+    {
+        Listing = Listing(minutesOld),
+    };
+
+    private static VaultCopy Empty => Copy(5) with { Snapshots = [], Listing = Listing(5) with { Point = null } };
+
+    private static PolicyCopy Listing(int minutesOld) => new(true, Now.AddMinutes(-minutesOld), TimeSpan.FromHours(2))
+    {
+        ListedRuns = new HashSet<string> { VaultSource.RunKey("gold-1", JobRun.IdOf(Now.AddHours(-1))) },
+    };
 
     private static JobRun Run(JobState state, DateTimeOffset started, int? minutes) => new()
     {

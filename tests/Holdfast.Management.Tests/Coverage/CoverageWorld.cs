@@ -9,6 +9,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Syncs;
 using Holdfast.Management.Coverage;
+using Holdfast.Management.Policies;
 using Holdfast.Management.Repository.Rows;
 using Holdfast.Management.Tests.Machines;
 
@@ -36,6 +37,7 @@ internal sealed class CoverageWorld
         };
 
     public List<Policy> Policies { get; } = [];
+    public List<(Policy, ProtectedThing)> PolicyItems { get; } = [];
     public List<Acceptance> Acceptances { get; } = [];
     public List<(string Node, RunningDatabase Server)> Servers { get; } = [];
     public Dictionary<string, string?> SystemIds { get; } = [];
@@ -102,11 +104,14 @@ internal sealed class CoverageWorld
             Status: status
         );
 
-    public CoverageReport Evaluate() =>
+    public CoverageReport Evaluate() => Judge().Report;
+
+    public CoverageResult Judge() =>
         CoverageRules.Evaluate(
             new(Topology, Jobs, Vaults, _series, Now)
             {
                 Policies = Policies,
+                PolicyItems = PolicyItems,
                 Acceptances = Acceptances,
                 Predecessors = Predecessors,
                 IsPrivileged = IsPrivileged,

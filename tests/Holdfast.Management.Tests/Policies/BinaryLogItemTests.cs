@@ -24,7 +24,10 @@ public sealed class BinaryLogItemTests
 
     [Fact]
     public void Only_what_released_nodes_lack_needs_the_new_format() =>
-        Assert.Equal(["binary-log", "engine: mysql", "rpo: 30s"], DatabaseServerRules.FindNewKeys(Policy));
+        Assert.Equal(
+            ["binary-log", "engine: mysql", "rpo: 30s"],
+            PolicyFormats.FindNewKeys(Policy, PolicySamples.Compile(Policy)).Select(key => key.Key)
+        );
 
     [Fact]
     public void Two_servers_of_a_node_cannot_share_a_name()

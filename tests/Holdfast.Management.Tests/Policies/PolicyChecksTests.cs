@@ -70,7 +70,7 @@ public sealed class PolicyChecksTests
         );
         var jobs = compiled.Jobs.ToLookup(job => job.Purpose == "check");
 
-        var added = PolicyPlan.ByItself(compiled, [.. jobs[false].Select(job => job.Role)]);
+        var added = PolicySamples.Missing(compiled, [.. jobs[false].Select(job => job.Role)]);
 
         Assert.Equal(["check", "check"], added.Select(job => job.Purpose));
         Assert.All(jobs[true], job => Assert.True(OptionsOf(job) is { Subset: null, ReadPeriod: null, HealFrom: [] }));
@@ -105,7 +105,7 @@ public sealed class PolicyChecksTests
         );
 
         bool NeedsOwnBeside(Policy other) =>
-            PolicyPlan.ByItself(silver, Applied(other)).Any(job => job.Purpose == "check");
+            PolicySamples.Missing(silver, Applied(other)).Any(job => job.Purpose == "check");
     }
 
     private static CheckJob OptionsOf(PolicyJob job) => (CheckJob)JobKinds.OptionsOf(job.Name, job.Role.Resources[0])!;

@@ -89,14 +89,14 @@ public sealed class PolicyPlanTests
         var cluster = PolicySamples.Applied(policy).Where(role => PolicyPlan.ThingOf(role) != "node:b@b").ToArray();
         var less = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Things = [.. PolicySamples.Inventory.Things.Where(thing => thing.Node == "b")] }, PolicySamples.Schema);
 
-        var byItself = PolicyPlan.ByItself(less, cluster);
+        var byItself = PolicySamples.Missing(less, cluster);
 
         Assert.NotEmpty(byItself);
-        Assert.All(byItself, job => Assert.Equal(("create", "node:b@b"), (job.Action, job.Thing)));
+        Assert.All(byItself, job => Assert.Equal("node:b@b", job.Thing));
         // What was only kept of a machine may be of long ago.
         var kept = PolicyCompiler.Compile(policy, [PolicySamples.Office], PolicySamples.Inventory with { Nodes = [.. PolicySamples.Inventory.Nodes.Select(node => node with { Told = false })] }, PolicySamples.Schema);
         Assert.NotEmpty(kept.Jobs);
-        Assert.All(PolicyPlan.ByItself(kept, []), job => Assert.Null(job.Thing));
+        Assert.All(PolicySamples.Missing(kept, []), job => Assert.Null(job.Thing));
     }
 
     [Theory]

@@ -34,6 +34,10 @@ internal static class PolicySamples
     /// <summary>The roles of a cluster in which a policy was applied.</summary>
     public static RoleSpec[] Applied(Policy policy) => [.. Compile(policy).Jobs.Select(job => job.Role)];
 
+    /// <summary>The jobs that the service would create by itself.</summary>
+    public static IReadOnlyList<PolicyJob> Missing(CompiledPolicy compiled, IReadOnlyCollection<RoleSpec> roles) =>
+        JobReconciliation.Of(compiled, roles, canUpdate: true).Missing;
+
     /// <summary>What a schedule says besides when, a text each.</summary>
     public static ImmutableSortedDictionary<string, PropertyValue> Rules(params (string Key, string Text)[] rules) => rules.ToImmutableSortedDictionary(rule => rule.Key, rule => PropertyValue.Of(rule.Text), StringComparer.Ordinal);
 

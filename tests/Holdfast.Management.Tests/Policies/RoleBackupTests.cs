@@ -2,6 +2,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
+using Holdfast.Model.Items;
 using static Holdfast.Configuration.ResourceProperties;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -73,39 +74,45 @@ public sealed class RoleBackupTests
     }
 
     [Fact]
-    public void The_jobs_of_single_disks_run_until_the_policy_is_applied_which_names_their_snapshots()
+    public void The_released_jobs_of_single_disks_run_until_their_deletion_is_confirmed()
     {
         RoleSpec[] released = [.. Roles(Compile(All, Data)), .. Roles(Compile(All, Wal))];
-        string[] old = [Backups(Compile(All, Data))[0].Host, Backups(Compile(All, Wal))[0].Host];
         var compiled = Compile(All, Data, Wal);
 
-        var preview = PolicyPlan.Preview(compiled, released);
-        var replaced = ReplacedJobs.Of(compiled, released).Select(job => job.Job).ToList();
+        var changes = JobReconciliation.Of(compiled, released, canUpdate: true);
 
-        Assert.Equal(
-            compiled.Jobs.Select(job => job.Name),
-            PolicyPlan.ByItself(compiled, released).Select(job => job.Name)
-        );
-        Assert.Equal(released.Length, preview.Jobs.Count(job => job.Action == "retire"));
-        Assert.All(old, job => Assert.Contains(preview.Warnings, warning => Says(warning, $"--host {job}'")));
-        Assert.Equal(old, replaced);
-        Assert.EndsWith(
-            $"Apply the policy again to delete {old[0]}, {old[1]}.",
-            PolicyStatusRules.WithReplaced(new("gold", PolicyStatus.Active), replaced).Reason,
-            StringComparison.Ordinal
+        Assert.Equal(compiled.Jobs, changes.Missing);
+        Assert.Equal(released.Select(role => role.Name.Value).Order(), changes.Unconfirmed.Order());
+        Assert.Same(
+            ItemHistories.Empty,
+            JobReconciliation.ContinueRoles(ItemHistories.Empty, compiled, released, false)
         );
     }
 
     [Fact]
-    public void A_disk_that_is_added_to_a_role_is_protected_without_applying_the_policy()
+    public void A_role_that_gains_a_disk_keeps_its_jobs_which_then_cover_that_disk()
     {
-        var grown = Compile(All, Data, Disk("db/index", "/mnt/index"), Wal);
+        RoleSpec[] jobs = [.. Roles(Compile(All, Data)).Select(JobDigest.Add)];
 
-        var created = PolicyPlan.ByItself(grown, Roles(Compile(All, Data, Wal)));
+        var histories = JobReconciliation.ContinueRoles(ItemHistories.Empty, Compile(All, Data, Wal), jobs, true);
+        var grown = Compile(histories, All, Data, Wal);
+        var changes = JobReconciliation.Of(grown, jobs, canUpdate: true);
 
+        Assert.Equal(("gold-db-data-2511575b", 2), Backups(grown).Select(job => (job.Host, job.Paths.Count)).Single());
+        Assert.Equal(jobs.Select(job => job.Name), changes.Updates.Select(job => job.Name));
+        Assert.Empty(changes.Unconfirmed);
+        Assert.DoesNotContain(changes.Missing, job => job.Thing is not null);
+    }
+
+    [Fact]
+    public void A_disk_that_is_added_beside_an_edited_job_gets_a_job_at_once()
+    {
+        var (edited, grown) = (Roles(Compile(All, Data)), Compile(All, Data, Wal));
+
+        Assert.Same(ItemHistories.Empty, JobReconciliation.ContinueRoles(ItemHistories.Empty, grown, edited, true));
         Assert.Contains(
-            "/mnt/index",
-            Assert.Single(created, job => job.Purpose == "backup").Declaration,
+            "/mnt/wal",
+            Assert.Single(PolicySamples.Missing(grown, edited), job => job.Purpose == "backup").Declaration,
             StringComparison.Ordinal
         );
     }
@@ -126,7 +133,10 @@ public sealed class RoleBackupTests
     private static InventoryThing Disk(string name, string mount) =>
         new(ThingKind.SharedVolume, name, null, name.Split('/')[0], [mount], "xfs");
 
-    private static CompiledPolicy Compile(string items, params InventoryThing[] disks)
+    private static CompiledPolicy Compile(string items, params InventoryThing[] disks) =>
+        Compile(ItemHistories.Empty, items, disks);
+
+    private static CompiledPolicy Compile(ItemHistories histories, string items, params InventoryThing[] disks)
     {
         var yaml = $$"""
             kind: Policy
@@ -145,7 +155,8 @@ public sealed class RoleBackupTests
             {
                 Things = [.. disks],
             },
-            PolicySamples.Schema
+            PolicySamples.Schema,
+            histories: histories
         );
         Assert.Empty(compiled.Problems);
         return compiled;

@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Blobs;

@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Snapshots;

@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;

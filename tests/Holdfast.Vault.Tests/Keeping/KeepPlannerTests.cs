@@ -12,7 +12,7 @@ public class KeepPlannerTests
     [Fact]
     public void Without_rules_everything_is_kept()
     {
-        var decision = Assert.Single(KeepPlanner.Decide([Some.Snapshot(1)], new(), Now));
+        var decision = Assert.Single(SnapshotRules.Decide([Some.Snapshot(1)], new(), Now));
 
         Assert.Equal(["policy is empty"], decision.Reasons);
     }
@@ -22,7 +22,7 @@ public class KeepPlannerTests
     {
         Snapshot[] list = [.. Enumerable.Range(0, 6).Select(day => Some.Snapshot(day, Some.Noon.AddDays(-day)))];
 
-        var decisions = KeepPlanner.Decide(list, new() { Last = 1, Daily = 2, Monthly = 2, Yearly = 1 }, Now);
+        var decisions = SnapshotRules.Decide(list, new() { Last = 1, Daily = 2, Monthly = 2, Yearly = 1 }, Now);
 
         Assert.Equal(["last snapshot", "daily snapshot", "monthly snapshot", "yearly snapshot"], decisions[0].Reasons);
         Assert.Equal(["daily snapshot"], decisions[1].Reasons);
@@ -36,7 +36,7 @@ public class KeepPlannerTests
         var late = Some.Snapshot(1, new(2026, 3, 30, 23, 30, 0, TimeSpan.FromHours(-5)));
         var nextDayThere = Some.Snapshot(2, new(2026, 3, 31, 0, 30, 0, TimeSpan.FromHours(-5)));
 
-        var decisions = KeepPlanner.Decide([late, nextDayThere], new() { Daily = 5 }, Now.AddDays(9));
+        var decisions = SnapshotRules.Decide([late, nextDayThere], new() { Daily = 5 }, Now.AddDays(9));
 
         Assert.All(decisions, decision => Assert.True(decision.Keep)); // In UTC both are on 31 March.
     }
@@ -46,7 +46,7 @@ public class KeepPlannerTests
     {
         var held = Some.Snapshot(1, Some.Noon.AddYears(-9), "web1", ReservedTags.Hold);
 
-        var decisions = KeepPlanner.Decide([held, Some.Snapshot(2)], new() { Last = 1 }, Now);
+        var decisions = SnapshotRules.Decide([held, Some.Snapshot(2)], new() { Last = 1 }, Now);
 
         Assert.Equal(["legal hold"], decisions[1].Reasons);
     }
@@ -56,10 +56,11 @@ public class KeepPlannerTests
     {
         Snapshot[] list = [.. Enumerable.Range(1, 4).Select(day => Some.Snapshot(day, Some.Noon.AddDays(day - 5)) with { Facts = new() { IsIncomplete = day > 2 } })];
 
-        var decisions = KeepPlanner.Decide(list, new() { Last = 1 }, Now);
+        var decisions = SnapshotRules.Decide(list, new() { Last = 1 }, Now);
 
         Assert.Equal(["last snapshot", "", "last complete snapshot", ""], decisions.Select(decision => string.Join(", ", decision.Reasons)));
-        Assert.Equal([true, false, false, false, false], KeepPlanner.Decide([.. list, Some.Snapshot(5)], new() { Last = 1 }, Now).Select(decision => decision.Keep));
+        Assert.Equal([true, false, false, false, false], SnapshotRules.Decide([.. list, Some.Snapshot(5)],
+            new() { Last = 1 }, Now).Select(decision => decision.Keep));
     }
 
     /// <summary>A clock that was years ahead for a day: restic forgets every backup that is made until then.</summary>
@@ -68,10 +69,10 @@ public class KeepPlannerTests
     {
         Snapshot[] list = [Some.Snapshot(1, Now.AddYears(3)), Some.Snapshot(2, Now.AddYears(2)), .. Enumerable.Range(3, 5).Select(day => Some.Snapshot(day, Some.Noon.AddDays(-day)))];
 
-        var kept = KeepPlanner.Decide(list, new() { Last = 2, Yearly = 1 }, Now).Where(decision => decision.Keep);
+        var kept = SnapshotRules.Decide(list, new() { Last = 2, Yearly = 1 }, Now).Where(decision => decision.Keep);
 
         Assert.Equal(list[..4], kept.Select(decision => decision.Snapshot));
-        Assert.All(KeepPlanner.Decide(list[..2], new() { Last = 1 }, Now), decision => Assert.True(decision.Keep));
+        Assert.All(SnapshotRules.Decide(list[..2], new() { Last = 1 }, Now), decision => Assert.True(decision.Keep));
     }
 
     [Fact]
@@ -79,7 +80,7 @@ public class KeepPlannerTests
     {
         Snapshot[] list = [Some.Snapshot(1, Now.AddYears(3)), Some.Snapshot(2, Some.Noon), Some.Snapshot(3, Some.Noon.AddDays(-1)), Some.Snapshot(4, Some.Noon.AddDays(-3))];
 
-        var kept = KeepPlanner.Decide(list, new() { Within = new(0, 0, 2, 0) }, Now).Where(decision => decision.Keep);
+        var kept = SnapshotRules.Decide(list, new() { Within = new(0, 0, 2, 0) }, Now).Where(decision => decision.Keep);
 
         Assert.Equal(list[..3], kept.Select(decision => decision.Snapshot));
     }
@@ -112,7 +113,8 @@ public class KeepPlannerTests
     [Fact]
     public void A_span_before_all_calendars_keeps_everything()
     {
-        var decisions = KeepPlanner.Decide([Some.Snapshot(1), Some.Snapshot(2, Some.Noon.AddYears(-500))], new() { Within = new(9999, 0, 0, 0) }, Now);
+        var decisions = SnapshotRules.Decide([Some.Snapshot(1), Some.Snapshot(2, Some.Noon.AddYears(-500))],
+            new() { Within = new(9999, 0, 0, 0) }, Now);
 
         Assert.All(decisions, decision => Assert.True(decision.Keep));
     }

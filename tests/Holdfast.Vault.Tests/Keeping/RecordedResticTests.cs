@@ -1,8 +1,9 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Snapshots;
 using Holdfast.Vault.Tests.Vaults;
-using Policy = (Holdfast.Vault.Keeping.KeepRules Rules, string[] Options);
+using Policy = (Holdfast.Model.Retention.KeepRules Rules, string[] Options);
 
 namespace Holdfast.Vault.Tests.Keeping;
 

@@ -1,3 +1,4 @@
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Tests.Snapshots;
@@ -46,7 +47,7 @@ public sealed class RetentionSafeguardTests
                 }
             );
 
-        var decisions = KeepPlanner.Decide(newestFirst, new() { Last = 2 }, Some.Noon);
+        var decisions = SnapshotRules.Decide(newestFirst, new() { Last = 2 }, Some.Noon);
 
         Assert.Equal([true, true, false, true, true, false], decisions.Select(decision => decision.Keep));
     }
@@ -96,5 +97,10 @@ public sealed class RetentionSafeguardTests
     }
 
     private static HashSet<string> Kept(IEnumerable<Snapshot> snapshots, KeepRules rules) =>
-        [.. KeepPlanner.Decide(snapshots, rules, Some.Noon).Where(each => each.Keep).Select(each => each.Snapshot.Id)];
+        [
+            .. SnapshotRules
+                .Decide(snapshots, rules, Some.Noon)
+                .Where(each => each.Keep)
+                .Select(each => each.Snapshot.Id),
+        ];
 }

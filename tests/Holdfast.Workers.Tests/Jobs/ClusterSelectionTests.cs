@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Jobs;

@@ -152,9 +152,9 @@ internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed 
     }
 
     /// <summary>Returns the vaults that a job's worker may use here; null if the job names none.</summary>
-    public ExpectedVault? ExpectVault(ResourceSpec job) =>
+    public ExpectedVault? ExpectVault(RoleName role, ResourceSpec job) =>
         job.Text("vault") is { } location
-            ? new(job.Name.Value, JobVaultRules.Expect(View, job, node, isDirectory: !VaultPlace.IsOnServer(location)))
+            ? new(job.Name.Value, JobVaultRules.Expect(View, role, job, node, !VaultPlace.IsOnServer(location)))
             : null;
 
     /// <summary>Records the vault that a worker found. If the store is unavailable, the next run does that.</summary>

@@ -39,6 +39,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets whether the cluster has a job that backs up to the vault of this prune job.</summary>
     public bool HasBackupJob { get; init; }
 
+    /// <summary>Gets what the cluster's jobs keep of the snapshots that this job prunes or adds to.</summary>
+    public IReadOnlyList<Model.Retention.RetentionClaim>? Claims { get; init; }
+
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 

@@ -14,6 +14,10 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 [JsonSerializable(typeof(WorkerMessage))]
 [JsonSerializable(typeof(WorkerAnswer))]
 [JsonSerializable(typeof(SpooledResult))]
+[JsonSerializable(typeof(Vaults.RetentionPreviewRequest))]
+[JsonSerializable(typeof(Vaults.ExpiryRequest))]
+[JsonSerializable(typeof(Policies.RetentionReport))]
+[JsonSerializable(typeof(Vaults.ExpiryCount))]
 public sealed partial class WorkerJson : JsonSerializerContext
 {
     /// <summary>Reads the first line that a worker is told: its assignment, as the agent that started it wrote it, or within a <see cref="WorkerAnswer"/> of one that found it.</summary>

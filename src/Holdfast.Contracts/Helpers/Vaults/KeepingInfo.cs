@@ -43,6 +43,15 @@ public sealed record SnapshotLine(
     /// <summary>Gets the first few files that kept changing while they were read; null for none.</summary>
     public IReadOnlyList<string>? ChangedFiles { get; init; }
 
+    /// <summary>Gets the policy or job that made it, as policy/ID or job/NAME; null if that is not recorded.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>Gets the data directory that a job's base backup read; null if that is not recorded.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>Gets whether a restore treats it as an image; null unless that was asked.</summary>
+    public bool? IsImage { get; init; }
+
     /// <summary>Gets its exclude patterns; null if it has none.</summary>
     public IReadOnlyList<string>? Excludes { get; init; }
 }

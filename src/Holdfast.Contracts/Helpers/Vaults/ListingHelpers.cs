@@ -41,7 +41,7 @@ public static class ListingHelpers
 }
 
 /// <param name="Snapshot">An ID, a prefix or <c>latest</c>; null for all, including those in the trash.</param>
-public sealed record SnapshotsRequest(VaultTarget Vault, string? Snapshot);
+public sealed record SnapshotsRequest(VaultTarget Vault, string? Snapshot, bool FindImage = false);
 
 /// <param name="NewestWalOnly">Whether to omit all but the newest WAL snapshot of each database.</param>
 public sealed record DatabasesRequest(VaultTarget Vault, bool NewestWalOnly);

@@ -14,6 +14,9 @@ public sealed record ProofJob(
     BootSettings? Boot = null
 ) : VaultJob(Vault)
 {
+    /// <summary>The figure of a run with the time, in Unix seconds, of the snapshot that it tested.</summary>
+    public const string SnapshotTimeFigure = "snapshotUnixSeconds";
+
     public static JobKind<ProofJob> Kind { get; } =
         new(
             "proof",

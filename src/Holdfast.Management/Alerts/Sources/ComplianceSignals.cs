@@ -52,5 +52,14 @@ public static class ComplianceSignals
         };
     }
 
+    /// <summary>Why an item has no signal any more; null if it now meets the objective.</summary>
+    public static AlertOutcome? OutcomeOf(AlertSignal signal, IEnumerable<ThingCompliance> things) =>
+        things.FirstOrDefault(thing => SubjectOf(thing) == signal.Subject) switch
+        {
+            null => AlertOutcome.Deleted,
+            { Overdue: true, RpoSeconds: null } when signal.Trigger == AlertTrigger.RpoBroken => AlertOutcome.Deleted,
+            _ => null,
+        };
+
     private static string SubjectOf(ThingCompliance thing) => $"thing:{thing.Key}/{thing.Policy}";
 }

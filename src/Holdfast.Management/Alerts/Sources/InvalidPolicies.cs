@@ -40,7 +40,7 @@ internal sealed class InvalidPolicies
                 Subject = subject,
                 Sentence = $"Policy {name} is no longer valid, so some of its items may get no backups.",
                 Because = PolicyText.AsWritten(one.Problem!),
-                Hint = $"Correct the policy and apply it again. 'holdfast policy show {name}' prints it.",
+                Hint = $"Correct the policy. 'holdfast policy show {name}' prints it.",
                 Channels = one.Policy.AlertChannels,
             },
         ];

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.History;
 
@@ -40,6 +41,10 @@ public sealed record CatalogFacts
     /// <inheritdoc cref="SnapshotLine.DatabaseId"/>
     public string? DatabaseId { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.Source"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Source { get; init; }
+
     /// <summary>Gets the IDs of the volumes whose content it holds.</summary>
     public IReadOnlyList<string> Volumes { get; init; } = [];
 
@@ -72,6 +77,7 @@ public sealed record CatalogFacts
                 Machine = line.Machine == true,
                 DatabaseBackup = line.DatabaseBackup,
                 DatabaseId = line.DatabaseId,
+                Source = line.Source,
                 Volumes = line.Volumes,
                 Excludes = line.Excludes ?? [],
                 PathConsistency = line.PathConsistency,

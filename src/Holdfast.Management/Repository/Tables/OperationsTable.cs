@@ -82,6 +82,14 @@ public sealed class OperationsTable
         IEnumerable<string> jobs, IReadOnlyList<DateTimeOffset> days, CancellationToken token) =>
         _database.ReadAsync(connection => DailyRunsQuery.RunAsync(connection, jobs, days, token), token);
 
+    /// <summary>Lists a policy's earlier runs under its new name.</summary>
+    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
+    public Task RenamePolicyAsync(string name, string newName, CancellationToken token) =>
+        _database.WriteAsync(
+            transaction => transaction.Connection!.ExecuteAsync(
+                "UPDATE operations SET policy = @newName WHERE policy = @name", new { name, newName }, transaction),
+            token);
+
     internal static KeyedSelect Select(OperationsQuery query) => List.Build(
         query, Filter.Indexed("job", query.Job), Filter.Indexed("thing", query.Thing), Filter.Indexed("policy", query.Policy), Filter.Indexed("state", query.State), Filter.Indexed("node", query.Node), Filter.Indexed("kind", query.Kind));
 

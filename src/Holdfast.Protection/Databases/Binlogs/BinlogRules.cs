@@ -54,7 +54,7 @@ internal sealed class BinlogRules : ILogRules
             gaps.Add(new(later, message));
         }
 
-        return gaps;
+        return [.. RecoveryWindow.Concerning(gaps, chain)];
     }
 
     /// <remarks>Log beyond a gap stays too, because an administrator can still read its transactions.</remarks>

@@ -10,7 +10,7 @@ public static class ClosedWalGap
                 .Where(entry => entry.Facts.Engine == PostgresEngine.EngineName)
                 .Where(HasPosition)
                 .GroupBy(entry => (entry.Facts.Name, entry.Facts.Id))
-                .SelectMany(chain => FindInChain([.. chain])),
+                .SelectMany(chain => RecoveryWindow.Concerning(FindInChain([.. chain]), chain)),
         ];
 
     // A damaged record cannot be restored, so it counts as missing. It must not fail a listing or a new backup.

@@ -209,6 +209,6 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
 
     private ImmutableSortedDictionary<string, long> FiguresOf(Snapshot snapshot, long begun) =>
         ImmutableSortedDictionary<string, long>
-            .Empty.Add("snapshotUnixSeconds", snapshot.Time.ToUnixTimeSeconds())
+            .Empty.Add(ProofJob.SnapshotTimeFigure, snapshot.Time.ToUnixTimeSeconds())
             .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds);
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Protection.Databases;
+using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Pruning;
 using Holdfast.Vault.Snapshots;
@@ -25,9 +25,9 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             reader.Try($"keep.{rule}", () => KeepText.With(new KeepRules(), rule, text));
         if (reader.Failure is null && job.Keep.Count > 0)
             reader.Try("keep", () => KeepText.Read(job.Keep));
-        reader.Try("group-by", () => GroupingOf(job));
-        reader.Try("delay", () => DelayOf(job));
-        reader.Try("max-unused", () => OptionsOf(job));
+        reader.Try("group-by", () => PruneSettings.GroupingOf(job));
+        reader.Try("delay", () => PruneSettings.DelayOf(job));
+        reader.Try("max-unused", () => PruneSettings.OptionsOf(job));
     }
 
     protected override async Task<WorkerMessage.Result> RunAsync(
@@ -58,7 +58,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             return new(Completed: true, "the vault has no snapshot, so nothing was removed");
         foreach (var warning in ForgetPlanner.Warnings(plan, rules))
             Warn(warning);
-        var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(FilterFor(all).Matches));
+        var own = ofHost with { Owner = ClusterSelection.ForRemoval(assignment, all) };
+        var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(own.Matches));
         if (ClusterSelection.CoversOtherClusters(assignment, all))
             summary += $" ({CoversAllClusters})";
         var figures = ImmutableSortedDictionary<string, long>
@@ -68,7 +69,7 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         if (assignment.PrunedBy is { } later)
             return Result($"{summary}; job {later} prunes the vault", figures.Add("bytesFreed", 0));
         var prune = new VaultPrune(opened.Repository, talk.Log, Warn, time);
-        var done = await prune.RunAsync(OptionsOf(job), new Stages(talk), stop);
+        var done = await prune.RunAsync(PruneSettings.OptionsOf(job), new Stages(talk), stop);
         summary += $", {SizeText.Format(done.Freed)} freed";
         if (done.RetainedBytes > 0)
         {
@@ -80,21 +81,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
 
         void Warn(string warning) => talk.Log($"warning: {warning}");
 
-        SnapshotFilter FilterFor(IReadOnlyList<Snapshot> snapshots) =>
-            ofHost with
-            {
-                Owner = ClusterSelection.ForRemoval(assignment, snapshots),
-            };
-
         ForgetPlan Decide(SnapshotInventory found) =>
-            DatabaseForget.ByRules(
-                found.Readable,
-                FilterFor(found.Readable),
-                GroupingOf(job),
-                rules,
-                now,
-                DelayOf(job)
-            );
+            new VaultRetention(found.Readable, assignment, now, time.LocalTimeZone).Plan(job);
 
         WorkerMessage.Result Result(string reason, ImmutableSortedDictionary<string, long> known) =>
             new(true, reason, Figures: known.Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
@@ -124,21 +112,6 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             ["packsRemoved"] = done.PacksRemoved + done.PacksUnreferenced,
             ["exclusiveMilliseconds"] = done.ExclusiveMilliseconds,
         };
-
-    private static PruneOptions OptionsOf(PruneJob job) =>
-        job.MaxUnused is { } most ? new PruneOptions().WithMaxUnused(most) : new();
-
-    private static SnapshotGrouping GroupingOf(PruneJob job) => SnapshotGrouping.Parse(job.GroupBy ?? "host,paths");
-
-    private static TimeSpan DelayOf(PruneJob job) =>
-        job.Delay is not { } text ? TimeSpan.Zero
-        : Durations.TryParse(text, out var delay) && delay >= TimeSpan.Zero ? delay
-        : throw new HoldfastException(
-            ErrorKind.Invalid,
-            "prune.bad-delay",
-            $"delay: {Durations.Complaint(text)}",
-            "Use a duration such as 7d."
-        );
 
     private sealed class Stages(WorkerTalk talk) : IProgress<PruneProgress>
     {

@@ -1,4 +1,4 @@
-namespace Holdfast.Vault.Keeping;
+namespace Holdfast.Model.Retention;
 
 /// <summary>Which snapshots are kept: the union of what each rule keeps. Without any rule everything is.</summary>
 public sealed record KeepRules
@@ -42,6 +42,17 @@ public sealed record KeepRules
 
     /// <summary>Gets whether no rule is given.</summary>
     public bool IsEmpty =>
-        Last == 0 && Hourly == 0 && Daily == 0 && Weekly == 0 && Monthly == 0 && Yearly == 0 && Tags.Count == 0
-        && Within.IsZero && WithinHourly.IsZero && WithinDaily.IsZero && WithinWeekly.IsZero && WithinMonthly.IsZero && WithinYearly.IsZero;
+        Last == 0
+        && Hourly == 0
+        && Daily == 0
+        && Weekly == 0
+        && Monthly == 0
+        && Yearly == 0
+        && Tags.Count == 0
+        && Within.IsZero
+        && WithinHourly.IsZero
+        && WithinDaily.IsZero
+        && WithinWeekly.IsZero
+        && WithinMonthly.IsZero
+        && WithinYearly.IsZero;
 }

@@ -1,6 +1,6 @@
-namespace Holdfast.Vault.Keeping;
+namespace Holdfast.Model.Retention;
 
-/// <summary>One rule at work: it takes the first snapshot that it meets of each hour, day, week…, as long as its count lasts.</summary>
+/// <summary>One rule: it takes the first point that it meets in each period, until its count is used up.</summary>
 /// <param name="reason">What it says of those it takes.</param>
 /// <param name="count">How many it takes, or <see cref="KeepRules.Unlimited"/>.</param>
 /// <param name="after">It takes none that is not after this.</param>
@@ -13,11 +13,14 @@ internal sealed class KeepBucket(string reason, int count, DateTimeOffset after,
     /// <summary>A rule that is not used up also takes the oldest snapshot, to keep the longest history.</summary>
     public void Offer(DateTimeOffset time, int number, bool isOldest, List<string> reasons)
     {
-        if (_left == 0 || (time <= after && after != DateTimeOffset.MinValue)) return;
+        if (_left == 0 || (time <= after && after != DateTimeOffset.MinValue))
+            return;
         var value = slot(time, number);
-        if (value == _taken && !isOldest) return;
+        if (value == _taken && !isOldest)
+            return;
         reasons.Add(value == _taken ? $"oldest {reason}" : reason);
         _taken = value;
-        if (_left > 0) _left--;
+        if (_left > 0)
+            _left--;
     }
 }

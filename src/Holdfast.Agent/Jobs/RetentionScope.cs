@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Retention;
+
+namespace Holdfast.Agent.Jobs;
+
+/// <summary>Tells a worker or a helper what the cluster's jobs keep in a vault. Pure.</summary>
+internal static class RetentionScope
+{
+    /// <summary>Returns the claims that can affect a prune job or a base backup; null for any other job.</summary>
+    public static IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, RoleName name, ResourceSpec job) =>
+        JobKinds.OptionsOf(name.Value, job) switch
+        {
+            PruneJob prune => ClaimsIn(view, prune.Vault.Location)
+                .FindAll(claim => prune.Host is null || claim.Host == prune.Host || claim.Adopted.Count > 0),
+            DatabaseJob { Settings.Type: not "log" } backup => ClaimsIn(view, backup.Vault.Location)
+                .FindAll(claim => claim.Host == backup.Name),
+            _ => null,
+        };
+
+    /// <summary>Returns what a prune job would be told now.</summary>
+    /// <param name="job">Null to stand for the prune jobs of all policies.</param>
+    /// <exception cref="HoldfastException">Code <c>job.not-found</c>.</exception>
+    public static WorkerAssignment ContextOf(ClusterView view, string vault, string? job, DateTimeOffset now)
+    {
+        var roles = view.Roles.Values.Select(role => role.Value).ToList();
+        var resource = roles.Where(role => role.Name.Value == job).Select(PolicyJobKeys.JobOf).FirstOrDefault();
+        if (job is not null && resource?.Text("run") != PruneJob.Kind.Name)
+            throw new HoldfastException(ErrorKind.NotFound, "job.not-found", $"There is no prune job {job}.");
+        return new()
+        {
+            Job = job ?? "",
+            Run = "",
+            Due = now,
+            Attempt = 1,
+            Epoch = "",
+            Node = "",
+            Cluster = view.Settings?.Id,
+            Predecessors = view.Settings?.Predecessors,
+            HasBackupJob = resource is null || PruneScope.HasBackupJob(resource, roles),
+            Claims = ClaimsIn(view, vault),
+            Properties = resource?.Properties ?? ImmutableSortedDictionary<string, PropertyValue>.Empty,
+        };
+    }
+
+    private static List<RetentionClaim> ClaimsIn(ClusterView view, string vault)
+    {
+        var location = DataRecords.WithoutLogin(vault);
+        var aliases = JobVaultRules.AliasesOf(view, location).Append(location).Select(Normalize).ToHashSet();
+        var roles = view.Roles.Values.Select(role => role.Value);
+        return RetentionClaims.Of(roles, other => aliases.Contains(Normalize(other))).ConvertAll(WithLedgers);
+
+        RetentionClaim WithLedgers(RetentionClaim claim) =>
+            claim.PruneJob is { } prune
+                ? claim with
+                {
+                    IsPaused = claim.IsPaused || LedgerOf(prune)?.Hold is not null,
+                    FailedTests = FailedTestsIn(LedgerOf(VerifierOf(prune))),
+                }
+                : claim;
+
+        JobLedger? LedgerOf(string job) =>
+            EntityName.IsValid(job) ? view.Ledgers.GetValueOrDefault(new RoleName(job)).Value : null;
+    }
+
+    private static string Normalize(string location) => DataRecords.WithoutLogin(location).TrimEnd('/');
+
+    private static string VerifierOf(string prune) =>
+        prune.EndsWith(PolicyJobKeys.PruneSuffix, StringComparison.Ordinal)
+            ? prune[..^PolicyJobKeys.PruneSuffix.Length] + PolicyJobKeys.VerificationSuffix
+            : "";
+
+    // The ledger has the newest run first, so the last test of a snapshot decides.
+    private static List<long> FailedTestsIn(JobLedger? ledger) =>
+        [
+            .. (ledger?.Runs ?? [])
+                .Where(run => run.Figures.ContainsKey(ProofJob.SnapshotTimeFigure))
+                .DistinctBy(run => run.Figures[ProofJob.SnapshotTimeFigure])
+                .Where(run => run.State == JobState.Failed)
+                .Select(run => run.Figures[ProofJob.SnapshotTimeFigure]),
+        ];
+}

@@ -1,0 +1,43 @@
+using Holdfast.Contracts.Approvals;
+using static Holdfast.Contracts.Effects.Effect;
+
+namespace Holdfast.Contracts.Policies;
+
+/// <summary>The operations on what policies expire, and on the snapshots that none of them manages.</summary>
+public static class RetentionApi
+{
+    private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.Rest);
+
+    public static Contract<UnmanagedList> ListUnmanaged =>
+        new(Group, "/unmanaged-snapshots", "Lists the snapshots that no retention rule applies to.", Inspects)
+        {
+            Query = [("vault", "Only this vault.")],
+        };
+
+    public static Contract<RetentionReport> ListExpiring =>
+        new(Group, "/jobs/{job}/expiring", "Lists the snapshots that a prune job would forget now.", Inspects);
+
+    public static Contract<AdoptRequest, AdoptResult> Adopt =>
+        new(
+            Group,
+            "POST /policies/{name}/adopt",
+            Deletes,
+            [DestructiveActs.RetentionLower],
+            "Puts unmanaged snapshots under the retention of a policy."
+        )
+        {
+            Query = [PolicyApi.DryRun],
+        };
+
+    public static Contract<ExpireRequest, ExpireResult> Expire =>
+        new(
+            Group,
+            "POST /vaults/{name}/expire",
+            Deletes,
+            [DestructiveActs.SnapshotForget],
+            "Forgets the snapshots of an unmanaged history."
+        )
+        {
+            Query = [PolicyApi.DryRun],
+        };
+}

@@ -1,0 +1,80 @@
+using System.Globalization;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Model.Items;
+using Holdfast.Model.Retention;
+
+namespace Holdfast.Contracts.Policies;
+
+/// <summary>
+/// Reads from the cluster's jobs what each policy keeps, so that retention needs no management service.
+/// </summary>
+public static class RetentionClaims
+{
+    /// <param name="isVault">Whether a location is the vault in question.</param>
+    public static List<RetentionClaim> Of(IEnumerable<RoleSpec> roles, Predicate<string> isVault)
+    {
+        var all = (
+            from role in roles
+            let resource = PolicyJobKeys.JobOf(role)
+            where !role.Deleting && resource?.Properties.ContainsKey("vault") == true
+            let options = JobKinds.OptionsOf(role.Name.Value, resource) as VaultJob
+            where options is not null
+            orderby role.Name.Value
+            select new Job(role, resource, options)
+        ).ToList();
+        var logged = all.Where(job => job.IsLog).Select(job => (job.Policy, job.Item)).ToHashSet();
+        var here = all.FindAll(job => isVault(job.Options.Vault.Location));
+        var backups = here.Where(job => job is { Policy: not null, IsLog: false, Host: not null })
+            .ToDictionary(job => job.Role.Name.Value + PolicyJobKeys.PruneSuffix);
+
+        List<RetentionClaim> claims = [];
+        foreach (var job in here.Where(job => job.Key("remove-after") is null))
+        {
+            if (job.Options is not PruneJob prune)
+                continue;
+            var claim =
+                job.Policy is not null && prune is { Host: not null, GroupBy: null }
+                    ? ClaimOf(job, prune.Host, backups.Remove(job.Role.Name.Value, out var backup) ? backup : null)
+                    : new(null, prune.Host);
+            var isStopped = job.Role.Desired != DesiredState.Online;
+            claims.Add(claim with { PruneJob = job.Role.Name.Value, Keep = prune.Keep, IsPaused = isStopped });
+        }
+
+        return [.. claims, .. backups.Values.Select(backup => ClaimOf(backup, backup.Host!, backup))];
+
+        RetentionClaim ClaimOf(Job job, string host, Job? backup) =>
+            new(job.Policy, host)
+            {
+                PolicyName = job.Key(PolicyJobKeys.Policy)?.Text,
+                IsDatabase = ItemId.Parse(job.Item)?.Kind == ItemId.DatabaseKind,
+                HasLogs = logged.Contains((job.Policy, job.Item)),
+                Adopted = (backup?.Key(PolicyJobKeys.Adopted)?.Entries?.AsEnumerable() ?? []).ToDictionary(
+                    adoption => adoption.Key,
+                    adoption => ParseTime(adoption.Value)
+                ),
+            };
+    }
+
+    /// <summary>The value of an entry of a job's <c>adopted</c> key.</summary>
+    public static string FormatTime(DateTimeOffset until) => $"{until.UtcDateTime:O}";
+
+    // A time that cannot be read adopts nothing.
+    private static DateTimeOffset ParseTime(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : DateTimeOffset.MinValue;
+
+    private sealed record Job(RoleSpec Role, ResourceSpec Resource, VaultJob Options)
+    {
+        public string? Policy => PolicyJobKeys.PolicyIdOf(Resource.Properties);
+
+        public string? Item => Key(PolicyJobKeys.Item)?.Text;
+
+        public string? Host => Options.SnapshotHost();
+
+        public bool IsLog => Options is DatabaseJob { Settings.Type: "log" };
+
+        public PropertyValue? Key(string name) => Resource.Properties.GetValueOrDefault(name);
+    }
+}

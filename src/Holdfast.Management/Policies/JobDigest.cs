@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
+
+namespace Holdfast.Management.Policies;
+
+/// <summary>
+/// Marks a job with a digest of what its policy wrote. A job that still matches it has not been edited, so the policy
+/// may update it without asking. Whether the job is stopped is no part of it (ADR 162). Pure.
+/// </summary>
+internal static class JobDigest
+{
+    private const int Bytes = 8;
+
+    public static string Of(RoleSpec role)
+    {
+        var keys = KeysOf(Remove(role)).OrderBy(key => key.Key, StringComparer.Ordinal);
+        string[] lines =
+        [
+            .. keys.Select(key => $"{key.Key}={Describe(key.Value)}"),
+            string.Join(' ', role.PossibleOwners),
+            string.Join(' ', role.PreferredOwners),
+            string.Join(' ', role.Affinity.Select(affinity => $"{affinity.Role}:{affinity.Required}")),
+        ];
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+        return Convert.ToHexStringLower(hash.AsSpan(0, Bytes));
+    }
+
+    public static bool IsIntact(RoleSpec role) =>
+        KeysOf(role).GetValueOrDefault(PolicyJobKeys.Digest)?.Text == Of(role);
+
+    public static RoleSpec Add(RoleSpec role) =>
+        WithKeys(role, KeysOf(role).SetItem(PolicyJobKeys.Digest, PropertyValue.Of(Of(role))));
+
+    /// <summary>Returns a job's declaration with its digest.</summary>
+    public static string Declare(PolicyJob job) =>
+        $"{job.Declaration.TrimEnd('\n')}\n{PolicyJobKeys.Digest}: \"{Of(job.Role)}\"\n";
+
+    public static RoleSpec Remove(RoleSpec role) =>
+        KeysOf(role).ContainsKey(PolicyJobKeys.Digest)
+            ? WithKeys(role, KeysOf(role).Remove(PolicyJobKeys.Digest))
+            : role;
+
+    public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(RoleSpec role) =>
+        PolicyJobKeys.JobOf(role)?.Properties ?? ImmutableSortedDictionary<string, PropertyValue>.Empty;
+
+    public static RoleSpec WithKeys(RoleSpec role, ImmutableSortedDictionary<string, PropertyValue> keys) =>
+        PolicyJobKeys.JobOf(role) is { } job
+            ? role with
+            {
+                Resources = role.Resources.Replace(job, job with { Properties = keys }),
+            }
+            : role;
+
+    private static string Describe(PropertyValue value) =>
+        value.Text
+        ?? string.Join('\0', value.Items ?? [.. value.Entries!.Select(entry => $"{entry.Key}\t{entry.Value}")]);
+}

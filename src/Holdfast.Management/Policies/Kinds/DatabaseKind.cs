@@ -1,0 +1,138 @@
+using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Coverage;
+using Holdfast.Management.Repository.Rows;
+using Holdfast.Model.Items;
+
+namespace Holdfast.Management.Policies.Kinds;
+
+/// <summary>
+/// A database server with its log: a replicated role, or one that the item's <c>server</c> describes.
+/// </summary>
+internal sealed class DatabaseKind : ItemKind
+{
+    private static readonly TimeSpan DefaultRpo = TimeSpan.FromMinutes(15);
+
+    public override ThingKind? Type => ThingKind.Database;
+
+    public override string Word => ItemId.DatabaseKind;
+
+    public override string FleetWord => Word;
+
+    internal override ItemKeys Keys => ItemKeys.Node | ItemKeys.With | ItemKeys.Server;
+
+    internal override string JobKind => "database";
+
+    internal override bool ReadsFiles => false;
+
+    internal override bool Matches(PolicyFleetItem item) => item.Database is not null;
+
+    internal override void Validate(PolicyThing item, Action<string, string> report)
+    {
+        if (item.Server is not { } server)
+            return;
+        if (Pattern.IsPattern(item.Name))
+            report("name", "cannot be a pattern when 'server' is set.");
+        if (item is { With: null, Node: null })
+            report("node", "is missing; set 'node' to the node that runs the database, or 'with' to its role.");
+        foreach (var (key, problem) in DatabaseServerRules.Validate(server, ItemPlaces.IsCleanPath))
+            report($"server.{key}", problem);
+    }
+
+    internal override void Validate(PolicyFleetItem item, Action<string, string> report)
+    {
+        if (!ItemPlaces.IsFileName(item.Database))
+            report("database", "must be a name of letters, digits, '.', '_' and '-'.");
+        if (!ItemPlaces.IsLinuxPath(item.Data))
+            report("data", "must be the absolute path of the data directory on Linux.");
+        if (item.Engine is not null && EngineCapabilities.Find(item.Engine) is null)
+            report("engine", $"is '{item.Engine}'; it must be {EngineCapabilities.Choices}.");
+    }
+
+    internal override IEnumerable<(string Key, int Format)> FindNewKeys(PolicyThing item) =>
+        NeedsBinaryLogFormat(DatabaseServerRules.FindNewKey(item.Server));
+
+    internal override IEnumerable<(string Key, int Format)> FindNewKeys(PolicyFleetItem item) =>
+        NeedsBinaryLogFormat(DatabaseServerRules.FindNewEngine(item.Engine));
+
+    internal override IEnumerable<ProtectedThing> Find(PolicyThing item, PolicyInventory inventory)
+    {
+        if (item.Server is not null)
+            return ItemPlaces.Of(item, inventory).Select(place => At(item.Name, place.Node, place.Role, item.Server));
+
+        // A replicated role under another name in the vault.
+        var roles = inventory.Things.Where(known => known.Kind == Type && known.Server is null);
+        if (item.With is { } role && !Pattern.IsPattern(item.Name) && roles.Any(known => known.Role == role))
+            return [At(item.Name, null, role, null)];
+
+        return from known in ItemPlaces.Select(item, inventory)
+            where known.Server is not null || (known.Role is not null && (item.With ?? known.Role) == known.Role)
+            select At(known.Name, known.Node, item.With ?? known.Role, known.Server);
+    }
+
+    internal override ProtectedThing StandIn(PolicyThing item) =>
+        At(item.Name, item.Node is null ? null : "node", item.With ?? "role", item.Server);
+
+    internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Server is { } at ? [at.Data] : [];
+
+    internal override JobText Backup(JobText job, Policy policy, ProtectedThing item) =>
+        job.Add(policy.Schedule)
+            .Add("consistency", policy.Consistency)
+            .Add("database", item.Name)
+            .Add("role", item.IsReplicated ? item.Role : null)
+            .AddServer(item.Server)
+            .Add("clone-directory", item.Server?.CloneDirectory)
+            .Add("programs", item.Server?.Programs);
+
+    internal override JobText? Log(JobText job, Policy policy, ProtectedThing item, PolicyVault vault)
+    {
+        // A log job empties the spool, so with one for each vault, every vault would get WAL with gaps. The members of
+        // a replicated role wait for all jobs.
+        if (!item.HasWal || (item.Server?.Spool is not null && vault.Name != policy.Vaults[0]))
+            return null;
+
+        // It runs three times as often as the RPO asks, and needs no window because there is little log.
+        var seconds = Math.Clamp(Math.Floor((policy.Rpo ?? DefaultRpo).TotalSeconds / 3), 10, 3600);
+        return job.Add("schedule", $"every {Durations.Format(TimeSpan.FromSeconds(seconds))}")
+            .Add("retries", policy.Schedule.Rules.GetValueOrDefault("retries"))
+            .Add("database", item.Name)
+            .Add("role", item.IsReplicated ? item.Role : null)
+            .Add("type", "log")
+            .Add("spool", item.Server?.Spool)
+            .AddServer(item.Server is { BinaryLog: true } ? item.Server : null)
+            .Add("programs", item.Server?.Programs);
+    }
+
+    // A database's chain belongs to its name, wherever it runs.
+    internal override string HostOf(ProtectedThing item, string backupJob) => item.Name;
+
+    internal override DataItem DataOf(ProtectedThing item, ClusterTopology topology) =>
+        base.DataOf(item with { Paths = item.Server is { } server ? [server.Data] : [] }, topology) with
+        {
+            BackupNames = [item.Name],
+            SystemId = item.IsReplicated ? topology.SystemIds.GetValueOrDefault(item.Role!) : null,
+            NeedsConsistency = true,
+            IsRecorded = !item.IsReplicated,
+            RoleDisks = [.. topology.Disks.Where(disk => disk.Role == item.Role).Select(disk => disk.Id)],
+        };
+
+    // The paths of a base backup are the same for every database, so only its name tells which one it is.
+    internal override bool Holds(SnapshotContent content, DataItem item) =>
+        content.Facts.DatabaseBackup is not { } type
+            ? base.Holds(content, item)
+            : type != "log"
+                && item.BackupNames.Contains(content.Host)
+                && (item.Role is not null || (item.Node ?? content.Node) == content.Node);
+
+    internal override (IReadOnlyList<string> Paths, string? File, string? Engine) FleetSource(PolicyFleetItem item) =>
+        ([item.Data!], item.Database, item.Engine ?? EngineCapabilities.Default.Name);
+
+    private static IEnumerable<(string Key, int Format)> NeedsBinaryLogFormat(string? key) =>
+        key is null ? [] : [(key, EngineCapabilities.BinaryLogFormat)];
+
+    private ProtectedThing At(string name, string? node, string? role, DatabaseServer? server) =>
+        Create(name, node, role, [], []) with
+        {
+            Server = server,
+        };
+}

@@ -1,0 +1,158 @@
+using System.Globalization;
+using Holdfast.Model.Points;
+
+namespace Holdfast.Model.Retention;
+
+/// <summary>
+/// Decides which points of one group are kept: all that restic 0.18 keeps, plus safeguards. The rules apply to all
+/// points, and again to the sound ones, or a failing disk would rotate out the good backups. A point dated in the
+/// future is kept and counts for no rule, or it would displace every backup made until then.
+/// </summary>
+public static class KeepPlanner
+{
+    /// <param name="group">In any order, without the trash.</param>
+    /// <param name="rules">Without any, everything is kept.</param>
+    /// <returns>Every point, the newest first.</returns>
+    public static IReadOnlyList<PointDecision> Decide(
+        IEnumerable<RestorePoint> group,
+        KeepRules rules,
+        DateTimeOffset now
+    )
+    {
+        var all = group.OrderByDescending(point => point.Time).ToList(); // Stable, as restic's.
+        if (rules.IsEmpty)
+            return [.. all.Select(point => new PointDecision(point, ["policy is empty"]))];
+
+        var counted = DecideCounted(all.FindAll(point => WhyUncounted(point) is null), rules);
+        var next = 0;
+        return [.. all.Select(point => WhyUncounted(point) is { } reason ? new(point, [reason]) : counted[next++])];
+
+        string? WhyUncounted(RestorePoint point) =>
+            point.IsSafetyCopy ? "safety copy"
+            : point.Time > now ? "dated in the future"
+            : null;
+    }
+
+    /// <summary>The reasons that keep a point whatever the rules say.</summary>
+    public static IEnumerable<string> HoldsOn(RestorePoint point)
+    {
+        if (point.PinnedBy is { } holder)
+            yield return $"in use by {holder}";
+        if (point.IsHeld)
+            yield return "legal hold";
+    }
+
+    /// <param name="points">The newest first.</param>
+    private static List<PointDecision> DecideCounted(List<RestorePoint> points, KeepRules rules)
+    {
+        var matches = Match(points, rules);
+        var reasons = matches.ConvertAll(match => match.ToList());
+        KeepAmong(point => !point.LacksData, "last complete snapshot", "among complete ones");
+        KeepAmong(point => point.IsSound, "last undamaged snapshot", "among undamaged ones");
+        // Also per source: with one file that is never readable, or one source that is gone, no point is complete.
+        foreach (var source in points.SelectMany(point => point.MissedSources).Distinct())
+        {
+            KeepAmong(
+                point => !point.MissedSources.Contains(source),
+                "last snapshot before a source was missed",
+                "among those that have the source"
+            );
+        }
+
+        // A tag rule may match only points that cannot be restored.
+        var sound = Where(point => point.IsSound);
+        if (sound.Count > 0 && matches.Exists(match => match.Count > 0) && sound.All(one => reasons[one].Count == 0))
+            reasons[sound[0]].Add("last complete snapshot");
+
+        return
+        [
+            .. points.Select(
+                (point, number) =>
+                    new PointDecision(point, [.. HoldsOn(point), .. reasons[number]])
+                    {
+                        MatchesRule = matches[number].Count > 0,
+                    }
+            ),
+        ];
+
+        List<int> Where(Predicate<RestorePoint> isGood) =>
+            [.. Enumerable.Range(0, points.Count).Where(number => isGood(points[number]))];
+
+        // Applies the rules to the good points alone, and keeps the newest of them if a worse one follows it.
+        void KeepAmong(Predicate<RestorePoint> isGood, string lastReason, string qualifier)
+        {
+            if (points.TrueForAll(isGood))
+                return;
+            var good = Where(isGood);
+            foreach (var (number, matched) in good.Zip(Match(good.ConvertAll(index => points[index]), rules)))
+            {
+                if (reasons[number].Count > 0)
+                    continue;
+                if (number == good[0] && number > 0)
+                    reasons[number].Add(lastReason);
+                else
+                    reasons[number].AddRange(matched.Select(rule => $"{rule} ({qualifier})"));
+            }
+        }
+    }
+
+    /// <summary>The rules that keep each point of a list sorted newest first.</summary>
+    private static List<List<string>> Match(List<RestorePoint> points, KeepRules rules)
+    {
+        if (points is not [{ Time: var latest }, ..])
+            return [];
+
+        List<KeepBucket> buckets = [.. CountedBuckets(rules), .. WithinBuckets(rules, latest)];
+        var withinStart = rules.Within.Before(latest, rules.Zone);
+        List<List<string>> matches = [];
+        foreach (var (number, point) in points.Index())
+        {
+            var tagLists = rules.Tags.Where(tags => TagLists.HasAll(point.Tags, tags));
+            List<string> reasons = [.. tagLists.Select(TagLists.Describe)];
+            if (!rules.Within.IsZero && point.Time > withinStart)
+                reasons.Add($"within {rules.Within}");
+            foreach (var bucket in buckets)
+                bucket.Offer(point.Time, number, isOldest: number == points.Count - 1, reasons);
+            matches.Add(reasons);
+        }
+
+        return matches;
+    }
+
+    private static List<KeepBucket> CountedBuckets(KeepRules rules) =>
+        [
+            new("last snapshot", rules.Last, DateTimeOffset.MinValue, (_, number) => number),
+            new("hourly snapshot", rules.Hourly, DateTimeOffset.MinValue, Hour),
+            new("daily snapshot", rules.Daily, DateTimeOffset.MinValue, Day),
+            new("weekly snapshot", rules.Weekly, DateTimeOffset.MinValue, Week),
+            new("monthly snapshot", rules.Monthly, DateTimeOffset.MinValue, Month),
+            new("yearly snapshot", rules.Yearly, DateTimeOffset.MinValue, Year),
+        ];
+
+    private static List<KeepBucket> WithinBuckets(KeepRules rules, DateTimeOffset latest)
+    {
+        return
+        [
+            Bucket("hourly", rules.WithinHourly, Hour),
+            Bucket("daily", rules.WithinDaily, Day),
+            Bucket("weekly", rules.WithinWeekly, Week),
+            Bucket("monthly", rules.WithinMonthly, Month),
+            Bucket("yearly", rules.WithinYearly, Year),
+        ];
+
+        KeepBucket Bucket(string name, KeepSpan span, Func<DateTimeOffset, int, int> slot) =>
+            new($"{name} within {span}", span.IsZero ? 0 : KeepRules.Unlimited, span.Before(latest, rules.Zone), slot);
+    }
+
+    private static int Hour(DateTimeOffset time, int number) =>
+        (((((time.Year * 100) + time.Month) * 100) + time.Day) * 100) + time.Hour;
+
+    private static int Day(DateTimeOffset time, int number) => (((time.Year * 100) + time.Month) * 100) + time.Day;
+
+    private static int Week(DateTimeOffset time, int number) =>
+        (ISOWeek.GetYear(time.DateTime) * 100) + ISOWeek.GetWeekOfYear(time.DateTime);
+
+    private static int Month(DateTimeOffset time, int number) => (time.Year * 100) + time.Month;
+
+    private static int Year(DateTimeOffset time, int number) => time.Year;
+}

@@ -1,0 +1,56 @@
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.Policies;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Vaults;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>Handles the <see cref="RetentionHelpers"/>.</summary>
+internal static class RetentionCalls
+{
+    public static HelperHandler[] Handlers() =>
+        [RetentionHelpers.Preview.HandledBy(PreviewAsync), RetentionHelpers.Expire.HandledBy(ExpireAsync)];
+
+    private static async Task<RetentionReport> PreviewAsync(
+        RetentionPreviewRequest request,
+        HelperContext helper,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(helper).OpenAsync(request.Vault, stop);
+        if (request.Query.Job is null)
+        {
+            var all = await SnapshotInventory.ReadAsync(vault.Repository, stop);
+            return RetentionReports.OfChange(Read(all, request.Context, helper), request.Query);
+        }
+
+        var job = RetentionReports.JobOf(request.Context);
+        var forgetter = new Forgetter(
+            vault.Repository,
+            all => Read(all, request.Context, helper).Plan(job),
+            helper.Time
+        );
+        var plan = await forgetter.PlanAsync(stop);
+        return RetentionReports.OfRun(Read(forgetter.Inventory, request.Context, helper), plan);
+    }
+
+    private static async Task<ExpiryCount> ExpireAsync(
+        ExpiryRequest request,
+        HelperContext helper,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(helper).OpenAsync(request.Vault, stop);
+        var plan = await new Forgetter(vault.Repository, Decide, helper.Time).RunAsync(stop);
+        return new(plan.Forget.Count, plan.DeleteAfter);
+
+        ForgetPlan Decide(SnapshotInventory all) =>
+            Read(all, request.Context, helper).PlanExpiry(request.History, request.Until, request.Delay);
+    }
+
+    private static VaultRetention Read(SnapshotInventory all, WorkerAssignment context, HelperContext helper) =>
+        new(all.Readable, context, context.Due, helper.Time.LocalTimeZone);
+}

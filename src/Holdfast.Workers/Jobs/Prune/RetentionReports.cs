@@ -1,0 +1,91 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Model.Retention;
+using Holdfast.Vault.Keeping;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>Counts what retention would remove. The caller of the helper adds the vault's name. Pure.</summary>
+internal static class RetentionReports
+{
+    public static PruneJob JobOf(WorkerAssignment context) =>
+        PruneJob.Kind.Read(new JobOptionsReader(context.Job, context.Properties));
+
+    /// <summary>Reports one run of a prune job.</summary>
+    public static RetentionReport OfRun(VaultRetention vault, ForgetPlan plan)
+    {
+        var judged = plan.Groups.SelectMany(group => group.Decisions).ToDictionary(one => one.Snapshot.Id);
+        var points = vault.Points.Where(point => judged.ContainsKey(point.Id)).ToLookup(point => judged[point.Id].Keep);
+        return Report(points[false], points[true], alreadyDue: 0, unmanaged: []);
+    }
+
+    /// <summary>Compares what all prune jobs remove with a change of policies, and without it.</summary>
+    public static RetentionReport OfChange(VaultRetention vault, RetentionQuery query)
+    {
+        var changed = vault.Claims.Where(claim => query.Policies?.Contains(claim.Policy) == true).ToList();
+        var claims = (query.Claims ?? []).Select(WithFailedTests).ToList();
+        var before = vault.PlannerFor(vault.Claims);
+        var after = vault.PlannerFor([.. vault.Claims.Except(changed), .. claims]);
+        var (due, expired) = (before.FindExpired(), after.FindExpired());
+
+        var expiring = vault.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)).ToList();
+        var own = claims.SelectMany(after.PointsOf).DistinctBy(point => point.Id).ToList();
+        return Report(
+            expiring,
+            kept: own.Where(point => !expired.Contains(point.Id)),
+            alreadyDue: own.Count(point => expired.Contains(point.Id) && due.Contains(point.Id)),
+            [.. after.FindUnmanaged().Select(one => Describe(vault, one, one.Points.Any(before.IsManaged)))]
+        );
+
+        RetentionClaim WithFailedTests(RetentionClaim claim) =>
+            claim with
+            {
+                FailedTests = changed.Find(old => old.PruneJob == claim.PruneJob)?.FailedTests ?? [],
+            };
+    }
+
+    private static RetentionReport Report(
+        IEnumerable<RestorePoint> expiring,
+        IEnumerable<RestorePoint> kept,
+        int alreadyDue,
+        IReadOnlyList<UnmanagedHistory> unmanaged
+    )
+    {
+        var points = expiring.Where(point => point.Type != PointType.Log).OrderByDescending(one => one.Time).ToList();
+        return new(
+            Vault: "",
+            points.Count,
+            alreadyDue,
+            expiring.Count(point => point.Type == PointType.Log),
+            kept.Where(point => point.Type != PointType.Log).Min(point => (DateTimeOffset?)point.Time),
+            [.. points.Take(RetentionReport.MaxListed).Select(one => new ExpiringSnapshot(one.Id, one.Time, one.Host))],
+            unmanaged
+        );
+    }
+
+    private static UnmanagedHistory Describe(VaultRetention vault, History history, bool wasManaged)
+    {
+        var (points, newest) = (history.Points, history.Points[0]);
+        var kind = newest switch
+        {
+            { IsSafetyCopy: true } => UnmanagedHistory.SafetyCopy,
+            { Type: PointType.Log } => UnmanagedHistory.Log,
+            { Type: PointType.BaseBackup } => UnmanagedHistory.Database,
+            _ => UnmanagedHistory.Files,
+        };
+        var bytes = points.Sum(point => vault[point].Summary?.DataAddedPacked ?? vault[point].Facts.DeltaBytes ?? 0);
+        return new(history.Id, "", kind, newest.Host, newest.Paths, points.Count, points[^1].Time, newest.Time, bytes)
+        {
+            Node = vault[newest].Facts.Node,
+            Item = newest
+                .Tags.FirstOrDefault(tag => tag.StartsWith(PolicyJobKeys.ItemTag, StringComparison.Ordinal))
+                ?[PolicyJobKeys.ItemTag.Length..],
+            Owner = newest.Owner,
+            FromJob = newest.IsFromJob,
+            Held = points.Count(point => KeepPlanner.HoldsOn(point).Any()),
+            WasManaged = wasManaged,
+        };
+    }
+}

@@ -1,0 +1,93 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Model.Retention;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>
+/// Applies the protection model to a vault's snapshots, for prune jobs and their previews alike. Pure.
+/// </summary>
+internal sealed class VaultRetention
+{
+    private readonly IReadOnlyList<Snapshot> _all;
+    private readonly WorkerAssignment _context;
+    private readonly DateTimeOffset _now;
+    private readonly TimeZoneInfo _zone;
+    private readonly Dictionary<string, Snapshot> _byId;
+    private readonly LogChains _chains;
+
+    /// <param name="all">All snapshots of the vault, the oldest first.</param>
+    public VaultRetention(IReadOnlyList<Snapshot> all, WorkerAssignment context, DateTimeOffset now, TimeZoneInfo zone)
+    {
+        (_all, _context, _now, _zone) = (all, context, now, zone);
+        _byId = all.ToDictionary(snapshot => snapshot.Id);
+        _chains = new(all);
+        Own = new() { Owner = ClusterSelection.ForRemoval(context, all) };
+        Points = [.. all.Where(Own.Matches).Select(_chains.Describe)];
+    }
+
+    /// <summary>Gets the filter for the cluster's own snapshots outside the trash.</summary>
+    public SnapshotFilter Own { get; }
+
+    public IReadOnlyList<RestorePoint> Points { get; }
+
+    public IReadOnlyList<RetentionClaim> Claims => _context.Claims ?? [];
+
+    public Snapshot this[RestorePoint point] => _byId[point.Id];
+
+    public RetentionPlanner PlannerFor(IReadOnlyList<RetentionClaim> claims) =>
+        new(Points, claims, _chains, _now, _zone);
+
+    /// <summary>Decides what a run of the context's prune job forgets.</summary>
+    /// <exception cref="HoldfastException"><c>forget.removes-all</c>, or a code for a key that is invalid.</exception>
+    public ForgetPlan Plan(PruneJob job)
+    {
+        var (rules, delay) = (KeepText.Read(job.Keep) with { Zone = _zone }, PruneSettings.DelayOf(job));
+        var planner = PlannerFor(Claims);
+        if (Claims.FirstOrDefault(claim => claim.Policy is not null && claim.PruneJob == _context.Job) is { } own)
+            return ForgetPlanner.Of([.. planner.Plan(own).Select(ToGroup)], _all, Own.Owner, rules, _now, delay);
+
+        // A one-time job stands for a command that an administrator has previewed.
+        var isCommand = _context.Properties.ContainsKey("remove-after");
+        var filter = Own with { Hosts = job.Host is { } host ? [host] : [] };
+        var grouping = PruneSettings.GroupingOf(job);
+        return DatabaseForget.ByRules(
+            _all,
+            filter,
+            grouping,
+            rules,
+            _now,
+            delay,
+            isCommand ? null : planner.WhyKeptByPolicy
+        );
+    }
+
+    /// <summary>Decides what the expiry of an unmanaged history forgets. It spares what is held or in use.</summary>
+    /// <exception cref="HoldfastException"><c>history.not-found</c>, <c>history.needed</c>.</exception>
+    public ForgetPlan PlanExpiry(string id, DateTimeOffset until, TimeSpan delay)
+    {
+        var history = PlannerFor(Claims).FindUnmanaged().FirstOrDefault(history => history.Id == id)
+            ?? throw HistoryErrors.NotFound(id);
+        var newest = history.Points[0];
+        var bases = _all.Where(SnapshotFilter.All.Matches).Select(_chains.Describe);
+        if (
+            newest.Type == PointType.Log
+            && bases.Any(one => one.Host == newest.Host && one.Type == PointType.BaseBackup)
+        )
+            throw HistoryErrors.Needed(id, newest.Host);
+
+        var chosen = history.Points.Where(point => point.Time <= until && !KeepPlanner.HoldsOn(point).Any());
+        return ForgetPlanner.ByName([], [.. chosen.Select(point => this[point])], _now, delay);
+    }
+
+    private ForgetGroup ToGroup(PointGroup group) =>
+        new(
+            new(group.Newest.Host, group.Newest.Paths, [], []) { Data = group.Data },
+            [.. group.Decisions.Select(decision => KeepDecision.Of(this[decision.Point], decision))]
+        );
+}

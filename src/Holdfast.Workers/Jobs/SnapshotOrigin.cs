@@ -1,0 +1,34 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>Records in a job's snapshot what the protection model needs to know of its origin. Pure.</summary>
+internal static class SnapshotOrigin
+{
+    public static SnapshotFacts WithOrigin(this WorkerAssignment job, SnapshotFacts facts)
+    {
+        // A log belongs to its database. Earlier releases would also not merge one with a fact that they do not know.
+        if (job.Properties.GetValueOrDefault("type")?.Text == "log")
+            return facts;
+
+        var policy = PolicyJobKeys.PolicyIdOf(job.Properties);
+        var windows =
+            from claim in job.Claims ?? []
+            let within = claim.ReadRules(TimeZoneInfo.Utc).Within
+            where claim.HasLogs && !within.IsZero
+            select (DateTimeOffset?)within.Before(job.Due);
+        return facts with
+        {
+            Owner = policy is null ? Owners.OfJob(job.Job) : Owners.OfPolicy(policy),
+            FormerHistories = [.. job.Properties.GetValueOrDefault(PolicyJobKeys.Adopted)?.Entries?.Keys ?? []],
+            Source = job.Properties.ContainsKey(DatabaseJob.RoleKey)
+                ? null
+                : job.Properties.GetValueOrDefault("data")?.Text,
+            LogWindowStart = windows.Min(),
+        };
+    }
+}
