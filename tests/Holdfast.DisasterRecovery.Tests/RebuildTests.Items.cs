@@ -110,10 +110,17 @@ public sealed partial class RebuildTests
         var json = JsonSerializer.SerializeToUtf8Bytes(policies, PolicyJson.Default.PoliciesRecord);
         backup = backup with { Records = backup.Records.Add("management/policies", json) };
 
-        var view = ViewOf(Restore(new ConfigurationMapper(Mapping).Map(backup, null), Empty));
+        var mapped = new ConfigurationMapper(Mapping).Map(backup, null);
+        var view = ViewOf(Restore(mapped, Empty));
 
         var job = Assert.Single(view.Roles.Values).Value;
-        Assert.Equal(($"{NameFor("x")}-prune", NameFor("x")), (job.Name.Value, job.Resources[0].Text("host")));
+        Assert.Equal(($"{NameFor("a")}-prune", NameFor("a")), (job.Name.Value, job.Resources[0].Text("host")));
+        Assert.Equal("machine:x@x", job.Resources[0].Text("thing"));
+        var histories = JsonSerializer.Deserialize(
+            mapped.Records[$"management/{StoredItemHistories.Document}"].Span,
+            StoredItemHistories.Default.ItemHistories
+        )!;
+        Assert.Equal(new("machine:a@a", "a"), histories.StemOf("gold", new("machine:x@x", "x")));
         Assert.NotNull(view.Ledgers[job.Name].Value.Hold);
 
         static string NameFor(string node) => PolicyNames.Of("gold", $"machine:{node}@{node}", "office", node, null);

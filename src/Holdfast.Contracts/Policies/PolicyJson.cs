@@ -17,4 +17,11 @@ namespace Holdfast.Contracts.Policies;
 [JsonSerializable(typeof(PolicyYaml))]
 [JsonSerializable(typeof(PolicyVault))]
 [JsonSerializable(typeof(ImmutableArray<PolicyVault>))]
+[JsonSerializable(typeof(RetentionReport))]
+[JsonSerializable(typeof(UnmanagedList))]
+[JsonSerializable(typeof(AdoptRequest))]
+[JsonSerializable(typeof(AdoptResult))]
+[JsonSerializable(typeof(ExpireRequest))]
+[JsonSerializable(typeof(ExpireResult))]
+[JsonSerializable(typeof(RenamePolicyRequest))]
 public sealed partial class PolicyJson : JsonSerializerContext;

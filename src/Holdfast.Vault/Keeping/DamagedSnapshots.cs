@@ -37,7 +37,14 @@ internal sealed class DamagedSnapshots(VaultRepository vault)
         if (trees.Count == 0)
             return false;
 
-        await vault.LoadIndexAsync((_, _) => { }, token); // What an unreadable index file lists counts as lost.
+        try
+        {
+            await vault.LoadIndexAsync((_, _) => { }, token); // What an unreadable index file lists counts as lost.
+        }
+        catch (HoldfastException error) when (error.Code == "vault.directory-missing")
+        {
+            return false; // Without any index, no snapshot is in a better state than another.
+        }
         foreach (var tree in trees)
             _isIntact[tree] = await vault.CanReuseAllAsync(tree, token);
         return trees.Exists(tree => !_isIntact[tree]);

@@ -32,7 +32,7 @@ public sealed class CommandClassificationTests
         job: calendar history list show
         key: list
         node: list show test
-        policy: history list preview show status
+        policy: history list preview show status unmanaged
         recover: runbook status
         recover key: show verify
         recovery: list show
@@ -73,7 +73,7 @@ public sealed class CommandClassificationTests
         job: pause resume
         key: add
         node: deploy join pause renew-certificate resume
-        policy: run
+        policy: rename run
         recover: protect
         recover key: create
         recovery: backup resume send-keys

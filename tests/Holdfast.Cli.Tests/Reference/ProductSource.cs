@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Cli.Tests.Reference;
 
@@ -17,7 +18,9 @@ internal static partial class ProductSource
 
     public static IEnumerable<string> EnvironmentVariables() => Find(Variable(), Files);
 
-    public static IEnumerable<string> YamlKeys() => Find(YamlKey(), Files.Where(text => text.Contains("YamlFields")));
+    public static IEnumerable<string> YamlKeys() =>
+        Find(YamlKey(), Files.Where(text => text.Contains("YamlFields")))
+            .Union(ItemKindCatalog.Default.Plain.SelectMany(kind => new[] { kind.Word, kind.DocumentedWord }));
 
     private static IEnumerable<string> Find(Regex pattern, IEnumerable<string> files) =>
         files

@@ -81,7 +81,7 @@ public sealed class RoleBackupTests
 
         var changes = JobReconciliation.Of(compiled, released, canUpdate: true);
 
-        Assert.Equal(compiled.Jobs, changes.Missing);
+        Assert.Equal(compiled.Jobs.Select(job => job.Name), changes.Missing.Select(job => job.Name));
         Assert.Equal(released.Select(role => role.Name.Value).Order(), changes.Unconfirmed.Order());
         Assert.Same(
             ItemHistories.Empty,

@@ -6,16 +6,15 @@ namespace Holdfast.Vault.Tests.Keeping;
 
 internal static class SnapshotRules
 {
-    /// <summary>Applies the rules to snapshots as one group, the newest first.</summary>
+    /// <summary>Applies the rules to snapshots as one group, and returns the newest first.</summary>
     public static IReadOnlyList<KeepDecision> Decide(
         IEnumerable<Snapshot> snapshots,
         KeepRules rules,
         DateTimeOffset now
     ) =>
         [
-            .. snapshots.Zip(
-                KeepPlanner.Decide([.. snapshots.Select(SnapshotPoints.ToPoint)], rules, now),
-                KeepDecision.Of
-            ),
+            .. snapshots
+                .OrderByDescending(snapshot => snapshot.Time)
+                .Zip(KeepPlanner.Decide([.. snapshots.Select(SnapshotPoints.ToPoint)], rules, now), KeepDecision.Of),
         ];
 }
