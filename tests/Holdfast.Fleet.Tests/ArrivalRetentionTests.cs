@@ -35,6 +35,13 @@ public sealed class ArrivalRetentionTests
         Assert.Equal([4, 5], Kept(FleetServerTest.Job("every 1d", ("within", "2d")), 100, At(0), At(4), At(5)));
 
     [Fact]
+    public void A_snapshot_whose_job_is_gone_is_unmanaged()
+    {
+        Assert.False(ArrivalRetention.IsUnmanaged(At(0), [ScheduledJob.Read(Daily)]));
+        Assert.True(ArrivalRetention.IsUnmanaged(At(0), [ScheduledJob.Read(Daily with { Name = "another" })]));
+    }
+
+    [Fact]
     public void Nothing_expires_without_rules_or_without_an_active_job()
     {
         FleetJob[] jobs = [FleetServerTest.Job(), Daily with { Suspended = true }, Daily with { Name = "another" }];

@@ -54,6 +54,8 @@ public sealed record FleetSnapshotList(IReadOnlyList<FleetSnapshot> Snapshots);
 /// <param name="State">The outcome of that run.</param>
 /// <param name="Damaged">Whether the last check found that it cannot be restored in full.</param>
 /// <param name="Expired">Whether retention no longer keeps it.</param>
+/// <param name="Unmanaged">Whether it never expires, because its job is gone or unknown.</param>
+/// <param name="AddedBytes">The data that it added to the vault, as the machine claims.</param>
 public sealed record FleetSnapshot(
     string Id,
     DateTimeOffset Arrived,
@@ -62,7 +64,9 @@ public sealed record FleetSnapshot(
     string? Job,
     FleetRunState? State,
     bool Damaged = false,
-    bool Expired = false
+    bool Expired = false,
+    bool Unmanaged = false,
+    long? AddedBytes = null
 );
 
 /// <param name="DisplayPath">The directory as its machine writes it, such as C:\Users.</param>

@@ -65,6 +65,7 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
             _browser.ListSnapshotsAsync(
                 MachineOf(http),
                 VaultPruning.Expired(fleet, MachineOf(http)),
+                fleet.Jobs.For(MachineOf(http)),
                 http.RequestAborted
             )
         );

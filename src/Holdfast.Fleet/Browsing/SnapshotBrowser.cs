@@ -1,5 +1,7 @@
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Maintenance;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
@@ -52,6 +54,7 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
     public async Task<FleetSnapshotList> ListSnapshotsAsync(
         Machine machine,
         HashSet<string> expired,
+        IReadOnlyList<ScheduledJob> jobs,
         CancellationToken cancellationToken
     )
     {
@@ -65,12 +68,20 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
             {
                 Damaged = arrival.IsDamaged,
                 Expired = expired.Contains(arrival.Id),
+                Unmanaged = ArrivalRetention.IsUnmanaged(arrival, jobs),
             };
             try
             {
                 var snapshot = await SnapshotFiles.LoadAsync(vault, arrival.Id, cancellationToken);
                 var paths = snapshot.Paths.Take(MaxPaths).Select(Show);
-                listed.Add(entry with { ClaimedTime = snapshot.Time, Paths = [.. paths] });
+                listed.Add(
+                    entry with
+                    {
+                        ClaimedTime = snapshot.Time,
+                        Paths = [.. paths],
+                        AddedBytes = snapshot.Summary?.DataAddedPacked,
+                    }
+                );
             }
             catch (HoldfastException error) when (VaultErrors.IsLoss(error))
             {

@@ -22,8 +22,7 @@ internal static class ArrivalRetention
         List<Arrival> expired = [];
         foreach (var group in arrivals.Where(arrival => !arrival.IsRecovered).GroupBy(arrival => arrival.Run?.Job))
         {
-            // A snapshot from outside a run is kept if any job would keep it. One whose job is gone is always kept.
-            var judges = jobs.Where(job => group.Key is null || job.Name == group.Key).ToList();
+            var judges = JobsOf(group.Key, jobs);
             if (judges.Count == 0 || judges.Exists(job => job.Job.Suspended || (job.Keep with { Tags = [] }).IsEmpty))
                 continue;
             var kept = judges.SelectMany(job => Kept([.. group], job)).ToHashSet();
@@ -39,6 +38,14 @@ internal static class ArrivalRetention
             .Min(arrival => arrival.Run?.Started);
         return expired.FindAll(arrival => !(arrival.State is null && arrival.Time >= oldestBase));
     }
+
+    /// <summary>Whether no rule applies to a snapshot, so that it is always kept.</summary>
+    public static bool IsUnmanaged(Arrival arrival, IReadOnlyList<ScheduledJob> jobs) =>
+        arrival.IsRecovered || JobsOf(arrival.Run?.Job, jobs).Count == 0;
+
+    // A snapshot from outside a run is kept if any job would keep it.
+    private static List<ScheduledJob> JobsOf(string? name, IReadOnlyList<ScheduledJob> jobs) =>
+        [.. jobs.Where(job => name is null || job.Name == name)];
 
     // The rules also apply to the usable backups alone, so that failed or damaged ones do not displace them.
     private static IEnumerable<Arrival> Kept(List<Arrival> arrivals, ScheduledJob job)

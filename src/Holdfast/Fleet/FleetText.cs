@@ -143,7 +143,7 @@ internal static class FleetText
             report.Line("No snapshots yet.");
         Table(
             report,
-            ["ID", "ARRIVED", "JOB", "STATE", "PATHS"],
+            ["ID", "ARRIVED", "JOB", "STATE", "SIZE", "RETENTION", "PATHS"],
             list.Snapshots.Select(snapshot =>
                 new[]
                 {
@@ -153,6 +153,10 @@ internal static class FleetText
                     snapshot.Damaged ? "damaged"
                     : snapshot.State is { } state ? Phrases.Word(state)
                     : "unreported",
+                    SizeText.Format(snapshot.AddedBytes),
+                    snapshot.Unmanaged ? "unmanaged"
+                    : snapshot.Expired ? "expired"
+                    : "kept",
                     string.Join(", ", snapshot.Paths),
                 }
             )
