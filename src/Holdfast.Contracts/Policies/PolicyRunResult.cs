@@ -2,7 +2,7 @@ namespace Holdfast.Contracts.Policies;
 
 /// <summary>The response to POST /policies/{name}/run.</summary>
 /// <param name="Warnings">What else the policy protects, and this request does not back up.</param>
-/// <param name="IsValid">False if the policy has errors now, so that items may have no backup job.</param>
+/// <param name="IsValid">False if items may lack a job that backs them up to the policy's vaults.</param>
 public sealed record PolicyRunResult(
     string Message,
     IReadOnlyList<PolicyRun> Runs,

@@ -61,7 +61,7 @@ internal sealed class UnmanagedService(
                 new(one.History.Vault, one.History.Id, Until(one.History, request.Until))
             )
         );
-        var compiled = await policies.CompileForNodesAsync(policy, histories, token);
+        var compiled = policies.CompileFor(policy, histories, await policies.ReadFormatAsync(token));
         var written = JobReconciliation.Adopt(compiled, roles).ToList();
         List<RetentionReport> reports = [];
         foreach (var vault in chosen.Select(one => one.History.Vault).Distinct().Select(vaults.Require))

@@ -155,9 +155,11 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new VaultWorkOperations(new KeyDesk(agent, vaults, format), _work, keeper).All(),
             .. new PolicyOperations(
                 policies,
-                new PolicyStatusService(agent, policies, probes, _fleet, coverage, compliance, topology, policyJobs),
+                new PolicyStatusService(
+                    agent, policies, probes, _fleet, coverage, compliance, topology, policyJobs, format),
                 compliance,
-                new PolicyRunner(agent, policies), new PolicyProbe(agent, policies, vaults, _follower, time),
+                new PolicyRunner(agent, policies, policyJobs, format),
+                new PolicyProbe(agent, policies, vaults, _follower, time),
                 expiry).All(),
             .. new RetentionOperations(policies, policyJobs, expiry, unmanaged).All(),
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository,

@@ -50,13 +50,19 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             : PolicyCompiler.Compile(policy, edition.Vaults, edition.Inventory, schema, histories: edition.Histories);
 
     /// <summary>Compiles jobs that every node can run, also during a rolling upgrade.</summary>
-    public async Task<CompiledPolicy> CompileForNodesAsync(
-        Policy policy, ItemHistories histories, CancellationToken cancellationToken)
+    public CompiledPolicy CompileFor(Policy policy, ItemHistories histories, int recordFormat)
     {
-        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
+        var canHeal = recordFormat >= CheckJob.HealingFormat;
         return canHeal && histories == Histories
             ? Compile(policy)
             : PolicyCompiler.Compile(policy, Edition.Vaults, Edition.Inventory, schema, canHeal, histories);
+    }
+
+    /// <summary>Returns the cluster's record format. During an upgrade, this waits for nodes that are down.</summary>
+    public async Task<int> ReadFormatAsync(CancellationToken cancellationToken)
+    {
+        await format.HasAsync(PolicyJobKeys.SinceFormat, cancellationToken);
+        return format.Known;
     }
 
     /// <summary>What a policy would change.</summary>
@@ -226,8 +232,8 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
             : schema.Read(others, "declaration", null).Roles.Select(one => one.Name.Value);
         var inventory = edition.Inventory with { Roles = [.. edition.Inventory.Roles.Union(names)] };
         var view = await FleetOfAsync(declared, cancellationToken);
-        var canHeal = await format.HasAsync(CheckJob.HealingFormat, cancellationToken);
         var canFollow = await format.HasAsync(PolicyJobKeys.SinceFormat, cancellationToken);
+        var canHeal = format.Known >= CheckJob.HealingFormat;
         var batch = new PolicyPlanner(edition.Policies, edition.Vaults, inventory, schema, canHeal, canFollow)
             .Plan(declared, edition.Histories, roles);
         var previews = batch.Previews.Zip(batch.Policies,

@@ -27,15 +27,11 @@ internal sealed class PolicyJobService(
     private const int JobsAtOnce = 250;
 
     /// <summary>Compares a policy with its jobs, and changes nothing.</summary>
-    public async Task<JobReconciliation> CompareAsync(
-        Policy policy,
-        IReadOnlyCollection<RoleSpec> roles,
-        CancellationToken token
-    ) =>
+    public JobReconciliation Compare(Policy policy, IReadOnlyCollection<RoleSpec> roles, int recordFormat) =>
         JobReconciliation.Of(
-            await policies.CompileForNodesAsync(policy, policies.Histories, token),
+            policies.CompileFor(policy, policies.Histories, recordFormat),
             roles,
-            await format.HasAsync(PolicyJobKeys.SinceFormat, token)
+            recordFormat >= PolicyJobKeys.SinceFormat
         );
 
     /// <summary>Creates, updates and deletes what needs no confirmation. The caller has locked the policies.</summary>
@@ -44,18 +40,19 @@ internal sealed class PolicyJobService(
     public async Task ReconcileAsync(
         Policy policy,
         List<RoleSpec> roles,
+        int recordFormat,
         Action<string, IEnumerable<string>> report,
         CancellationToken token
     )
     {
-        var canUpdate = await format.HasAsync(PolicyJobKeys.SinceFormat, token);
+        var canUpdate = recordFormat >= PolicyJobKeys.SinceFormat;
         if (canUpdate)
         {
             var continued = JobReconciliation.ContinueRoles(policies.Histories, policies.Compile(policy), roles, true);
             await policies.SaveAsync(continued, audit: null, token);
         }
 
-        var plan = await CompareAsync(policy, roles, token);
+        var plan = Compare(policy, roles, recordFormat);
         await WriteAllAsync(isCheck: false);
         var surplus = PolicyPlan.SurplusLogJobs(policies.Compile(policy), roles);
         await DeleteAsync(surplus, caller: null, token);
@@ -96,13 +93,14 @@ internal sealed class PolicyJobService(
     {
         var policy = policies.Require(name);
         var roles = await policies.RolesAsync(token);
-        var changes = await CompareAsync(policy, roles, token);
+        var recordFormat = await policies.ReadFormatAsync(token);
+        var changes = Compare(policy, roles, recordFormat);
         var present = roles.ToDictionary(role => role.Name);
         var diff =
             from role in changes.HeldUpdates
             from change in SpecDiff.Between(JobDigest.Remove(present[role.Name]), JobDigest.Remove(role))
             select RoleMask.Of(change).ToString();
-        var all = PolicyPlan.Preview(await policies.CompileForNodesAsync(policy, policies.Histories, token), roles);
+        var all = PolicyPlan.Preview(policies.CompileFor(policy, policies.Histories, recordFormat), roles);
         var unconfirmed = changes.Unconfirmed.ToHashSet();
         var preview = new PolicyPreview(
             all.Problems,

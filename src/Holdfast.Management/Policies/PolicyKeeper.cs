@@ -49,15 +49,22 @@ internal sealed partial class PolicyKeeper(
         using var turn = await policies.LockAsync(token);
         try
         {
+            var format = await policies.ReadFormatAsync(token);
             var roles = (await policies.RolesAsync(token)).ToList();
             foreach (var policy in policies.All.Where(isChosen))
             {
                 try
                 {
-                    await jobs.ReconcileAsync(policy, roles, (verb, names) => Report(policy, verb, names), token);
+                    await jobs.ReconcileAsync(
+                        policy,
+                        roles,
+                        format,
+                        (verb, names) => Report(policy, verb, names),
+                        token
+                    );
                     if (policies.Compile(policy).Problems is [var first, ..])
                         problems.Add($"The jobs of policy {policy.Name} are unchanged: {PolicyText.AsWritten(first)}");
-                    else if ((await jobs.CompareAsync(policy, roles, token)).Unconfirmed is [_, ..] held)
+                    else if (jobs.Compare(policy, roles, format).Unconfirmed is [_, ..] held)
                         problems.Add(PolicyStatusRules.DescribeUnconfirmed(policy.Name, held));
                 }
                 catch (HoldfastException error)

@@ -33,13 +33,32 @@ internal sealed class PolicyPlanner(
             histories = next;
         }
 
-        return new(policies, [.. PolicyPlan.PreviewAll(all, roles)], "")
+        var previews = PolicyPlan.PreviewAll(all, roles);
+        if (!canFollow)
+        {
+            var after = all.SelectMany(one => one.Jobs, (_, job) => job.Role)
+                .UnionBy(roles, role => role.Name)
+                .ToList();
+            previews = previews.Zip(all, (preview, policy) => WarnOfSharing(preview, policy.Id, after));
+        }
+
+        return new(policies, [.. previews], "")
         {
             Compiled = [.. all],
             Histories = histories,
             HasDigests = canFollow,
         };
     }
+
+    private static PolicyPreview WarnOfSharing(PolicyPreview preview, string policy, List<RoleSpec> roles) =>
+        preview with
+        {
+            Warnings =
+            [
+                .. preview.Warnings,
+                .. SharedDatabases.FindWarnings(policy, roles).Select(text => new PolicyProblem("things", text)),
+            ],
+        };
 
     private CompiledPolicy Compile(Policy policy, ItemHistories histories) =>
         PolicyCompiler.Compile(policy, vaults, inventory, schema, canHeal, histories);

@@ -7,7 +7,12 @@ using Holdfast.Management.People;
 namespace Holdfast.Management.Policies;
 
 /// <summary>Starts the backups of a policy on request.</summary>
-internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
+internal sealed class PolicyRunner(
+    AgentLink agent,
+    PolicyDesk policies,
+    PolicyJobService reconciler,
+    Recoveries.FormatGuard format
+)
 {
     private const string FleetHint = "Start each fleet machine with 'holdfast fleet backup MACHINE'.";
 
@@ -43,13 +48,20 @@ internal sealed class PolicyRunner(AgentLink agent, PolicyDesk policies)
                 $"The policy is not valid now, so items may be missing: {PolicyText.AsWritten(one)}"
             )
             .ToList();
+        var roles = await policies.RolesAsync(jobs.Select(job => job.Name), stop);
+        var misdirected = reconciler.Compare(policy, roles, format.Known).Misdirected;
+        warnings.AddRange(
+            misdirected.Select(job =>
+                $"{PolicyStatusRules.DescribeMisdirected(job)} See 'holdfast policy confirm {name} --dry-run'."
+            )
+        );
         if (policy.Fleet is not null && item is null)
             warnings.Add($"The fleet items were not started. {FleetHint}");
         return new(
             $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
             runs,
             warnings,
-            IsValid: compiled.Problems.IsEmpty
+            IsValid: compiled.Problems.IsEmpty && misdirected.IsEmpty
         );
     }
 

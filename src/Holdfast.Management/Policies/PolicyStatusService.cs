@@ -18,7 +18,8 @@ internal sealed class PolicyStatusService(
     CoverageWatch coverage,
     Compliance.ComplianceWatch compliance,
     TopologyReader topology,
-    PolicyJobService reconciler
+    PolicyJobService reconciler,
+    Recoveries.FormatGuard format
 )
 {
     public async Task<IReadOnlyList<PolicyStatusInfo>> ListAsync(CancellationToken cancellationToken)
@@ -31,6 +32,9 @@ internal sealed class PolicyStatusService(
         var roles = policies.All.IsEmpty
             ? []
             : (await topology.RolesAsync(inBackground: false, cancellationToken)).Values.ToList();
+        // The alerts keep the format up to date, and a status must not wait for a node that is down.
+        var recordFormat =
+            format.Known > 0 || policies.All.IsEmpty ? format.Known : await policies.ReadFormatAsync(cancellationToken);
         var items = compliance.Things.ToLookup(item => item.Policy);
         List<PolicyStatusInfo> statuses = [];
         foreach (var policy in policies.All.OrderBy(policy => policy.Name, StringComparer.Ordinal))
@@ -42,7 +46,12 @@ internal sealed class PolicyStatusService(
             var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
             status = FleetPolicyReport.Annotate(status, policy, machines);
             status = PolicyCoverage.Annotate(status, policy, coverage.Latest, items[policy.Name]);
-            var changes = await reconciler.CompareAsync(policy, roles, cancellationToken);
+            if (
+                recordFormat < PolicyJobKeys.SinceFormat
+                && SharedDatabases.FindWarnings(policy.Identity, roles).FirstOrDefault() is { } risk
+            )
+                status = status with { Reason = $"{status.Reason} {risk}".TrimStart() };
+            var changes = reconciler.Compare(policy, roles, recordFormat);
             statuses.Add(PolicyStatusRules.WithUnconfirmed(status, changes));
         }
 
