@@ -237,6 +237,21 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         Task OpenAsync(string id) => _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(Role, job)!, id, default);
     }
 
+    [Theory]
+    [InlineData("policy", "first")]
+    [InlineData("host", "")]
+    public async Task Only_the_job_of_a_policy_expects_its_vault_at_a_new_location(string key, string expected)
+    {
+        var job = await DeclareAsync("job", "vault", PropertyValue.Of("/srv/old"));
+        await _guard.RecordVaultAsync(Role, job, _guard.ExpectVault(Role, job)!, "first", default);
+        var keys = job.Properties.SetItem("vault", PropertyValue.Of("/srv/new")).Add(key, PropertyValue.Of("gold"));
+        var moved = job with { Properties = keys };
+
+        await ChangeRoleAsync(role => role with { Resources = [moved] });
+
+        Assert.Equal(expected, string.Concat(_guard.ExpectVault(Role, moved)!.Ids));
+    }
+
     [Fact]
     public async Task Each_SFTP_user_has_its_own_vault_at_a_relative_path()
     {

@@ -37,6 +37,23 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
     public void Dispose() => _second.Dispose();
 
     [Fact]
+    public async Task Moving_the_vault_of_a_policy_needs_approval()
+    {
+        var policy = $"{{ kind: Policy, name: moving, items: [{{ directory: {Ledger} }}], vaults: [office], ";
+        await dev.Admin.PostAsync("apply", new StringContent(policy + "schedule: 0 2 29 2 * }"));
+        await RequireAsync("all=true");
+        var moved = new { location = Path.Join(_vault.Folder, "moved"), passwordFile = $"{_vault.Folder}/key" };
+
+        var asked = await AskAsync(HttpMethod.Put, "vaults/office", moved);
+
+        Assert.Contains(_vault.Location, await dev.RunAsync(0, ["vault", "list", "--json"]));
+        Assert.Equal("done", await ApproveAsync(asked));
+        Assert.Contains(moved.location, await dev.RunAsync(0, ["vault", "list", "--json"]));
+        await RequireAsync("all=false");
+        await dev.RunAsync(0, ["policy", "delete", "moving", "--yes"]);
+    }
+
+    [Fact]
     public async Task An_operator_cannot_run_a_restore_job_even_without_approvals()
     {
         await dev.Admin.PostAsync("apply", new StringContent(RestoreJob("plain")));

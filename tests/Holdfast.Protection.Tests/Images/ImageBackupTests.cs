@@ -2,7 +2,9 @@ using FsCheck;
 using FsCheck.Fluent;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Ranges;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Protection.Tests.Images;
 
@@ -128,6 +130,24 @@ public class ImageBackupTests
 
         Assert.Equal(4, believed);
         Assert.True(trust.ReadEverything(mismatch: null).MayBelieve(everyNth: 5));
+    }
+
+    [Fact]
+    public async Task A_backup_of_files_is_no_image_even_if_its_directory_looks_like_one()
+    {
+        var image = await Backup().RunAsync(new() { Source = new MemoryVolume(Content(seed: 1, Blob)) }, default);
+        var snapshot = new Snapshot
+        {
+            Time = DateTimeOffset.UnixEpoch,
+            Tree = await ImagePlace.SaveAsync(_vault, "/srv/site", image.Tree, default),
+            Paths = ["/srv/site"],
+            Hostname = "a",
+            Facts = new() { Volumes = ["uuid"] },
+        };
+        var ofFiles = snapshot with { Facts = snapshot.Facts with { Coverage = new() { Tree = "1" } } };
+
+        Assert.NotNull(await ImageSnapshot.FindAsync(_vault, snapshot, default));
+        Assert.Null(await ImageSnapshot.FindAsync(_vault, ofFiles, default));
     }
 
     [Fact]

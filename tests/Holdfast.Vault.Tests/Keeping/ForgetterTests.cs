@@ -1,5 +1,7 @@
 using Holdfast.Model.Retention;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Healing;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
@@ -61,6 +63,29 @@ public sealed class ForgetterTests : IAsyncLifetime
         await ForgetAsync(1, () => throw new InvalidOperationException("It took a lock."));
 
         Assert.Equal([true, true, false], (await LeftAsync()).Select(one => one.DeleteAfter() is not null));
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_failed_its_test_restore_does_not_displace_the_last_sound_one()
+    {
+        await DamageRecords.NoteTestAsync(_other, _made[2].Id, passed: false, Some.Noon, default);
+
+        var plan = await ForgetAsync(0, () => Task.CompletedTask);
+
+        Assert.Equal(_made[0].Id, Assert.Single(plan.Forget).Id);
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_needs_a_lost_pack_does_not_displace_the_last_sound_one()
+    {
+        await TestVault.BackUpAsync(_other, Some.Noon.AddHours(-1), TestVault.Piece(1));
+        Assert.True(_other.Index.TryFind(BlobKind.Data, BlobId.Of(TestVault.Piece(1)), out var blob));
+        var damage = new VaultDamage { Errors = 1, MissingPacks = [blob.Pack.ToString()] };
+        await (await DamageRecords.LoadAsync(_other, default)).ReplaceAsync(_other, damage, default);
+
+        var plan = await ForgetAsync(0, () => Task.CompletedTask);
+
+        Assert.Equal([_made[0].Time, _made[1].Time], plan.Forget.Select(one => one.Time).Order());
     }
 
     private Task<IReadOnlyList<Snapshot>> LeftAsync() => SnapshotFiles.ListAsync(_other, null, default);

@@ -18,6 +18,11 @@ public sealed class StoredRetentionTests(RetentionSandbox site) : IClassFixture<
         RequireNone("that the release keeps", kept.Except(left));
         RequireNone("of the deleted policy", ofDeletedPolicy.Except(left.Select(point => point.Split(' ')[^1])));
 
+        // The release lets the policy 'daily' remove these too.
+        var shared = stored.Where(point => point.StartsWith("snapshot vault ledger ", StringComparison.Ordinal));
+        Assert.Contains(shared, point => point.EndsWith(Expected("manual-backup")[0], StringComparison.Ordinal));
+        RequireNone("that the policy 'archive' keeps", shared.Except(left));
+
         // This build may keep more than the release, but not everything.
         Assert.Contains(stored.Except(left), point => point.StartsWith("snapshot vault ", StringComparison.Ordinal));
 

@@ -1,0 +1,287 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Model.Retention;
+using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Jobs;
+
+namespace Holdfast.Workers.Tests.Jobs;
+
+/// <summary>A base backup of day N starts in WAL segment N, and the log of day N is that segment.</summary>
+[Tier(Tier.Quick), Area(Area.Backup)]
+public sealed class VaultRetentionTests
+{
+    private const string Database = "orders";
+    private const int Today = 100;
+    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly RetentionClaim Daily = OfDatabase("daily", "last=1");
+    private static readonly RetentionClaim Archive = OfDatabase("archive", "last=2");
+
+    [Fact]
+    public void A_policy_counts_and_expires_only_its_own_base_backups()
+    {
+        Snapshot[] all = [Base(1, "archive"), Base(2, "archive"), Base(3, "daily"), Base(4, "daily")];
+
+        Assert.Equal("base-3", Forgotten(all, Daily, Archive));
+        Assert.Equal("", Forgotten(all, Archive, Daily));
+    }
+
+    [Fact]
+    public void A_released_base_backup_expires_only_if_every_policy_of_its_database_agrees()
+    {
+        Snapshot[] all = [Base(1), Base(2), Base(3)];
+
+        Assert.Equal("base-1 base-2", Forgotten(all, Daily));
+        Assert.Equal("base-1", Forgotten(all, Daily, Archive));
+        Assert.Equal("", Forgotten(all, Daily, Archive with { IsPaused = true }));
+        Assert.Equal("", Forgotten(all, Daily, OfDatabase("forever", "")));
+    }
+
+    [Fact]
+    public void Backups_that_an_older_node_makes_for_another_policy_do_not_displace_its_own() =>
+        Assert.Equal("base-2", Forgotten([Base(1, "daily"), Base(2), Base(3)], Daily));
+
+    [Fact]
+    public void Backups_by_hand_and_of_a_deleted_policy_stay_and_are_listed()
+    {
+        Snapshot[] all = [Base(1) with { Tags = [] }, Base(2, "deleted"), Base(3, "daily"), Base(4, "daily")];
+
+        Assert.Equal("base-3", Forgotten(all, Daily));
+        var unmanaged = Change(all, [Daily], new()).Unmanaged;
+        Assert.Equal([("policy/deleted", true), (null, false)], unmanaged.Select(one => (one.Owner, one.FromJob)));
+    }
+
+    [Fact]
+    public void Only_the_window_and_held_base_backups_keep_the_log()
+    {
+        var policy = OfDatabase("gold", "within=3d yearly=7") with { HasLogs = true };
+        Snapshot[] bases = [Base(-30, "gold"), Base(90, "deleted"), Base(96, "gold"), Base(100, "gold")];
+        Snapshot[] logs = [Log(50), Log(92), Log(96), Log(97), Log(98), Log(99)];
+        var held = Base(91, "gold") with { Tags = [ReservedTags.Hold] };
+
+        Assert.Equal("log-50 log-92", Forgotten([.. bases, .. logs], policy));
+        Assert.Equal("log-50", Forgotten([.. bases, .. logs, held], policy));
+    }
+
+    [Fact]
+    public void A_short_window_leaves_the_log_of_a_longer_one()
+    {
+        var brief = OfDatabase("brief", "within=1d") with { HasLogs = true };
+        var wide = OfDatabase("wide", "within=30d") with { HasLogs = true };
+        Snapshot[] all = [Log(50), Base(60, "wide"), Log(61), Log(80), Base(98, "brief"), Base(100, "wide")];
+
+        Assert.Equal("log-50", Forgotten(all, brief, wide));
+    }
+
+    [Fact]
+    public void A_damaged_point_or_one_that_failed_its_test_displaces_no_sound_one()
+    {
+        var policy = OfFiles("gold", "last=1");
+        Snapshot[] all = [Files(1), Files(2), Files(3)];
+
+        Assert.Equal("files-1 files-2", Forgotten(all, policy));
+        Assert.Equal("files-1", Forgotten([all[0], all[1], all[2] with { IsDamaged = true }], policy));
+        Assert.Equal("files-1", Forgotten(all, policy with { FailedTests = [all[2].Time.ToUnixTimeSeconds()] }));
+    }
+
+    [Fact]
+    public void An_item_that_gains_a_path_keeps_one_history_unless_a_release_began_it()
+    {
+        var policy = OfFiles("gold", "last=1");
+        var wider = Files(3) with { Paths = ["/a", "/b"] };
+
+        Assert.Equal("files-1 files-2", Forgotten([Files(1), Files(2), wider], policy));
+        Assert.Equal("files-1", Forgotten([Files(1, policy: null), Files(2, policy: null), wider], policy));
+    }
+
+    [Fact]
+    public void The_last_point_of_a_removed_disk_stays()
+    {
+        Snapshot[] all = [Files(1) with { Paths = ["/a", "/b"] }, Files(2) with { Paths = ["/a", "/b"] }, Files(3)];
+
+        Assert.Equal("files-1", Forgotten(all, OfFiles("gold", "last=1")));
+    }
+
+    [Fact]
+    public void A_policy_expires_another_history_only_up_to_the_point_that_it_adopted()
+    {
+        Snapshot[] all = [Files(1, "old"), Files(2, "old"), Files(3, "old"), Files(4)];
+        var policy = OfFiles("gold", "last=1");
+        var adopted = new Dictionary<string, DateTimeOffset> { [History.IdOf(all[0].ToPoint())] = all[1].Time };
+
+        Assert.Equal("", Forgotten(all, policy));
+        Assert.Equal("files-1 files-2", Forgotten(all, policy with { Adopted = adopted }));
+    }
+
+    [Fact]
+    public void A_declared_prune_job_spares_what_a_policy_keeps()
+    {
+        Snapshot[] all = [Files(1), Files(2), Files(3)];
+        var declared = OfFiles("gold", "last=1") with { Policy = null, PruneJob = "mine" };
+
+        Assert.Equal("files-1 files-2", Forgotten(all, declared));
+        Assert.Equal("files-1", Forgotten(all, declared, OfFiles("gold", "last=2")));
+    }
+
+    [Fact]
+    public void A_preview_of_lower_retention_counts_what_goes_and_names_the_oldest_that_stays()
+    {
+        Snapshot[] all = [.. Enumerable.Range(1, 6).Select(day => Files(day))];
+        var lower = OfFiles("gold", "last=2");
+
+        var report = Change(all, [OfFiles("gold", "last=5")], new(Policies: ["gold"], Claims: [lower]));
+
+        Assert.Equal((3, 1, all[4].Time), (report.RestorePoints, report.AlreadyDue, report.OldestKept));
+        Assert.Equal(["files-4", "files-3", "files-2"], report.Expiring.Select(point => point.Id));
+        Assert.Equal("files-1 files-2 files-3 files-4", Forgotten(all, lower));
+    }
+
+    [Fact]
+    public void A_preview_of_deleting_a_policy_counts_what_it_alone_kept()
+    {
+        Snapshot[] all = [Base(1), Base(2, "archive"), Base(3, "daily")];
+
+        var report = Change(all, [Daily, Archive], new(Policies: ["archive"]));
+
+        Assert.Equal("base-1", Assert.Single(report.Expiring).Id);
+        Assert.True(Assert.Single(report.Unmanaged) is { Owner: "policy/archive", WasManaged: true });
+    }
+
+    [Fact]
+    public void An_expiry_spares_held_and_later_snapshots_and_refuses_a_managed_history()
+    {
+        Snapshot[] all = [Files(1), Files(2) with { Tags = [ReservedTags.Hold] }, Files(3), Files(4)];
+        var id = History.IdOf(all[0].ToPoint());
+
+        Assert.Equal("files-1 files-3", IdsOf(Read(all, []).PlanExpiry(id, all[2].Time, TimeSpan.Zero)));
+        var managed = Read(all, [OfFiles("gold", "")]);
+        var error = Assert.Throws<HoldfastException>(() => managed.PlanExpiry(id, all[2].Time, TimeSpan.Zero));
+        Assert.Equal("history.not-found", error.Code);
+    }
+
+    [Fact]
+    public void An_unmanaged_log_cannot_expire_before_its_base_backups()
+    {
+        var vault = Read([Base(1, "deleted"), Log(2)], []);
+        var id = History.IdOf(vault.Points[1]);
+
+        var error = Assert.Throws<HoldfastException>(() => vault.PlanExpiry(id, TimeOf(Today), TimeSpan.Zero));
+        Assert.Equal("history.needed", error.Code);
+    }
+
+    /// <summary>Runs the prune job of the first claim.</summary>
+    private static string Forgotten(Snapshot[] all, params RetentionClaim[] claims)
+    {
+        var context = ContextOf(claims) with
+        {
+            Job = claims[0].PruneJob!,
+            Properties = new Dictionary<string, PropertyValue>
+            {
+                ["run"] = PropertyValue.Of("prune"),
+                ["vault"] = PropertyValue.Of("/vault"),
+                ["password-file"] = PropertyValue.Of("/password"),
+                ["host"] = PropertyValue.Of(claims[0].Host!),
+                ["keep"] = PropertyValue.Of(claims[0].Keep),
+            }.ToImmutableSortedDictionary(),
+        };
+        return IdsOf(Read(all, context).Plan(RetentionReports.JobOf(context)));
+    }
+
+    private static RetentionReport Change(Snapshot[] all, RetentionClaim[] claims, RetentionQuery query) =>
+        RetentionReports.OfChange(Read(all, claims), query);
+
+    private static VaultRetention Read(Snapshot[] all, RetentionClaim[] claims) => Read(all, ContextOf(claims));
+
+    private static VaultRetention Read(Snapshot[] all, WorkerAssignment context) =>
+        new([.. all.OrderBy(snapshot => snapshot.Time)], context, context.Due, TimeZoneInfo.Utc);
+
+    private static WorkerAssignment ContextOf(RetentionClaim[] claims) =>
+        new()
+        {
+            Job = "",
+            Run = "",
+            Due = TimeOf(Today),
+            Attempt = 1,
+            Epoch = "",
+            Node = "",
+            Claims = claims,
+            Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty,
+        };
+
+    private static string IdsOf(ForgetPlan plan) =>
+        string.Join(' ', plan.Forget.OrderBy(snapshot => snapshot.Time).Select(snapshot => snapshot.Id));
+
+    private static RetentionClaim OfFiles(string policy, string keep) =>
+        new(policy, $"{policy}-job")
+        {
+            PruneJob = $"{policy}-prune",
+            Keep = keep.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(rule => rule.Split('='))
+                .ToDictionary(rule => rule[0], rule => rule[1]),
+        };
+
+    private static RetentionClaim OfDatabase(string policy, string keep) =>
+        OfFiles(policy, keep) with
+        {
+            Host = Database,
+            IsDatabase = true,
+        };
+
+    private static DateTimeOffset TimeOf(int day) => Start.AddDays(day);
+
+    /// <param name="policy">Null for a snapshot of a release that recorded no owner.</param>
+    private static Snapshot Files(int day, string? policy = "gold") =>
+        new()
+        {
+            Id = $"files-{day}",
+            Time = TimeOf(day),
+            Tree = default(BlobId),
+            Paths = ["/a"],
+            Hostname = $"{policy ?? "gold"}-job",
+            Tags = [$"{ReservedTags.Run}{day}"],
+            Facts = new() { Owner = policy is null ? null : Owners.OfPolicy(policy) },
+        };
+
+    private static Snapshot Base(int day, string? policy = null)
+    {
+        var details = new Dictionary<string, string>
+        {
+            ["timeline"] = "1",
+            ["start"] = $"0/{Math.Max(day, 1):X}00028",
+            ["stop"] = $"0/{Math.Max(day, 1):X}00100",
+            ["stop-time"] = $"{TimeOf(day).UtcDateTime:O}",
+            ["segment-bytes"] = $"{1 << 20}",
+        };
+        return AsDatabase(Files(day, policy) with { Id = $"base-{day}" }, DatabaseBackupType.Full, [.. details]);
+    }
+
+    private static Snapshot Log(int day)
+    {
+        var log = new PostgresLog { SegmentBytes = 1 << 20, Segments = [new(1, (ulong)day)] };
+        var snapshot = Files(day, policy: null) with { Id = $"log-{day}", Paths = ["/wal"] };
+        return AsDatabase(snapshot, DatabaseBackupType.Log, [.. log.Format()]);
+    }
+
+    private static Snapshot AsDatabase(
+        Snapshot snapshot,
+        DatabaseBackupType type,
+        KeyValuePair<string, string>[] details
+    )
+    {
+        var facts = new DatabaseFacts
+        {
+            Engine = "postgresql",
+            Id = "7",
+            Name = Database,
+            Type = type,
+            Details = details,
+        };
+        return snapshot with { Hostname = Database, Facts = snapshot.Facts with { Unknown = facts.Format() } };
+    }
+}
