@@ -20,8 +20,7 @@ internal static class RetentionScope
     public static IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, RoleName name, ResourceSpec job) =>
         JobKinds.OptionsOf(name.Value, job) switch
         {
-            PruneJob prune => ClaimsIn(view, prune.Vault.Location)
-                .FindAll(claim => prune.Host is null || claim.Host == prune.Host || claim.Adopted.Count > 0),
+            PruneJob prune => Affecting(prune.Host, ClaimsIn(view, prune.Vault.Location)),
             DatabaseJob { Settings.Type: not "log" } backup => ClaimsIn(view, backup.Vault.Location)
                 .FindAll(claim => claim.Host == backup.Name),
             _ => null,
@@ -51,6 +50,12 @@ internal static class RetentionScope
             Properties = resource?.Properties ?? ImmutableSortedDictionary<string, PropertyValue>.Empty,
         };
     }
+
+    // An adopted history has another host, so any claim may keep its points.
+    private static List<RetentionClaim> Affecting(string? host, List<RetentionClaim> claims) =>
+        host is null || claims.Exists(claim => claim.Host == host && claim.Adopted.Count > 0)
+            ? claims
+            : claims.FindAll(claim => claim.Host == host || claim.Adopted.Count > 0);
 
     private static List<RetentionClaim> ClaimsIn(ClusterView view, string vault)
     {

@@ -24,9 +24,13 @@ internal sealed class VaultOperations(
         VaultApi.Put.HandledBy(async (http, by, put) =>
         {
             var name = NodeApi.Part(http, "name");
+            var before = desk.All.FirstOrDefault(vault => vault.Name == name)?.Location;
             var (created, unfollowed) = await keeper.FollowAsync(
                 name, () => desk.PutAsync(name, put, by, http.RequestAborted), http.RequestAborted);
-            var (saved, warning) = (desk.Require(name), $"{created} {unfollowed}".Trim());
+            var saved = desk.Require(name);
+            var isMoved = before is not null && before != saved.Location && keeper.IsUsed(name);
+            var moved = isMoved ? await DescribeMoveAsync(saved, http.RequestAborted) : null;
+            var warning = string.Join(' ', new[] { created, moved, unfollowed }.OfType<string>());
             var sheet = " Save its recovery sheet: without the password, the backups cannot be read.";
             return new Done($"Vault {name} {(put.Create ? "created" : "saved")}.{(saved.SheetUnsaved ? sheet : "")}")
             {
@@ -117,4 +121,12 @@ internal sealed class VaultOperations(
 
     private static TimeSpan Delay(HttpContext http) => Durations.TryParse(Text(http, "delay") ?? SnapshotApi.DefaultDelay, out var delay) ? delay
         : throw new HoldfastException(ErrorKind.Invalid, "request.delay-invalid", $"delay: {Durations.Complaint(Text(http, "delay") ?? "")}", "Nothing was changed.");
+
+    private async Task<string> DescribeMoveAsync(VaultRecord vault, CancellationToken token)
+    {
+        await probes.ProbeAsync(vault.Name, token);
+        return probes.Unreachable([vault.Name]) is [var (_, reason)]
+            ? $"The backups of its policies will fail, because the new location cannot be used: {reason}"
+            : "If this is another vault, the jobs of its policies fail until 'holdfast resource accept-data'.";
+    }
 }

@@ -17,6 +17,7 @@ internal sealed class RetentionPreviews(
     AgentLink agent,
     PolicyDesk policies,
     VaultDesk vaults,
+    VaultWatch probes,
     ClusterFollower follower,
     FormatGuard format,
     TimeProvider time
@@ -115,6 +116,7 @@ internal sealed class RetentionPreviews(
     )
     {
         await format.RequireAsync("A preview of retention", token, PolicyJobKeys.SinceFormat);
+        await RequireReachableAsync(vault, token);
         var request = new LookRequest(LookKind.Retention) { Retention = query };
         var report = await vaults.LookAsync(RetentionHelpers.Preview, vault, node, request, token);
         return report with
@@ -122,5 +124,20 @@ internal sealed class RetentionPreviews(
             Vault = vault.Name,
             Unmanaged = [.. report.Unmanaged.Select(history => history with { Vault = vault.Name })],
         };
+    }
+
+    // A listing would retry for many minutes if the vault's server is down.
+    private async Task RequireReachableAsync(VaultRecord vault, CancellationToken token)
+    {
+        if (!VaultPlace.IsOnServer(vault.Location) || vaults.All.All(known => known.Name != vault.Name))
+            return;
+        await probes.ProbeAsync(vault.Name, token);
+        if (probes.Unreachable([vault.Name]) is [var (_, reason)])
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "vault.unreachable",
+                reason,
+                "See 'holdfast vault list'."
+            );
     }
 }

@@ -90,7 +90,7 @@ internal sealed class UnmanagedService(
             reports,
             [
                 .. chosen.Select(one =>
-                    $"{DisplayNames.OfItem(one.Item.Key)} continues {RetentionText.Describe(one.History)}."
+                    $"Adopt {RetentionText.Describe(one.History)} for the item {DisplayNames.OfItem(one.Item.Key)}."
                 ),
                 .. reports.Select(RetentionText.Expiry),
             ]

@@ -76,7 +76,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             schema);
         var policyJobs = new PolicyJobService(agent, policies, format, _fleet, _repository);
         var keeper = new PolicyKeeper(policies, policyJobs, time, loggers.CreateLogger<PolicyKeeper>());
-        var expiry = new Histories.RetentionPreviews(agent, policies, vaults, _follower, format, time);
+        var expiry = new Histories.RetentionPreviews(agent, policies, vaults, probes, _follower, format, time);
         var unmanaged = new Histories.UnmanagedService(agent, policies, policyJobs, vaults, expiry);
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
         _collector = new Collector(_repository, new AgentJournals(agent, time), policies.OriginOf, time, loggers.CreateLogger<Collector>());

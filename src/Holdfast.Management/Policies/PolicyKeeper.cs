@@ -37,8 +37,14 @@ internal sealed partial class PolicyKeeper(
         var problems = await ReconcileAsync(UsesVault, token);
         return (result, problems.Count == 0 ? null : string.Join(' ', problems));
 
-        bool UsesVault(Policy policy) => !policy.Things.IsEmpty && policy.Vaults.Contains(vault);
+        bool UsesVault(Policy policy) => HasJobsFor(policy, vault);
     }
+
+    /// <summary>Whether the jobs of any policy follow a vault.</summary>
+    public bool IsUsed(string vault) => policies.All.Any(policy => HasJobsFor(policy, vault));
+
+    private static bool HasJobsFor(Policy policy, string vault) =>
+        !policy.Things.IsEmpty && policy.Vaults.Contains(vault);
 
     /// <returns>One sentence for each policy whose jobs still differ from it.</returns>
     private async Task<List<string>> ReconcileAsync(Func<Policy, bool> isChosen, CancellationToken token)

@@ -67,9 +67,11 @@ public sealed class RetentionPlanner
         !point.IsSafetyCopy
         && (
             CountersOf(point).Any()
-            || _claimsByHost[null].Any()
             || _claimsByHost[point.Host]
-                .Any(claim => claim.Policy is null || (claim.IsDatabase && point.Type == PointType.Log))
+                .Concat(_claimsByHost[null])
+                .Any(claim =>
+                    claim is { Policy: null, IsPaused: false } || (claim.IsDatabase && point.Type == PointType.Log)
+                )
         );
 
     public IEnumerable<History> FindUnmanaged() => History.Group(_points.Where(point => !IsManaged(point)));
@@ -185,16 +187,20 @@ public sealed class RetentionPlanner
         return (archiving.Count > 0 ? archiving : covering).SelectMany(claim =>
         {
             var rules = claim.IsPaused ? new() : claim.ReadRules(_zone);
-            if (claim.HasLogs && !rules.Within.IsZero)
-                rules = new()
-                {
-                    Within = rules.Within,
-                    Tags = rules.Tags,
-                    Zone = _zone,
-                };
+            if (!claim.HasLogs || rules.Within.IsZero)
+                return IdsIn(Apply(rules, GroupsOf(claim).Concat(PathGroups.Exactly(bases))), keep: true);
 
-            // Any base backup leads into the window, whoever made it.
-            return IdsIn(Apply(rules, GroupsOf(claim).Concat(PathGroups.Exactly(bases))), keep: true);
+            // Any base backup leads into the window, whoever made it. One with former paths has no window of its own.
+            var window = new KeepRules
+            {
+                Within = rules.Within,
+                Tags = rules.Tags,
+                Zone = _zone,
+            };
+            return IdsIn(Apply(window, AsOneGroup(PointsOf(claim)).Concat(AsOneGroup(bases))), keep: true);
         });
+
+        static IEnumerable<List<RestorePoint>> AsOneGroup(IEnumerable<RestorePoint> points) =>
+            PathGroups.Exactly(points.Select(point => point with { Paths = [] }));
     }
 }

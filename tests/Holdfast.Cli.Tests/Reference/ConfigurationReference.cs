@@ -136,6 +136,7 @@ internal static class ConfigurationReference
             | `rto` | Recovery time objective. | none |
             | `consistency` | The minimum consistency of its backups: `live`, `crash` or `application`. | `live` |
             | `alert-channels` | Channels for this policy's alerts. | those of the alert rules |
+            | `id` | The first name of a [renamed policy](../guides/change-a-policy.md#rename-a-policy). | its name |
             | `description` | Free text. | none |
             | `suspended` | With `true`, the policy's jobs stay offline. | `false` |
             | `revision` | Refuse the change if the stored policy has another revision. | none |
@@ -147,6 +148,8 @@ internal static class ConfigurationReference
             | `volume`, `database` | A name from the inventory; `*` and `?` are wildcards. | |
             | `shared-volume` | Likewise, a shared volume or a role's disk. Unlike `volume`, it follows the role. | |
             | `node` | The node, or a pattern. On its own it protects the whole node. | every node that has the item |
+            | `machine` | A node or a pattern, for a bootable [machine backup](../guides/machine-backup.md). | |
+            | `cluster` | `"*"`, for its [manifest](../guides/prepare-for-disaster.md#protect-the-cluster). | |
             | `with` | The role that the item moves with. | none |
             | `exclude` | Patterns to exclude. | none |
             | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |

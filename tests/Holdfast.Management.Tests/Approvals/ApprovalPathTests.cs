@@ -40,7 +40,7 @@ public sealed class ApprovalPathTests(DevService dev) : IClassFixture<DevService
     public async Task Moving_the_vault_of_a_policy_needs_approval()
     {
         var policy = $"{{ kind: Policy, name: moving, items: [{{ directory: {Ledger} }}], vaults: [office], ";
-        await dev.Admin.PostAsync("apply", new StringContent(policy + "schedule: 0 2 29 2 * }"));
+        await dev.Admin.PostAsync("apply", new StringContent(policy + $"user: {User}, schedule: 0 2 29 2 * }}"));
         await RequireAsync("all=true");
         var moved = new { location = Path.Join(_vault.Folder, "moved"), passwordFile = $"{_vault.Folder}/key" };
 

@@ -84,6 +84,7 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
         var moved = Path.Join(_vault.Folder, "moved");
         Directory.Move(_vault.Location, moved);
 
+        Assert.Contains("will fail", await MoveAsync(Path.Join(_vault.Folder, "misspelled")));
         await MoveAsync(moved);
         await RunAsync("policy", "run", _name, "--wait");
         Assert.Equal(4, Directory.GetFiles(Path.Join(moved, "snapshots")).Length);
@@ -122,11 +123,12 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
             """
         );
 
-    private async Task MoveAsync(string location)
+    private async Task<string> MoveAsync(string location)
     {
-        await RunAsync("vault", "set", _name, $"location={location}");
+        var output = await RunAsync("vault", "set", _name, $"location={location}");
         var backup = await JobAsync(_name, "backup");
         await Wait.AssertAsync(async () => Assert.Contains(location, await RunAsync("job", "show", backup)));
+        return output;
     }
 
     private Task WaitForStateAsync(string state) =>

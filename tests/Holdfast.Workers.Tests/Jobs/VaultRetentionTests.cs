@@ -70,6 +70,23 @@ public sealed class VaultRetentionTests
     }
 
     [Fact]
+    public void A_base_backup_with_former_paths_keeps_no_log_outside_the_window()
+    {
+        var policy = OfDatabase("gold", "within=3d") with { HasLogs = true };
+        Snapshot[] all = [Base(10) with { Paths = ["/old"] }, Log(50), Base(96, "gold"), Log(97), Base(100, "gold")];
+
+        Assert.Equal("log-50", Forgotten(all, policy));
+    }
+
+    [Theory, InlineData(false, 0), InlineData(true, 1)]
+    public void A_declared_prune_job_manages_snapshots_only_while_it_can_run(bool isPaused, int unmanaged)
+    {
+        var declared = OfFiles("mine", "last=1") with { Policy = null, Host = null, IsPaused = isPaused };
+
+        Assert.Equal(unmanaged, Change([Files(1)], [declared], new()).Unmanaged.Count);
+    }
+
+    [Fact]
     public void A_short_window_leaves_the_log_of_a_longer_one()
     {
         var brief = OfDatabase("brief", "within=1d") with { HasLogs = true };
