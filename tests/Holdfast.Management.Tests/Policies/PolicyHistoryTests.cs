@@ -90,7 +90,7 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
         Assert.Equal(4, Directory.GetFiles(Path.Join(moved, "snapshots")).Length);
 
         await MoveAsync(other.Location);
-        Assert.Contains("accept-data", await dev.RunAsync(1, ["policy", "run", _name, "--wait"]));
+        Assert.Contains("accept-data", await dev.RunAsync(4, ["policy", "run", _name, "--wait"]));
         Assert.Empty(JsonElement.Parse(await other.RunAsync("snapshots", "--json")).EnumerateArray());
     }
 

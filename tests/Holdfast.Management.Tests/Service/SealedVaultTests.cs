@@ -125,6 +125,11 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
     private async Task RotatesAsync()
     {
         var oldKey = $"vaults/office/keys/{(await Api.GetAsync("vaults/office/keys"))[0].Text("id")}";
+        var sealedId = (await Api.GetAsync("vaults"))[0].Text("passwordFile");
+        await ApplyAsync(
+            $"{{ kind: Job, name: own, run: check, user: {Environment.UserName}, vault: {In("vault")}, "
+                + $"password-file: '{sealedId}' }}"
+        );
         await HoldfastAsync("vault", "rotate", "office");
 
         Assert.Equal("vault.sheet-unsaved", (await Api.RefusedAsync(HttpMethod.Delete, oldKey)).Code);
@@ -133,7 +138,10 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
         await Api.PostAsync("vaults/office/sheet");
         await Api.PostAsync("vaults/office/sheet/confirm", new { });
         Assert.Equal("vault.password-in-use", (await Api.RefusedAsync(HttpMethod.Delete, oldKey)).Code);
-        await ApplyPolicyAsync();
+
+        // The jobs of the policy have followed by themselves.
+        await HoldfastAsync("role", "delete", "own", "--yes");
+        await Api.WaitForAsync("jobs", jobs => jobs.EnumerateArray().All(job => job.Text("name") != "own"));
         await HoldfastAsync("key", "remove", oldKey.Split('/')[^1], "--vault", "office");
 
         Assert.Single((await Api.GetAsync("vaults/office/keys")).EnumerateArray());
