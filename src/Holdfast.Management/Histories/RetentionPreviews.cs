@@ -62,7 +62,8 @@ internal sealed class RetentionPreviews(
             try
             {
                 var report = await AskAsync(vault, NodeOf(vault, after), changes.Query, either.Token);
-                return RetentionEffects.Of(report, changes.KeepsLess, changed, [.. NodeNames]);
+                var lowers = changes is { KeepsLess: true, Query.Claims.Count: > 0 };
+                return RetentionEffects.Of(report, lowers, changed, [.. NodeNames]);
             }
             catch (Exception error) when (error is HoldfastException or OperationCanceledException)
             {

@@ -31,6 +31,9 @@ internal static class JobDigest
     public static bool IsIntact(RoleSpec role) =>
         KeysOf(role).GetValueOrDefault(PolicyJobKeys.Digest)?.Text == Of(role);
 
+    /// <summary>A job of an earlier release has no digest, so it is neither intact nor known to be edited.</summary>
+    public static bool IsEdited(RoleSpec role) => KeysOf(role).ContainsKey(PolicyJobKeys.Digest) && !IsIntact(role);
+
     public static RoleSpec Add(RoleSpec role) =>
         WithKeys(role, KeysOf(role).SetItem(PolicyJobKeys.Digest, PropertyValue.Of(Of(role))));
 

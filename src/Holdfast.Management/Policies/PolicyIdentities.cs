@@ -39,7 +39,8 @@ internal static class PolicyIdentities
             ),
             var other when other.Identity == declared.Name => new(
                 "name",
-                $"is the first name and ID of policy {other.Name}. To change that policy, write 'name: {other.Name}'."
+                $"{declared.Name} is the first name and ID of policy {other.Name}. Choose another name. To change that "
+                    + $"policy with a file, write 'name: {other.Name}' and 'id: {other.Identity}'."
             ),
             var other => new("id", $"is taken by policy {other.Name}. Remove it, or choose another one."),
         };

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Histories;
 using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
@@ -33,32 +34,53 @@ internal sealed class PolicyPlanner(
             histories = next;
         }
 
-        var previews = PolicyPlan.PreviewAll(all, roles);
-        if (!canFollow)
-        {
-            var after = all.SelectMany(one => one.Jobs, (_, job) => job.Role)
-                .UnionBy(roles, role => role.Name)
-                .ToList();
-            previews = previews.Zip(all, (preview, policy) => WarnOfSharing(preview, policy.Id, after));
-        }
-
-        return new(policies, [.. previews], "")
+        var batch = new PolicyBatch(policies, [.. PolicyPlan.PreviewAll(all, roles)], "")
         {
             Compiled = [.. all],
             Histories = histories,
             HasDigests = canFollow,
         };
+        var after = ClaimChanges.After(batch, roles).ToList();
+        return batch with
+        {
+            Previews = [.. batch.Previews.Zip(all, (one, policy) => Review(one, policy, roles, after))],
+        };
     }
 
-    private static PolicyPreview WarnOfSharing(PolicyPreview preview, string policy, List<RoleSpec> roles) =>
-        preview with
+    /// <summary>Adds what follows from the jobs that exist already.</summary>
+    private PolicyPreview Review(
+        PolicyPreview preview,
+        CompiledPolicy policy,
+        IReadOnlyList<RoleSpec> before,
+        List<RoleSpec> after
+    )
+    {
+        var updated = preview.Jobs.Where(job => job.Action == "update").Select(job => job.Name).ToHashSet();
+        var edited =
+            from role in before
+            where updated.Contains(role.Name.Value) && JobDigest.IsEdited(role)
+            select new PolicyProblem(
+                "",
+                $"Job {role.Name} was edited by hand. Applying its policy discards that edit."
+            );
+        var shared = canFollow ? [] : SharedDatabases.FindWarnings(policy.Id, after);
+
+        // A set-up that a release accepted can still be applied, so that it can be corrected.
+        var spools = SharedSpools
+            .Find(policy, after)
+            .ToLookup(one => SharedSpools.IsNew(one.Job, before), one => one.Problem);
+        return preview with
         {
+            Problems = [.. preview.Problems, .. spools[true]],
             Warnings =
             [
                 .. preview.Warnings,
-                .. SharedDatabases.FindWarnings(policy, roles).Select(text => new PolicyProblem("things", text)),
+                .. spools[false],
+                .. edited,
+                .. shared.Select(text => new PolicyProblem("things", text)),
             ],
         };
+    }
 
     private CompiledPolicy Compile(Policy policy, ItemHistories histories) =>
         PolicyCompiler.Compile(policy, vaults, inventory, schema, canHeal, histories);

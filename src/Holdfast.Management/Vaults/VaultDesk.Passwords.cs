@@ -102,6 +102,25 @@ internal sealed partial class VaultDesk
     /// <summary>Fails if the vault rejects its sealed password, which can be changed without the cluster.</summary>
     private async Task RefuseWrongPasswordAsync(VaultRecord vault, CancellationToken cancellationToken)
     {
+        if (await FindRejectionAsync(vault, cancellationToken) is { } wrong)
+            throw SealedPassword.Rejected(vault.Name, wrong);
+    }
+
+    /// <summary>Otherwise its new sheet could not be saved, and without that the move could not be undone.</summary>
+    private async Task RefuseLockedLocationAsync(VaultRecord moved, CancellationToken cancellationToken)
+    {
+        if (await FindRejectionAsync(moved, cancellationToken) is null)
+            return;
+        throw new HoldfastException(
+            ErrorKind.Invalid,
+            "vault.invalid",
+            $"location: the password of vault {moved.Name} does not open the vault at {moved.Location}.",
+            "Check the location, or give that vault's password with vaultPassword=-. Nothing was changed."
+        );
+    }
+
+    private async Task<HoldfastException?> FindRejectionAsync(VaultRecord vault, CancellationToken cancellationToken)
+    {
         using var limit = new CancellationTokenSource(SheetCheckLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
@@ -110,13 +129,15 @@ internal sealed partial class VaultDesk
         }
         catch (HoldfastException wrong) when (wrong.Code == "vault.wrong-password")
         {
-            throw SealedPassword.Rejected(vault.Name, wrong);
+            return wrong;
         }
         catch (Exception error) when (error is HoldfastException or OperationCanceledException)
         {
             // An unreachable vault says nothing about the password.
             cancellationToken.ThrowIfCancellationRequested();
         }
+
+        return null;
     }
 
     /// <summary>Seals a new password, and creates or opens the vault with it.</summary>
@@ -149,6 +170,11 @@ internal sealed partial class VaultDesk
 
             if (password is not null)
                 await LookAsync(vault, null, new LookRequest(LookKind.Keys), cancellationToken);
+            else if (
+                SealedPassword.IsReference(vault.PasswordFile)
+                && All.Any(one => one.Name == vault.Name && one.Location != vault.Location)
+            )
+                await RefuseLockedLocationAsync(vault, cancellationToken);
             return (vault.PasswordFile, null);
         }
         catch (HoldfastException failure) when (password is not null)

@@ -66,6 +66,9 @@ public sealed class JobReconciliationTests
 
         Assert.Empty(plan.Updates);
         Assert.Equal([prune.Name.Value], plan.Unconfirmed);
+        var planner = new PolicyPlanner([Gold], [Office], PolicySamples.Inventory, Schema, true, true);
+        var preview = planner.Plan([Gold], ItemHistories.Empty, roles).Previews[0];
+        Assert.Contains(preview.Warnings, one => one.Message.Contains($"{prune.Name} was edited"));
     }
 
     [Theory]

@@ -112,6 +112,8 @@ public sealed class SealedVaultTests(DevService dev) : IClassFixture<DevService>
             await HoldfastAsync("job", "run", job, "--wait");
 
         await Api.PutAsync("vaults/second", new { location = In("second"), create = true });
+        var locked = await Api.RefusedAsync(HttpMethod.Put, "vaults/office", new { location = In("second") });
+        Assert.Equal("vault.invalid", locked.Code);
         var copy = (await Api.PostAsync("vaults/second/copy", new { from = "office" })).Text("job");
         var ended = await Api.WaitForAsync($"jobs/{copy}", job => LastRun(job).ValueKind == JsonValueKind.Object);
         Assert.Equal("completed", LastRun(ended).Text("state"));
