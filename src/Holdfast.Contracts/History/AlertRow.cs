@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.History;
 
 /// <summary>An alert and what became of it.</summary>
@@ -47,4 +49,8 @@ public sealed record AlertRow
 
     /// <summary>Gets when it was closed.</summary>
     public DateTimeOffset? Closed { get; init; }
+
+    /// <summary>Gets replaced, accepted or deleted if it closed without being resolved; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Outcome { get; init; }
 }

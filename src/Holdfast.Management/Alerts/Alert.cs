@@ -66,6 +66,9 @@ public sealed record Alert
     /// <summary>Gets when it was over.</summary>
     public DateTimeOffset? Closed { get; init; }
 
+    /// <summary>Gets the <see cref="AlertOutcome.Word"/> of its last closing. Needs record format 5.</summary>
+    public string? Outcome { get; init; }
+
     /// <summary>Gets what tells it from every other that can be open.</summary>
     internal string Key => KeyOf(Rule, Signal.Subject);
 

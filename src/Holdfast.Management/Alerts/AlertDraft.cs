@@ -204,6 +204,7 @@ internal sealed class AlertDraft
     private void Close(Alert alert, AlertOutcome? outcome = null)
     {
         if (outcome is not null) alert = alert with { Signal = alert.Signal with { Hint = outcome.Hint } };
+        alert = alert with { Outcome = _settings.StoresOutcomes ? outcome?.Word : null };
         var closed = alert with { Status = AlertStatus.Closed, Holds = false, Flapping = false, Closed = _now, Telling = null, Muted = null };
         foreach (var channel in alert.Told) Outbox.Add(closed, "closed", channel, outcome);
         Put(closed);

@@ -29,6 +29,7 @@ internal sealed class AlertStore(Documents documents, RepositoryDatabase reposit
     {
         Id = alert.Id, Rule = alert.Rule, Severity = alert.Severity.ToString().ToLowerInvariant(), Subject = alert.Signal.Subject, Sentence = alert.Signal.Sentence, Because = alert.Signal.Because, Hint = alert.Signal.Hint,
         Opened = alert.Opened, Last = alert.Last, Count = alert.Count, State = alert.Status.ToString().ToLowerInvariant(), Flapping = alert.Flapping, AcknowledgedBy = alert.AcknowledgedBy, Comment = alert.Comment, Closed = alert.Closed,
+        Outcome = alert.Status == AlertStatus.Closed ? alert.Outcome : null,
     };
 
     private async Task WriteHistoryAsync(CancellationToken cancellationToken)

@@ -46,7 +46,7 @@ internal static class MergeSteps
         Upsert(
             "alerts",
             "id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, "
-                + "acknowledged_by, comment, closed",
+                + "acknowledged_by, comment, closed, outcome",
             $"{AlertsTable.OnConflict} {AlertsTable.IfNewer}"
         ),
         (

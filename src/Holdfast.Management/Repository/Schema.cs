@@ -51,6 +51,9 @@ internal static class Schema
             await connection.ExecuteAsync(dialect.Translate(Tables.ImportsTable.Definition), transaction: transaction);
         if (!await HasColumnAsync(transaction, "snapshots", "facts"))
             await connection.ExecuteAsync(dialect.Translate(Tables.SnapshotsTable.FactsColumn), transaction: transaction);
+        if (!await HasColumnAsync(transaction, "alerts", "outcome"))
+            await connection.ExecuteAsync(
+                dialect.Translate(Tables.AlertsTable.OutcomeColumn), transaction: transaction);
         if (known == 0) await fence();
     }
 

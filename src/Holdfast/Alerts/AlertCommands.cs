@@ -152,6 +152,7 @@ internal static class AlertCommands
         Field("Acknowledged by", alert.AcknowledgedBy);
         Field("Comment", alert.Comment);
         Field("Closed", alert.Closed is { } closed ? Phrases.Instant(closed) : null);
+        Field("Outcome", alert.Outcome);
 
         void Field(string name, string? value)
         {

@@ -9,9 +9,13 @@ namespace Holdfast.Management.Repository.Tables;
 /// <summary>Alerts and their history. Whoever judges rules keeps what is open and writes it here; written twice, it is the same.</summary>
 public sealed class AlertsTable
 {
+    /// <summary>Added when missing, so that the previous release still opens the database.</summary>
+    internal const string OutcomeColumn = "ALTER TABLE alerts ADD COLUMN outcome {text};";
+
     internal const string OnConflict = """
         ON CONFLICT (id) DO UPDATE SET severity = excluded.severity, sentence = excluded.sentence, because = excluded.because, hint = excluded.hint, last = excluded.last, count = excluded.count,
-            state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by, comment = excluded.comment, closed = excluded.closed
+            state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by, comment = excluded.comment, closed = excluded.closed,
+            outcome = excluded.outcome
         """;
 
     /// <summary>Keeps the later of two rows of one alert. Acknowledging changes no time, so the state breaks a tie.</summary>
@@ -20,7 +24,9 @@ public sealed class AlertsTable
             > (coalesce(alerts.closed, alerts.last), CASE alerts.state WHEN 'open' THEN 0 WHEN 'acknowledged' THEN 1 ELSE 2 END)
         """;
 
-    private static readonly KeyedList List = new("alerts", "opened", "key, id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, acknowledged_by, comment, closed");
+    private static readonly KeyedList List = new("alerts", "opened",
+        "key, id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, "
+            + "acknowledged_by, comment, closed, outcome");
     private readonly RepositoryDatabase _database;
 
     internal AlertsTable(RepositoryDatabase database) => _database = database;
@@ -56,14 +62,17 @@ public sealed class AlertsTable
         var before = await connection.ExecuteScalarAsync<string?>("SELECT state FROM alerts WHERE id = @Id", new { row.Id }, transaction);
         var written = await connection.ExecuteAsync(
             $"""
-            INSERT INTO alerts (id, rule, severity, subject, sentence, because, hint, opened, last, count, state, flapping, acknowledged_by, comment, closed)
-            VALUES (@Id, @Rule, @Severity, @Subject, @Sentence, @Because, @Hint, @opened, @last, @count, @State, @flapping, @AcknowledgedBy, @Comment, @closed)
+            INSERT INTO alerts (id, rule, severity, subject, sentence, because, hint, opened, last, count, state,
+                flapping, acknowledged_by, comment, closed, outcome)
+            VALUES (@Id, @Rule, @Severity, @Subject, @Sentence, @Because, @Hint, @opened, @last, @count, @State,
+                @flapping, @AcknowledgedBy, @Comment, @closed, @Outcome)
             {OnConflict} {(onlyIfNewer ? IfNewer : "")}
             """,
             new
             {
                 row.Id, row.Rule, row.Severity, row.Subject, row.Sentence, row.Because, row.Hint, opened = Stamp.Of(row.Opened), last = Stamp.Of(row.Last), count = (long)row.Count, row.State,
                 flapping = row.Flapping ? 1L : 0L, row.AcknowledgedBy, row.Comment, closed = Stamp.Of(row.Closed),
+                row.Outcome,
             },
             transaction);
         if (written > 0 && before != row.State)
@@ -113,10 +122,13 @@ public sealed class AlertsTable
 
         public long? Closed { get; set; }
 
+        public string? Outcome { get; set; }
+
         public AlertRow Show() => new()
         {
             Id = Id, Rule = Rule, Severity = Severity, Subject = Subject, Sentence = Sentence, Because = Because, Hint = Hint, Opened = Stamp.From(Opened), Last = Stamp.From(Last), Count = (int)Count,
             State = State, Flapping = Flapping != 0, AcknowledgedBy = AcknowledgedBy, Comment = Comment, Closed = Stamp.From(Closed),
+            Outcome = Closed is null ? null : Outcome,
         };
     }
 
