@@ -44,7 +44,9 @@ public sealed class FirstHourTests(Browser browser) : IAsyncLifetime
         await window.SeesAsync("a copy on another machine");
         await Expect(size).ToContainTextAsync("MiB");
         await window.CheckLayoutAsync("first-backup");
-        var schedule = (await _service.Admin.GetAsync("policies/daily")).GetProperty("schedule");
+        var policy = await _service.Admin.GetAsync("policies/daily");
+        Assert.Equal("7d", policy.GetProperty("retention").GetProperty("delay").GetString());
+        var schedule = policy.GetProperty("schedule");
         Assert.Equal("30 3 * * *", schedule.GetProperty("when").GetString());
         Assert.Equal(Zone, schedule.GetProperty("zone").GetString());
         await window.GoAsync("/things", "Protected items");

@@ -25,6 +25,7 @@ public sealed partial class PageTests(Browser browser)
         ("/policies", "Policies", "library"),
         ("/policies/:policy", ":policy", null),
         ("/new-policy", "New policy", null),
+        ("/unmanaged-snapshots", "Unmanaged snapshots", null),
         ("/vaults", "Vaults", "archive"),
         ("/vaults/:vault", ":vault", null),
         ("/fleet", "Fleet", null),

@@ -99,9 +99,15 @@ export const alerts: AlertRow[] = [
 ];
 
 export const things: Thing[] = [
-  { name: '/home on b', kind: 'tree', node: 'b', policy: 'homes', key: 'home', state: 'met', rtoState: 'met', proofState: 'met', rpoSeconds: 86400, ageSeconds: 41000, worst30dSeconds: 88000, predictedSeconds: 90000, rtoSeconds: 340, lastSnapshot: ago(41000), lastProof: ago(200000), sentence: 'Backed up 11 h ago.' },
-  { name: '/srv/data on c', kind: 'tree', node: 'c', policy: 'homes', key: 'data', state: 'broken', rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 86400, ageSeconds: 111600, worst30dSeconds: 111600, sentence: 'The last backup is 31 h old; 24 h are allowed.', hint: 'Run home-nightly now.' },
-  { name: 'orders', kind: 'database', node: 'a', policy: 'databases', key: 'orders', state: 'unknown', rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 900, sentence: 'It was never backed up.' },
+  { name: '/home on b', kind: 'tree', node: 'b', policy: 'homes', key: 'home', state: 'met', overdue: false,
+    rtoState: 'met', proofState: 'met', rpoSeconds: 86400, ageSeconds: 41000, worst30dSeconds: 88000,
+    predictedSeconds: 90000, rtoSeconds: 340, lastSnapshot: ago(41000), lastProof: ago(200000),
+    sentence: 'Backed up 11 h ago.' },
+  { name: '/srv/data on c', kind: 'tree', node: 'c', policy: 'homes', key: 'data', state: 'broken', overdue: true,
+    rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 86400, ageSeconds: 111600, worst30dSeconds: 111600,
+    sentence: 'The last backup is 31 h old; 24 h are allowed.', hint: 'Run home-nightly now.' },
+  { name: 'orders', kind: 'database', node: 'a', policy: 'databases', key: 'orders', state: 'unknown', overdue: false,
+    rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 900, sentence: 'It was never backed up.' },
 ];
 
 export const snapshots: SnapshotRow[] = [

@@ -34,6 +34,7 @@ const routes: [string, PageOf][] = [
   ['/policies', page(() => import('./pages/Policies'), 'Policies')],
   ['/new-policy', page(() => import('./pages/PolicyEdit'), 'PolicyEdit')],
   ['/policies/:policy', page(() => import('./pages/PolicyEdit'), 'PolicyEdit')],
+  ['/unmanaged-snapshots', page(() => import('./pages/UnmanagedSnapshots'), 'UnmanagedSnapshots')],
   ['/new-job', page(() => import('./pages/NewJob'), 'NewJob')],
   ['/jobs', page(() => import('./pages/Jobs'), 'Jobs')],
   ['/jobs/:job', page(() => import('./pages/Job'), 'Job')],

@@ -46,6 +46,12 @@ export const sections: Section[] = [
       { to: '/things', text: 'Protected items', guide: 'backup-policies', needs: 'GET /things' },
       { to: '/policies', text: 'Policies', guide: 'backup-policies', needs: 'GET /policies', also: ['/new-policy'] },
       { to: '/vaults', text: 'Vaults', guide: 'vault-storage', needs: 'GET /vaults' },
+      {
+        to: '/unmanaged-snapshots',
+        text: 'Unmanaged snapshots',
+        guide: 'backup-policies',
+        needs: 'GET /unmanaged-snapshots',
+      },
       { to: '/fleet', text: 'Fleet', guide: 'fleet', needs: 'GET /fleet' },
       { to: '/syncs', text: 'Sync', guide: 'sync', needs: 'GET /syncs', also: ['/new-sync'] },
     ],

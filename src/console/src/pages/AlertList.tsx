@@ -35,7 +35,12 @@ export function AlertList() {
           { title: 'Severity', cell: row => <State of={row.severity} />, look: 'tight' },
           { title: 'Message', look: 'wide', cell: row => <>{row.sentence}<Text size="xs" c="dimmed">
             {row.hint} <ActionControl action={{ verb: 'show', subject: row.subject }} /></Text></> },
-          { title: 'State', cell: row => <Group gap={4}><State of={row.state} tone={row.state === 'open' ? 'warn' : 'calm'} />{row.flapping && <State of="flapping" tone="warn" plain />}</Group>, look: 'tight' },
+          { title: 'State', look: 'tight', cell: row => (
+            <Group gap={4}>
+              <State of={row.outcome ?? row.state} tone={row.state === 'open' ? 'warn' : 'calm'} />
+              {row.flapping && <State of="flapping" tone="warn" plain />}
+            </Group>
+          ) },
           { title: 'Since', cell: row => <When at={row.opened} />, look: 'tight' },
           { title: 'Count', cell: row => row.count, look: 'right' },
           { title: '', cell: row => (
@@ -46,6 +51,7 @@ export function AlertList() {
                 ['Message', row.sentence], ['Reason', row.because], ['Recommended action', row.hint], ['Rule', row.rule], ['Opened', moment(row.opened, true)], ['Last seen', moment(row.last, true)], ['Count', row.count],
                 ['Subject', row.subject],
                 ['Acknowledged by', row.acknowledgedBy], ['Comment', row.comment], ['ID', row.id], ['Closed', moment(row.closed, true)],
+                ['Outcome', row.outcome],
               ]}>{row.state !== 'closed' && <LastOutputOf subject={row.subject} />}</Details>
             </Group>
           ) },

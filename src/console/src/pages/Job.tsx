@@ -3,10 +3,10 @@ import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { touches, type JobDetail, type RunInfo } from '../api/jobs';
 import { Act } from '../parts/Act';
-import { rerunConfirmation } from '../parts/rerun';
 import { State } from '../parts/Badge';
 import { CancelRun } from '../parts/CancelRun';
 import { NodeLink } from '../parts/ConsoleLink';
+import { DataProblems } from '../parts/DataProblems';
 import { DataTable } from '../parts/DataTable';
 import { Details } from '../parts/Details';
 import { Facts } from '../parts/Facts';
@@ -18,9 +18,11 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { ProgressBar } from '../parts/ProgressBar';
+import { RunNow } from '../parts/RunNow';
 import { setQuery, usePlace } from '../parts/router';
 import { Calendar } from '../parts/Calendar';
 import { scheduleInWords } from '../parts/schedule';
+import { useCluster } from '../parts/useCluster';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -28,12 +30,14 @@ import { termFor } from '../parts/terms';
 export function Job({ job: name }: { job: string }) {
   const can = useCan();
   const { data, error } = useGet('/jobs/{job}', { job: name }, 2_000);
+  const role = useCluster().data?.roles.find(item => item.name === name);
   const run = usePlace().query.get('run');
   const trail = [{ to: '/jobs', text: 'Jobs' }];
   if (!data) return <PageFrame title={name} trail={trail}><ProblemNote error={error} /></PageFrame>;
   const { job } = data;
   return (
     <PageFrame title={job.displayName ?? name} trail={trail} badge={<State of={statusOf(job)} />} actions={<Actions of={data} />}>
+      {role && <DataProblems role={role} />}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Status">
           <Facts of={[
@@ -76,7 +80,7 @@ function Actions({ of }: { of: JobDetail }) {
   const { job } = of;
   return (
     <>
-      {!job.present && <Act variant="filled" needs="POST /jobs/{job}/run" params={{ job: job.name }} confirm={rerunConfirmation(job)} touches={touches}>Run now</Act>}
+      {!job.present && <RunNow job={job} variant="filled" />}
       {job.present && <CancelRun job={job} />}
       {statusOf(job) === 'paused'
         ? <Act needs="POST /jobs/{job}/resume" params={{ job: job.name }} touches={touches}>Resume</Act>

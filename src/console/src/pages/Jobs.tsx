@@ -1,9 +1,7 @@
 import { Button, Group, Tabs, Text } from '@mantine/core';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
-import { touches, type JobInfo } from '../api/jobs';
-import { Act } from '../parts/Act';
-import { rerunConfirmation } from '../parts/rerun';
+import { type JobInfo } from '../api/jobs';
 import { State } from '../parts/Badge';
 import { CancelRun } from '../parts/CancelRun';
 import { JobLink, NodeLink } from '../parts/ConsoleLink';
@@ -16,6 +14,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { JobProgress } from '../parts/JobProgress';
 import { Link, setQuery, usePlace } from '../parts/router';
 import { sorted } from '../parts/rows';
+import { RunNow } from '../parts/RunNow';
 import { scheduleInWords } from '../parts/schedule';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
@@ -78,7 +77,7 @@ function JobTable() {
       { title: 'Node', sort: row => row.owner, cell: row => <NodeLink name={row.owner} />, look: 'narrow' },
       { title: '', cell: row => (
         <Group gap={6} wrap="nowrap">
-          {!row.present && <Act size="compact-xs" needs="POST /jobs/{job}/run" label={`Run now: ${titleOf(row)}`} params={{ job: row.name }} confirm={rerunConfirmation(row)} touches={touches}>Run now</Act>}
+          {!row.present && <RunNow job={row} size="compact-xs" label={`Run now: ${titleOf(row)}`} />}
           {row.present && <CancelRun job={row} inRow />}
         </Group>
       ) },

@@ -1,13 +1,14 @@
-import { Button, Group, List, Loader, Stack, Tabs, Text } from '@mantine/core';
+import { Alert, Button, Group, Loader, Stack, Tabs, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { executed } from '../api/acts';
 import { useCan } from '../api/features';
 import { useChange, useGet, useList } from '../api/hooks';
 import type { Policy, PolicyPreview } from '../api/management';
+import { touches } from '../api/policies';
 import { call } from '../api/world';
-import { Act } from '../parts/Act';
 import { startBackups } from '../parts/BackUpNow';
 import { State } from '../parts/Badge';
+import { ConfirmDialog } from '../parts/ConfirmDialog';
 import { DataTable } from '../parts/DataTable';
 import { TextDiff } from '../parts/Diff';
 import { hasDraft, useDraft } from '../parts/drafts';
@@ -17,15 +18,20 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
 import { ProblemNote } from '../parts/ProblemNote';
+import { AbandonedHistories } from '../parts/retention/AbandonedHistories';
+import { ExpirySummary } from '../parts/retention/ExpirySummary';
+import { PolicyActions } from '../parts/retention/PolicyActions';
+import { PolicyNotes } from '../parts/retention/PolicyNotes';
+import { isLoss } from '../parts/retention/retentionText';
+import { UnconfirmedChanges } from '../parts/retention/UnconfirmedChanges';
 import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
 import { suggestedPolicy } from './policyDefaults';
 import { policyFieldLabel } from './policyFields';
 import { PolicyForm } from './PolicyForm';
+import { identityProblem, toRequest } from './policyIdentity';
 import { PolicyYaml } from './PolicyYaml';
 import { termFor } from '../parts/terms';
-
-const touches = ['/policies', '/policy-status', '/jobs', '/things', '/schedulers', '/overview'];
 
 /** Makes or changes a policy, with what it would do shown before it is applied. */
 export function PolicyEdit({ policy: name }: { policy?: string }) {
@@ -53,23 +59,24 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
   const may = can('PUT /policies/{name}');
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
   const [yamlPending, setYamlPending] = useState(false);
-  const blocked = !policy.name || wrong || yamlPending || preview.busy || preview.error !== null;
-  const leave = () => { clear(); go(back); };
-  const submit = (backUp: boolean) => apply.mutateAsync({ params: { name: policy.name }, body: { revision: name ? undefined : 'none', ...policy } }).then(async answer => {
+  const misnamed = name === null ? null : identityProblem(policy, start);
+  const blocked = !policy.name || wrong || misnamed !== null || yamlPending || preview.busy || preview.error !== null;
+  const losses = preview.answer?.retention?.filter(isLoss) ?? [];
+  const [asking, setAsking] = useState<{ backUp: boolean } | null>(null);
+  const leave = (to = back) => { clear(); go(to); };
+  const save = async (backUp: boolean) => {
+    const body = toRequest(policy, name === null ? null : start);
+    const answer = await apply.mutateAsync({ params: { name: policy.name }, body });
     told(answer, `Policy ${policy.name} applied.`);
-    const applied = executed(answer);
-    if (backUp && applied) await startBackups(policy.name);
+    if (backUp && executed(answer)) await startBackups(policy.name);
     leave();
-  }, () => undefined);
+  };
+  const submit = (backUp: boolean) => (losses.length > 0 ? setAsking({ backUp }) : save(backUp).catch(() => undefined));
   return (
     <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} badge={status && <PolicyBadge of={status} />} lead={drafted ? 'This draft has not been applied.' : undefined}
-      actions={name && (
-        <>
-          <Act needs="DELETE /policies/{name}" color="red.8" params={{ name }} touches={touches} then={leave}
-            confirm={{ title: `Delete ${name}`, verb: 'Delete', typed: name, children: <Text size="sm">The jobs of this policy are deleted and its backups stop. Existing snapshots are kept.</Text> }}>Delete</Act>
-        </>
-      )}>
+      actions={name && <PolicyActions name={name} draftName={policy.name} hasDraft={hasDraft(key)} onLeave={leave} />}>
       <PolicyReason of={status} size="sm" />
+      {name && status?.unconfirmed && <UnconfirmedChanges name={name} jobs={status.unconfirmed} />}
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
           <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab>{can('POST /policy-yaml/format') && <Tabs.Tab value="text">YAML</Tabs.Tab>}</Tabs.List>
@@ -77,12 +84,24 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
           <Tabs.Panel value="text" p="md"><PolicyYaml policy={policy} onChange={setPolicy} onPending={setYamlPending} /></Tabs.Panel>
         </Tabs>
       </div>
-      <Preview of={preview} labelOf={labelOf} />
+      {misnamed
+        ? <Alert color="red" variant="outline" p="sm">{misnamed}</Alert>
+        : <Preview of={preview} labelOf={labelOf} />}
+      {asking && (
+        <ConfirmDialog title={`Apply ${policy.name} and expire snapshots?`} verb="Apply" danger
+          onConfirm={() => save(asking.backUp)} onClose={() => setAsking(null)}>
+          <ExpirySummary reports={losses} />
+          <Text size="sm">
+            The next prune removes them.{' '}
+            {policy.retention?.delay ? `The undo period is ${policy.retention.delay}.` : 'There is no undo period.'}
+          </Text>
+        </ConfirmDialog>
+      )}
       {may && (
         <>
           <ProblemNote error={apply.error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
-            <Button variant="subtle" color="gray" onClick={leave}>Discard</Button>
+            <Button variant="subtle" color="gray" onClick={() => leave()}>Discard</Button>
             <Button variant={name || !policy.things?.length ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
             {!name && !policy.suspended && !!policy.things?.length && <Button disabled={blocked} loading={apply.isPending} onClick={() => void submit(true)}>Apply and back up now</Button>}
           </Group>
@@ -130,8 +149,8 @@ function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) =
     <Panel title="Preview" actions={busy && <Loader size={14} role="status" aria-label="Loading preview" />}>
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
-        {answer && answer.problems.length > 0 && <List size="sm">{answer.problems.map(problem => <List.Item key={problem.field + problem.message}><State of="problem" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
-        {answer?.warnings && answer.warnings.length > 0 && <List size="sm">{answer.warnings.map(problem => <List.Item key={problem.field + problem.message}><State of="warning" /> <b>{labelOf(problem.field) ?? problem.field}</b> {problem.message}</List.Item>)}</List>}
+        <PolicyNotes of={answer} labelOf={labelOf} />
+        <AbandonedHistories reports={answer?.retention} />
         {answer && answer.jobs.length > 0 && (
           <div className="panel">
             <DataTable label="Policy jobs" rows={answer.jobs} rowKey={row => row.name} columns={[

@@ -25,6 +25,7 @@ import { useCluster } from '../parts/useCluster';
 import { optionsInWords, withDefaultName, withDefaults } from './policyDefaults';
 import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
 import { DatabaseServerFields, PolicyItemName } from './PolicyItemName';
+import { PolicyRetentionFields } from './PolicyRetentionFields';
 
 interface Props {
   policy: Policy;
@@ -46,7 +47,6 @@ const kinds = [
   { value: 'machine', label: 'Machine (bootable)' },
   { value: 'cluster', label: 'Cluster' },
 ];
-const keeps = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'];
 
 /** The usual parts of a policy; what it does not show stays as it is. */
 export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, readOnly }: Props) {
@@ -54,11 +54,11 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
   const places = useList(can('GET /vaults') ? '/vaults' : null).items;
   const vaults = places.map((vault) => vault.name);
   const channels = useList(can('GET /channels') ? '/channels' : null).items.map((channel) => channel.name);
-  const set = (path: string, value: unknown) => {
-    const next = changed(policy, path.split('.'), value);
+  const change = (next: Policy) => {
     if (fixedName || policy.fleet?.length) onChange(next);
     else onChange(withDefaults(policy, isFirst ? withDefaultName(policy, next) : next, places));
   };
+  const set = (path: string, value: unknown) => change(changed(policy, path.split('.'), value));
   const [expanded, setExpanded] = useState(fixedName);
   const isMinimal = isFirst && !expanded;
   const wrong = (field: string) => problemOfField(problems, field);
@@ -88,7 +88,7 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
       error={wrong(path)}
     />
   );
-  const { schedule, retention, verification } = policy;
+  const { schedule, verification } = policy;
   const when = (
     label: string,
     path: string,
@@ -176,20 +176,7 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
           />
         </SimpleGrid>
       </Fieldset>
-      <Fieldset legend="Retention">
-        <SimpleGrid cols={{ base: 2, xs: 3, md: 6 }}>
-          {keeps.map((rule) => (
-            <TextInput
-              key={rule}
-              label={`Keep ${rule}`}
-              inputMode="numeric"
-              value={retention?.keep?.[rule] ?? ''}
-              onChange={(event) => set(`retention.keep.${rule}`, event.currentTarget.value)}
-              error={wrong(`retention.keep.${rule}`)}
-            />
-          ))}
-        </SimpleGrid>
-      </Fieldset>
+      <PolicyRetentionFields policy={policy} problemOf={wrong} onChange={set} />
       <Fieldset legend="Objectives and verification">
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}
@@ -283,8 +270,8 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
               thing={thing}
               user={user}
               problem={thing.name ? wrong(`things[${i}]`) : undefined}
-              onChange={(next) => onChange(withThing(policy, i, next))}
-              onRemove={() => onChange(withoutThing(policy, i))}
+              onChange={(next) => change(withThing(policy, i, next))}
+              onRemove={() => change(withoutThing(policy, i))}
             />
           ))}
           <Group>

@@ -7,6 +7,7 @@ import { restoreLink } from '../parts/restore/links';
 import { NodeLink } from '../parts/ConsoleLink';
 import { DataTable } from '../parts/DataTable';
 import { duration } from '../parts/format';
+import { stateOf, urgencyOf } from '../parts/itemState';
 import { PageFrame } from '../parts/PageFrame';
 import { VaultUnreachable } from '../parts/PolicyStatus';
 import { ProblemNote } from '../parts/ProblemNote';
@@ -16,8 +17,10 @@ import { browserZone } from '../parts/timeZone';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
-const choices = [{ name: 'state', label: 'State', of: (row: Thing) => row.state }, { name: 'policy', label: 'Policy', of: (row: Thing) => row.policy }];
-const urgency = { broken: 0, unknown: 1, met: 2 };
+const choices = [
+  { name: 'state', label: 'State', of: stateOf },
+  { name: 'policy', label: 'Policy', of: (row: Thing) => row.policy },
+];
 
 /** Is the recovery point met, now, for each protected thing. */
 export function Things() {
@@ -32,8 +35,12 @@ export function Things() {
       <ProblemNote error={error} />
       {things.items.length > 0 && <BackupDaysLegend />}
       <div className="panel">
-        <DataTable<Thing> label="Protected items" rows={sorted(things.items, row => (row.unreachableVaults ? -1 : urgency[row.state]), false)} find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error} pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`} empty="No protected items. Create a policy to add some." columns={[
-          { title: 'State', cell: row => (row.unreachableVaults ? <VaultUnreachable /> : <State of={row.state} />), look: 'tight' },
+        <DataTable<Thing> label="Protected items" rows={sorted(things.items, urgencyOf, false)}
+          find={row => `${row.name} ${row.node ?? ''} ${row.policy}`} choices={choices} error={things.error}
+          pending={things.pending} rowKey={row => `${row.kind} ${row.name} ${row.node} ${row.policy}`}
+          empty="No protected items. Create a policy to add some." columns={[
+          { title: 'State', look: 'tight',
+            cell: row => (row.unreachableVaults ? <VaultUnreachable /> : <State of={stateOf(row)} />) },
           { title: 'Item', look: 'wide', cell: row => (
             <>
               {row.displayName ?? row.name}<Text size="xs" c="dimmed">{termFor(row.kind)}{row.policy && <>, policy <Link to={`/policies/${encodeURIComponent(row.policy)}`}>{row.policy}</Link></>}</Text>

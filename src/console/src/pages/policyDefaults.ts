@@ -8,6 +8,9 @@ type Place = Pick<Vault, 'name' | 'location' | 'node'>;
 
 const names: Record<number, string> = { 1: 'hourly', 24: 'daily', 168: 'weekly', 744: 'monthly' };
 const rpoMarginHours = 2;
+const recoveryWindow = '14d';
+
+export const hasDatabase = ({ things }: Policy) => things?.some(({ kind }) => kind === 'database') ?? false;
 
 /** A directory is on one machine, so every job that opens it must run there. */
 const nodeOf = (policy: Policy, vaults: Place[]) =>
@@ -28,11 +31,12 @@ function defaultsOf(policy: Policy, vaults: Place[]): Record<string, unknown> {
   return {
     rpoSeconds: hours && Math.round((hours + Math.min(hours, rpoMarginHours)) * 3600),
     'retention.keep.hourly': hours && hours < 24 ? '24' : undefined,
+    'retention.keep.within': hasDatabase(policy) ? recoveryWindow : undefined,
     'schedule.required': node ? [node] : undefined,
   };
 }
 
-/** Lets the options of a new policy follow its schedule and vaults, unless the user has changed them. */
+/** Lets the options of a new policy follow its items, schedule and vaults, unless the user has changed them. */
 export function withDefaults(before: Policy, after: Policy, vaults: Place[]): Policy {
   const old = defaultsOf(before, vaults);
   let policy = after;
@@ -57,8 +61,14 @@ export const withDefaultName = (before: Policy, after: Policy): Policy =>
 
 /** What the options that are out of sight will do. */
 export function optionsInWords({ name, retention, rpoSeconds }: Policy): string {
-  const kept = Object.entries(retention?.keep ?? {}).map(([rule, amount]) => `${amount} ${rule}`);
-  const keeps = kept.length > 0 ? `${kept.join(', ')} backups, and deletes the others` : 'all backups';
+  const { within, ...rules } = retention?.keep ?? {};
+  const counted = Object.entries(rules).map(([rule, amount]) => `${amount} ${rule}`);
+  const kept = [
+    within && `all backups of the last ${within}`,
+    counted.length > 0 && `${counted.join(', ')} backups`,
+  ].filter(Boolean);
+  const undo = retention?.delay ? ` after an undo period of ${retention.delay}` : '';
+  const keeps = kept.length > 0 ? `${kept.join(' and ')}, and deletes the others${undo}` : 'all backups';
   const alert = rpoSeconds ? ` It alerts when the newest is older than ${duration(rpoSeconds)}.` : '';
   return `${name ? `Policy ${name}` : 'The policy'} keeps ${keeps}.${alert}`;
 }

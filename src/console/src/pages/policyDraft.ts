@@ -1,7 +1,9 @@
 import type { Policy, PolicyProblem, PolicyThing } from '../api/management';
+import { defaultRetention } from '../parts/retention/defaultRetention';
 
 export const emptyPolicy: Policy = {
-  name: '', things: [{ kind: 'tree', name: '' }], vaults: [], schedule: { when: '0 2 * * *' }, retention: { keep: { daily: '7', weekly: '5', monthly: '12' } }, rpoSeconds: 26 * 3600,
+  name: '', things: [{ kind: 'tree', name: '' }], vaults: [], schedule: { when: '0 2 * * *' },
+  retention: defaultRetention, rpoSeconds: 26 * 3600,
 };
 
 /** Changes one field inside a policy, leaving alone what the form knows nothing of. Null takes it out. */

@@ -19,6 +19,7 @@ const ofPolicy = labelsFrom({
   'schedule.bandwidth': 'Bandwidth limit',
   'schedule.required': 'Allowed nodes',
   'retention.keep': 'Retention',
+  'retention.delay': 'Undo period',
   'verification.checkWhen': 'Vault check schedule',
   'verification.checkRead': 'Data read by each check',
   'verification.proofWhen': 'Restore verification schedule',

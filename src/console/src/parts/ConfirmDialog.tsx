@@ -15,17 +15,19 @@ export interface Confirmation {
 interface Props extends Confirmation {
   /** It is not done at once: somebody else has to approve it. */
   secondPerson?: boolean;
+  disabled?: boolean;
   onConfirm: (reason: string) => Promise<unknown>;
   onClose: () => void;
 }
 
 /** Asks before something is done. What it destroys has to be named. */
-export function ConfirmDialog({ title, children, verb, typed, danger, secondPerson, onConfirm, onClose }: Props) {
+export function ConfirmDialog(props: Props) {
+  const { title, children, verb, typed, danger, secondPerson, disabled, onConfirm, onClose } = props;
   const [name, setName] = useState('');
   const [reason, setReason] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const ready = typed === undefined || name === typed;
+  const ready = !disabled && (typed === undefined || name === typed);
   const confirm = async () => {
     if (!ready || busy) return;
     setBusy(true);

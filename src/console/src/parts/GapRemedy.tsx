@@ -65,7 +65,7 @@ function Protect({ item, vault }: { item: string; vault: string }) {
         >
           <Text size="sm">
             A new policy backs it up to vault {vault} every 24 hours, checks the vault daily, and keeps snapshots for 30
-            days. The gap stays open until the first backup completes.
+            days, with an undo period of 7 days. The gap stays open until the first backup completes.
           </Text>
         </ConfirmDialog>
       )}

@@ -1,5 +1,6 @@
 import { Button, Group, Modal, PasswordInput, Radio, Select, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { executed } from '../api/acts';
 import { useChange } from '../api/hooks';
 import type { Vault } from '../api/management';
 import { labelsFrom } from './fieldLabels';
@@ -35,13 +36,14 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
   const nodes = cluster?.nodes.map(item => item.name) ?? [];
   // A new directory exists on one machine only, unless the user knows that it is shared.
   const node = chosenNode === undefined ? (location.startsWith('/') ? cluster?.answeredBy ?? null : null) : chosenNode;
-  const keep = useChange('PUT /vaults/{name}', ['/vaults', '/snapshots']);
+  const keep = useChange('PUT /vaults/{name}', ['/vaults', '/snapshots', '/policy-status', '/jobs']);
   const submit = async () => {
     const password = !sealed ? { passwordFile } : !create && vaultPassword !== '' ? { vaultPassword } : {};
     const login = onServer && user !== '' ? { login: { user, password: secret } } : {};
     const answer = await keep.mutateAsync({ params: { name }, body: { location, node, create, revision: isNew ? 'none' : vault.revision, ...password, ...login } });
-    if (sealed && isNew) {
-      if (answer.warning) tell(answer.warning, 'warn');
+    const saved = executed(answer);
+    if (saved && sealed && isNew) {
+      if (saved.warning) tell(saved.warning, 'warn');
       return setShowsSheet(true);
     }
     told(answer, 'Saved.');
@@ -59,6 +61,12 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
           )}
           <TextInput label="Name" required value={name} readOnly={!isNew} onChange={event => setName(event.currentTarget.value)} spellCheck={false} />
           <FolderInput label="Location" required description="A directory, preferably on another disk than the data, or rest:https://…, s3:…, sftp:user@host:/path or rclone:remote:path." placeholder="/srv/vault" node={node} value={location} onChange={setLocation} />
+          {!isNew && location !== vault.location && (
+            <Text size="sm" role="note">
+              The jobs of its policies switch to the new location, which must hold the same vault: move or copy it there
+              first. A job that finds another vault fails until you accept that vault on the job’s page.
+            </Text>
+          )}
           {create && <OccupiedWarning path={location} node={node} />}
           {/^(sftp|rclone):/.test(location) && <Text size="xs" c="dimmed">Uses the SSH keys or rclone configuration of the account that runs the job on each node, and root’s for browsing and restores.</Text>}
           {onServer && (

@@ -21,7 +21,12 @@ export function VaultKeys({ vault }: { vault: string }) {
     <Panel title="Passwords" flush actions={can('POST /vaults/{name}/keys') && (
       <>
         <Act size="xs" needs="POST /vaults/{name}/keys" params={{ name: vault }} body={{ use: true }} touches={['/vaults']}
-          confirm={{ title: `Rotate the password of ${vault}`, verb: 'Rotate', children: <Text size="sm">Adds a key with a generated password, and seals it in the cluster. Then save the new recovery sheet, apply the vault’s policies again and remove the old key.</Text> }}>Rotate…</Act>
+          confirm={{ title: `Rotate the password of ${vault}`, verb: 'Rotate', children: (
+            <Text size="sm">
+              Adds a key with a generated password, and seals it in the cluster. The jobs of its policies switch to it.
+              Then save the new recovery sheet, update any jobs that you declared yourself, and remove the old key.
+            </Text>
+          ) }}>Rotate…</Act>
         <Button size="xs" variant="default" onClick={() => setAdding(true)}>Add password…</Button>
       </>
     )}>
@@ -62,7 +67,9 @@ function KeyDialog({ vault, place, onClose }: { vault: string; place: string; on
           {inFile ? (
             <>
               <TextInput label="Password file" required value={passwordFile} onChange={event => setPasswordFile(event.currentTarget.value)} spellCheck={false} />
-              <Checkbox label="Switch the cluster to this password" description="The old password stays valid. Reapply the policies that use this vault before you remove its key." checked={use} onChange={event => setUse(event.currentTarget.checked)} />
+              <Checkbox label="Switch the cluster to this password"
+                description="The jobs of its policies switch too. The old password is valid until you remove its key."
+                checked={use} onChange={event => setUse(event.currentTarget.checked)} />
             </>
           ) : (
             <>

@@ -1,5 +1,6 @@
 import type { FleetItem } from '../../api/fleet';
 import type { Policy } from '../../api/management';
+import { defaultRetention } from '../retention/defaultRetention';
 import { browserZone } from '../timeZone';
 
 export const itemKinds = [
@@ -28,6 +29,6 @@ export const suggestedFleetPolicy = (machines: string): Policy => ({
   name: '',
   fleet: [{ machines, paths: [] }],
   schedule: { when: 'every 24h', zone: browserZone() },
-  retention: { keep: { daily: '7', weekly: '5', monthly: '12' } },
+  retention: defaultRetention,
   rpoSeconds: 72 * 3600,
 });
