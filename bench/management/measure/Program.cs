@@ -4,9 +4,15 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Management.Repository;
 using Microsoft.Extensions.Logging.Abstractions;
 
+if (args is ["verdicts", var directory])
+{
+    await VerdictBenchmark.RunAsync(directory);
+    return 0;
+}
+
 if (args is not [var address, var operationsText, var eventsText])
 {
-    Console.Error.WriteLine("bench-management ADDRESS OPERATIONS EVENTS");
+    Console.Error.WriteLine("bench-management ADDRESS OPERATIONS EVENTS\nbench-management verdicts DIRECTORY");
     return 2;
 }
 

@@ -98,7 +98,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         var all = policies.All;
         var unjudged = ImmutableHashSet.CreateBuilder<string>();
         var now = time.GetUtcNow();
-        var jobs = all.IsEmpty ? [] : await agent.CallAsync(JobApi.List, cancellationToken);
+        var jobs = (all.IsEmpty ? [] : await agent.CallAsync(JobApi.List, cancellationToken)).ToLookup(job => job.Name);
         List<ThingFacts> things = [];
         foreach (var policy in all)
         {
@@ -111,12 +111,15 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 continue;
             }
 
+            var jobsByItem = compiled.Jobs.ToLookup(job => job.Thing);
             foreach (var thing in compiled.Things)
             {
+                var own = jobsByItem[thing.JobKey];
                 List<VaultCopy> copies = [];
                 foreach (var vault in policy.Vaults)
                 {
-                    PolicyJob? Made(string purpose) => compiled.Jobs.FirstOrDefault(job => job.Purpose == purpose && job.Thing == thing.JobKey && job.Vault == vault);
+                    PolicyJob? Made(string purpose) =>
+                        own.FirstOrDefault(job => job.Purpose == purpose && job.Vault == vault);
                     var copy = await CopyAsync(vault, Made("backup"), jobs, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
                     if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases
@@ -129,7 +132,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 }
 
                 var owner = thing.Role is { } role ? cluster.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
-                var verifiers = compiled.Jobs.Where(job => job.Purpose == "proof" && job.Thing == thing.JobKey);
+                var verifiers = own.Where(job => job.Purpose == "proof");
                 things.Add(new ThingFacts
                 {
                     Policy = policy, Thing = thing, Copies = [.. copies], Node = owner,
@@ -143,9 +146,10 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         return things;
     }
 
-    private async Task<VaultCopy> CopyAsync(string vault, PolicyJob? job, IReadOnlyList<JobInfo> jobs, CancellationToken cancellationToken)
+    private async Task<VaultCopy> CopyAsync(
+        string vault, PolicyJob? job, ILookup<string, JobInfo> jobs, CancellationToken cancellationToken)
     {
-        if (job is null || jobs.FirstOrDefault(known => known.Name == job.Name) is not { } info)
+        if (job is null || jobs[job.Name].FirstOrDefault() is not { } info)
             return new(vault, null, [], [], null, null, false, IsJobPending: job is not null && IsPending(job.Name));
         _missingSince.Remove(job.Name);
         var detail = await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken);
