@@ -64,7 +64,8 @@ internal sealed class VerdictBenchmark(RepositoryDatabase database, SampleCluste
             ComplianceReport.Of(CopyVerdicts.WithListings(facts, coverage), SampleCluster.Now)
         );
         Record("Compliance", covered);
-        Record("All three", start);
+        Record("Both verdicts", listed);
+        Record("With the catalog", start);
 
         var overdue = items.Count(item => item.Overdue);
         var missed = coverage.Report.Items.Count(item => item.Gaps.Any(gap => gap.Kind == CoverageGap.RpoMissed));

@@ -126,6 +126,8 @@ function Snapshots({ machine }: { machine: string }) {
             cell: (row) => <State of={row.damaged ? 'damaged' : (row.state ?? 'unreported')} />,
             look: 'tight',
           },
+          { title: 'Added', cell: (row) => bytes(row.addedBytes), look: 'right' },
+          { title: 'Retention', cell: (row) => <Retention of={row} />, look: 'tight' },
           { title: 'Paths', cell: (row) => <bdi className="mono">{some(row.paths, 3)}</bdi>, look: 'wide' },
           {
             title: '',
@@ -141,6 +143,15 @@ function Snapshots({ machine }: { machine: string }) {
         ]}
       />
     </Panel>
+  );
+}
+
+function Retention({ of }: { of: FleetSnapshot }) {
+  if (!of.unmanaged) return <State of={of.expired ? 'expired' : 'kept'} plain />;
+  return (
+    <span title="It never expires, because its job is gone or unknown.">
+      <State of="unmanaged" tone="warn" />
+    </span>
   );
 }
 
