@@ -98,13 +98,13 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
         Assert.Equal(job, await JobAsync("prune"));
 
         var declaration = await DeclarationAsync();
-        await _service.Admin.ApplyAsync($"{declaration.TrimEnd()}\njitter: 7m\n");
+        await _service.Admin.ApplyAsync(declaration.Replace("0 3 1 1 *", "0 4 1 1 *", StringComparison.Ordinal));
         await _window.PressAsync("Review and confirm…");
-        await Expect(Dialog).ToContainTextAsync("jitter");
+        await Expect(Dialog).ToContainTextAsync("0 4 1 1 *");
         await ConfirmAsync("retention-confirm", "Confirm");
 
         await Expect(_window.Page.GetByText("Changes that wait for confirmation")).ToBeHiddenAsync();
-        Assert.DoesNotContain("7m", await DeclarationAsync(), StringComparison.Ordinal);
+        Assert.Equal(declaration, await DeclarationAsync());
         Assert.Empty(_window.Faults);
 
         async Task<string> DeclarationAsync() => TextOf(await _service.Admin.GetAsync($"jobs/{job}"), "declaration");
