@@ -41,6 +41,7 @@ public sealed class FleetTests(Browser browser) : IAsyncLifetime
         await Expect(window.Page.GetByRole(AriaRole.Dialog).Locator("pre")).ToBeVisibleAsync();
         await window.Page.Keyboard.PressAsync("Escape");
         await Expect(Link(window, "Browse")).ToBeVisibleAsync();
+        await Expect(window.Page.GetByLabel("Snapshots, table")).ToContainTextAsync(new Regex(@"\d (Ki)?B\s*Kept"));
         await window.CheckLayoutAsync("fleet-machine");
         await RestoreAsync(window, fleet, data);
 

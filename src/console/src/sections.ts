@@ -49,7 +49,7 @@ export const sections: Section[] = [
       {
         to: '/unmanaged-snapshots',
         text: 'Unmanaged snapshots',
-        guide: 'backup-policies',
+        guide: 'change-a-policy',
         needs: 'GET /unmanaged-snapshots',
       },
       { to: '/fleet', text: 'Fleet', guide: 'fleet', needs: 'GET /fleet' },

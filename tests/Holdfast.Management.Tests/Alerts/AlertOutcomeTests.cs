@@ -48,6 +48,19 @@ public sealed class AlertOutcomeTests
     }
 
     [Fact]
+    public void The_history_has_the_outcome_until_the_alert_opens_again()
+    {
+        _world.Tell(new AlertInput.Observed(Source, []) { OutcomeOf = _ => AlertOutcome.Accepted });
+        Assert.Equal("accepted", AlertStore.RowOf(_world.Only).Outcome);
+
+        _world.See(Failed());
+        Assert.Null(AlertStore.RowOf(_world.Only).Outcome);
+
+        _world.See();
+        Assert.Null(AlertStore.RowOf(_world.Only).Outcome);
+    }
+
+    [Fact]
     public void During_an_upgrade_the_outcome_is_only_in_the_hint_because_older_nodes_refuse_the_field()
     {
         _world.Settings = _world.Settings with { StoresOutcomes = false };
@@ -55,5 +68,6 @@ public sealed class AlertOutcomeTests
         _world.Tell(new AlertInput.Observed(Source, []) { OutcomeOf = _ => AlertOutcome.Accepted });
 
         Assert.Equal((null, AlertOutcome.Accepted.Hint), (Closing.Outcome, Closing.Hint));
+        Assert.Null(_world.Only.Outcome);
     }
 }

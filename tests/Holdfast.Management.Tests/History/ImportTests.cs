@@ -58,7 +58,7 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
         Audit("b", "second");
         Finish("b", "r2", "s2");
         await CollectIntoAsync(b, "b");
-        await b.Alerts.PutAsync(Alert("x", "closed") with { Closed = Time.Now }, null, default);
+        await b.Alerts.PutAsync(Alert("x", "closed") with { Closed = Time.Now, Outcome = "deleted" }, null, default);
         await b.Machines.PutAsync([new("a", Time.Now, "new", "[]")], default);
         var before = (FileOf("a").Describe(), FileOf("b").Describe());
 
@@ -74,6 +74,7 @@ public abstract class ImportTests : CollectorWorld, IHistoryFiles
         var owners = (await Database.Placements.ListAsync(new PlacementsQuery(), default)).Items;
         Assert.Equal([("b", null), ("a", (DateTimeOffset?)Time.Now)], owners.Select(row => (row.Node, row.To)));
         Assert.Equal(["closed", "open"], await ColumnAsync<string>("SELECT state FROM alerts ORDER BY id"));
+        Assert.Equal("deleted", (await Database.Alerts.FindAsync("x", default))?.Outcome);
         Assert.Equal(["open", "closed"], (await Database.Alerts.HistoryAsync("x", default)).Select(row => row.State));
         var snapshot = await Database.Snapshots.FindAsync(Vault, "s1", default);
         Assert.Equal(("nightly:r1", "nightly:r1"), (snapshot?.Operation, snapshot?.Proof?.BootRun));

@@ -63,7 +63,7 @@ export function VaultDialog({ vault, suggestedName = '', onClose }: { vault: Edi
           <FolderInput label="Location" required description="A directory, preferably on another disk than the data, or rest:https://…, s3:…, sftp:user@host:/path or rclone:remote:path." placeholder="/srv/vault" node={node} value={location} onChange={setLocation} />
           {!isNew && location !== vault.location && (
             <Text size="sm" role="note">
-              The jobs of its policies switch to the new location, which must hold the same vault: move or copy it there
+              The jobs of its policies switch to the new location, which must hold the same vault: move its files there
               first. A job that finds another vault fails until you accept that vault on the job’s page.
             </Text>
           )}
