@@ -18,7 +18,8 @@ it.each([
   ['things[1]', 'Item 2'],
   ['retention.keep.daily', 'Keep daily'],
   ['verification.checkWhen', 'Vault check schedule'],
-  ['retention.delay', undefined],
+  ['retention.delay', 'Undo period'],
+  ['retention.when', undefined],
 ])('%s is called %s in the form', (field, label) => {
   expect(policyFieldLabel(field, policy)).toBe(label);
 });
