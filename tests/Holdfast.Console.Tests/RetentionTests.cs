@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Holdfast.Console.Tests;
 
-/// <summary>Changes of a policy that has three snapshots. Each test has its own cluster, so it sees no others.</summary>
+/// <summary>Each test has its own cluster, with one policy that has three snapshots.</summary>
 [Collection(BrowserCollection.Name)]
 [Tier(Tier.Integration), Area(Area.Management)]
 public sealed class RetentionTests(Browser browser) : IAsyncLifetime

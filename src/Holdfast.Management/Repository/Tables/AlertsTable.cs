@@ -14,8 +14,8 @@ public sealed class AlertsTable
 
     internal const string OnConflict = """
         ON CONFLICT (id) DO UPDATE SET severity = excluded.severity, sentence = excluded.sentence, because = excluded.because, hint = excluded.hint, last = excluded.last, count = excluded.count,
-            state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by, comment = excluded.comment, closed = excluded.closed,
-            outcome = excluded.outcome
+            state = excluded.state, flapping = excluded.flapping, acknowledged_by = excluded.acknowledged_by,
+            comment = excluded.comment, closed = excluded.closed, outcome = excluded.outcome
         """;
 
     /// <summary>Keeps the later of two rows of one alert. Acknowledging changes no time, so the state breaks a tie.</summary>
