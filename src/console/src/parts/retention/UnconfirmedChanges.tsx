@@ -26,7 +26,8 @@ export function UnconfirmedChanges({ name, jobs }: { name: string; jobs: string[
     >
       <Stack gap={4} align="flex-start">
         <Text size="sm">
-          {count(jobs.length, 'job differs', 'jobs differ')} from this policy. Nothing changes until you confirm it.
+          {count(jobs.length, 'job differs', 'jobs differ')} from this policy. Nothing changes until you confirm or
+          apply the policy.
         </Text>
         {jobs.slice(0, mostListed).map((job) => (
           <JobLink key={job} name={job} />
