@@ -40,7 +40,10 @@ internal sealed class OverviewOperations(AgentLink agent, ClusterFollower follow
         var things = compliance.Things;
         var counts = Enum.GetValues<ComplianceState>().ToDictionary(state => state.ToString().ToLowerInvariant(), state => things.Count(thing => thing.State == state));
         if (things.Count(thing => thing.UnreachableVaults is not null) is > 0 and var unreachable) counts["vaultUnreachable"] = unreachable; // These are also counted by their state.
-        if (things.Count(thing => thing is { State: ComplianceState.Unknown, RpoSeconds: null, AgeSeconds: not null }) is > 0 and var unjudged) counts["withoutRpo"] = unjudged; // Backed up, and unknown only for lack of an RPO.
+        // Backed up on schedule, and unknown only for lack of an RPO.
+        var unjudged = things.Count(thing =>
+            thing is { State: ComplianceState.Unknown, RpoSeconds: null, AgeSeconds: not null, Overdue: false });
+        if (unjudged > 0) counts["withoutRpo"] = unjudged;
         var covered = coverage.Latest?.Summary;
         return new Overview(
             new ClusterLight(cluster.Name, cluster.Store, redundancy),

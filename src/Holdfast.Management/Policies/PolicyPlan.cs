@@ -61,7 +61,9 @@ public static class PolicyPlan
             }
         }
 
-        if (jobs.Any(job => job.Action == "retire")) warnings.Add(new("", "Snapshots of the removed jobs stay in their vaults, and retention no longer applies to them."));
+        if (jobs.Any(job => job.Action == "retire"))
+            warnings.Add(new("", "Snapshots of the removed jobs stay in their vaults, and this policy's retention no "
+                + "longer applies to them."));
         return new([.. problems], [.. warnings], string.Join('\n', diff), [.. jobs.OrderBy(job => job.Name, StringComparer.Ordinal)]);
     }
 
