@@ -34,7 +34,7 @@ internal static class CatalogListing
         } while (after is not null);
     }
 
-    private static CatalogueEntry EntryOf(SnapshotLine snapshot, int revision) =>
+    public static CatalogueEntry EntryOf(SnapshotLine snapshot, int revision) =>
         new()
         {
             Id = snapshot.Id,

@@ -1,0 +1,125 @@
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Simulation.Protection.Checks;
+using Holdfast.Simulation.Protection.Oracle;
+using Holdfast.Simulation.Protection.Product;
+using Holdfast.Simulation.Protection.Worlds;
+
+namespace Holdfast.Simulation.Protection.Campaigns;
+
+/// <summary>One simulated installation: the world, the product in it, the record and the checks.</summary>
+internal sealed class Site
+{
+    public Site(Mistake mistake)
+    {
+        Mistake = mistake;
+        Cluster = new(World);
+        Writer = new(World);
+        Prunes = new(World, mistake);
+        RetentionChecks = new(World, Record);
+        JobChecks = new(World, Record);
+        Service = new(this);
+        Runner = new(this);
+        Monitoring = new(this);
+    }
+
+    public Mistake Mistake { get; }
+
+    public World World { get; } = new();
+
+    public Record Record { get; } = new();
+
+    public Counts Counts { get; } = new();
+
+    public ClusterState Cluster { get; }
+
+    public SnapshotWriter Writer { get; }
+
+    public PrunePlans Prunes { get; }
+
+    public PolicyService Service { get; }
+
+    public JobRunner Runner { get; }
+
+    public Monitoring Monitoring { get; }
+
+    public RetentionChecks RetentionChecks { get; }
+
+    public JobChecks JobChecks { get; }
+
+    /// <summary>Runs the jobs of one night, and ends at noon. A log job runs once a day.</summary>
+    public void PassNight(int day)
+    {
+        var midnight = Calendar.Start.AddDays(day);
+        World.Now = midnight.AddHours(2);
+        Runner.Run(job => job.IsBackup && JobRunner.ScheduleOf(job).IsDue(midnight));
+        World.ClockError = TimeSpan.Zero;
+        World.Now = midnight.AddHours(3);
+        Runner.Run(job => job.IsLog);
+        if (!Cluster.Jobs.Any(job => job.IsLog))
+            World.Database.Spooled = ++World.Database.Segment;
+        World.Now = midnight.AddHours(4);
+        Runner.Run(job => job.Options is PruneJob && midnight.DayOfWeek == DayOfWeek.Sunday);
+        World.Now = midnight.AddHours(6);
+        Runner.Run(job => job.Options is CheckJob);
+        World.Now = midnight.AddHours(12);
+        Observe(listsVaults: true);
+    }
+
+    public ViewChecks Observe(bool listsVaults)
+    {
+        var views = Monitoring.Evaluate(listsVaults);
+        var checks = new ViewChecks(World, Record, views);
+        if (!World.RunsRelease)
+            checks.Check();
+        Counts.Verdicts += views.Items.Count;
+        Counts.ClosedAlerts += views.Closed.Count;
+        return checks;
+    }
+
+    /// <summary>Changes the configuration, lets the jobs follow, and checks the change against its previews.</summary>
+    public void Change(Func<List<RetentionReport>> change)
+    {
+        var (before, wasRelease) = (Cluster.View, World.RunsRelease);
+        var vaults = World.Registered.ToDictionary();
+        var previews = change();
+        Service.Reconcile();
+        Monitoring.NoteChange();
+        if (World.RunsRelease)
+            return;
+
+        JobChecks.CheckJobs(Cluster.Jobs);
+        foreach (var vault in World.Registered.Values)
+        {
+            var added = Prunes.Rehearse(Cluster.View, vault);
+            if (added.Count > 0)
+                added.ExceptWith(Prunes.Rehearse(before, vault, wasRelease, vaults[vault.Name].Location));
+            var preview = previews.Find(report => report.Vault == vault.Name);
+            RetentionChecks.CheckPreview(vault, added, [.. preview?.Expiring.Select(one => one.Id) ?? []], preview?.LogSnapshots ?? 0);
+            Counts.Previewed += added.Count;
+            RetentionChecks.CheckUnmanaged(vault, [.. Unmanaged(vault).SelectMany(history => history.Points, (_, point) => point.Id)]);
+        }
+    }
+
+    /// <summary>Makes a change that has no preview, and so must expire nothing.</summary>
+    public void Change(Action change) =>
+        Change(() =>
+        {
+            change();
+            return [];
+        });
+
+    public void Apply(params Intent[] policies) =>
+        Change(() =>
+        {
+            Array.ForEach(policies, Record.Apply);
+            return Service.Apply(policies);
+        });
+
+    public List<History> Unmanaged(MemoryVault vault)
+    {
+        var opened = Prunes.Open(Cluster.View, vault);
+        return [.. opened.PlannerFor(opened.Claims).FindUnmanaged()];
+    }
+}

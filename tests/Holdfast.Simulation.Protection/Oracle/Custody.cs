@@ -1,0 +1,37 @@
+namespace Holdfast.Simulation.Protection.Oracle;
+
+/// <summary>An unbroken period in which one policy backs up one source to one vault.</summary>
+internal sealed class Custody(Intent policy, Source source, string vault)
+{
+    public Intent Policy { get; set; } = policy;
+
+    public Source Source => source;
+
+    public string Vault => vault;
+
+    public bool IsPaused { get; set; }
+
+    /// <summary>Gets or sets the rules that an administrator wrote into its prune job.</summary>
+    public Keep? EditedKeep { get; set; }
+
+    public HashSet<string> Adopted { get; } = [];
+
+    public bool HasRun { get; set; }
+
+    public Keep Keep => IsPaused || Policy.IsSuspended ? Keep.All : EditedKeep ?? Policy.Keep;
+
+    public bool HasLog => Policy.SavesLog && source.IsDatabase && vault == Policy.Vaults[0];
+
+    /// <summary>Whether its rules must apply to a backup.</summary>
+    public bool Owns(Backup backup) =>
+        backup.Source == source
+        && backup is { IsLog: false, IsOfOtherCluster: false }
+        && (
+            backup.Custody == this
+            || backup.IsShared
+            || (source.IsDatabase && backup.Policy == Policy.Id)
+            || Adopted.Contains(backup.Id)
+        );
+
+    public override string ToString() => $"policy {Policy.Name} in vault {vault}";
+}

@@ -1,0 +1,128 @@
+using Holdfast.Configuration;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Simulation.Protection.Campaigns;
+using Holdfast.Simulation.Protection.Oracle;
+using Holdfast.Simulation.Protection.Worlds;
+using Holdfast.Vault.Keeping;
+
+namespace Holdfast.Simulation.Protection.Product;
+
+/// <summary>Stands for the workers: it does to a vault in memory what the product has decided.</summary>
+internal sealed class JobRunner(Site site)
+{
+    private readonly World _world = site.World;
+
+    /// <summary>Gets the jobs whose next run is killed, each with what decides how far it gets.</summary>
+    public Dictionary<string, Random> Kills { get; } = [];
+
+    public static Schedule ScheduleOf(Job job) => Schedule.All.First(one => one.Cron == job.Resource.Text("schedule"));
+
+    public void Run(Func<Job, bool> isDue)
+    {
+        foreach (var job in site.Cluster.Jobs.Where(job => job.IsEnabled && !site.Cluster.IsPaused(job) && isDue(job)))
+        {
+            _world.Now += TimeSpan.FromSeconds(1);
+            Kills.Remove(job.Name, out var kill);
+            var vault = _world.Locations[job.Location];
+            Dictionary<string, long> figures = [];
+            var isCompleted = Open(job, vault) && Work(job, vault, kill, figures) && kill is null;
+            var (state, now) = (isCompleted ? JobState.Completed : JobState.Failed, _world.Now);
+            site.Cluster.AddRun(job.Name, new($"run{_world.NextNumber()}", now, state, "", _world.Node, 1, 0, 0, now, now, null, figures));
+        }
+    }
+
+    private bool Open(Job job, MemoryVault vault)
+    {
+        if (vault.AwayUntil > _world.Now || job.Options.Vault.PasswordFile != vault.PasswordFile)
+            return false;
+        if (!site.Cluster.MayUse(job, vault))
+            return false;
+        site.JobChecks.CheckOpened(job, vault);
+        return true;
+    }
+
+    private bool Work(Job job, MemoryVault vault, Random? kill, Dictionary<string, long> figures) =>
+        job.Options switch
+        {
+            PruneJob => Prune(job, vault, kill),
+            _ when kill?.Next(2) == 0 => false,
+            CheckJob => Check(vault, figures),
+            _ when job.IsLog => SaveLog(job, vault, figures),
+            _ => BackUp(job, vault, figures),
+        };
+
+    private bool BackUp(Job job, MemoryVault vault, Dictionary<string, long> figures)
+    {
+        var source = _world.SourceIn(job.Item)!;
+        var paths = job.Options.DataPaths().ToList();
+        var custody = paths.SequenceEqual(source.Paths) ? site.Record.Find(job.Policy, source, vault.Name) : null;
+        var backup = site.Writer.Read(source, _world.Now + _world.ClockError) with
+        {
+            Paths = paths,
+            Policy = job.Policy,
+            Custody = custody,
+            IsOfRelease = _world.RunsRelease,
+            IsIncomplete = source.UnreadableUntil > _world.Now,
+        };
+        site.Writer.Save(vault, backup, job.Options.SnapshotHost()!, site.Prunes.Assign(site.Cluster.View, job));
+        custody?.HasRun = true;
+        if (backup.IsIncomplete)
+            figures[RunFigures.Incomplete] = 1;
+        return true;
+    }
+
+    /// <summary>Like the worker, it fails if the log has a gap after the database's newest base backup.</summary>
+    private bool SaveLog(Job job, MemoryVault vault, Dictionary<string, long> figures)
+    {
+        var source = _world.Database;
+        var log = site.Writer.Read(source, _world.Now) with { IsLog = true, FirstSegment = source.Spooled, Policy = job.Policy };
+        source.Spooled = source.Segment;
+        site.Writer.Save(vault, log, source.Name, site.Prunes.Assign(site.Cluster.View, job));
+        var chain = vault
+            .Files.Where(file => file.IsLive && !file.Backup.IsOfOtherCluster)
+            .Select(file => file.Backup)
+            .Where(backup => backup.Source == source && backup.Generation == source.Generation)
+            .ToLookup(backup => backup.IsLog);
+        return chain[false].MaxBy(backup => backup.LastSegment) is not { } newest
+            || LogReplay.Reach([newest], chain[true]).Contains(log);
+    }
+
+    private static bool Check(MemoryVault vault, Dictionary<string, long> figures)
+    {
+        if (vault.Files.Exists(file => file.HasHiddenDamage))
+        {
+            vault.Change(file =>
+                file.HasHiddenDamage
+                    ? file with { HasHiddenDamage = false, HasKnownDamage = true, Snapshot = file.Snapshot with { IsDamaged = true } }
+                    : file
+            );
+        }
+
+        figures[CheckJob.ErrorsFigure] = vault.Files.Count(file => file.Snapshot.IsDamaged);
+        vault.HasDamageRecord = figures[CheckJob.ErrorsFigure] > 0;
+        return !vault.HasDamageRecord;
+    }
+
+    private bool Prune(Job job, MemoryVault vault, Random? kill)
+    {
+        var snapshots = vault.Files.ConvertAll(file => file.Snapshot);
+        var plan = site.Prunes.Plan(site.Cluster.View, job, snapshots, _world.RunsRelease);
+        var forgotten = plan.Forget.Where(_ => kill?.Next(2) != 0).Select(snapshot => snapshot.Id).ToHashSet();
+        var purged = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
+        site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged);
+        Forget(vault, forgotten, purged, plan.DeleteAfter);
+        site.Counts.Expired += forgotten.Count;
+        return true;
+    }
+
+    public static void Forget(MemoryVault vault, HashSet<string> forgotten, HashSet<string> purged, DateTimeOffset? trashUntil)
+    {
+        vault.Files.RemoveAll(file => purged.Contains(file.Backup.Id) || (trashUntil is null && forgotten.Contains(file.Backup.Id)));
+        vault.Change(file =>
+            forgotten.Contains(file.Backup.Id)
+                ? file with { TrashedUntil = trashUntil, Snapshot = ForgetPlanner.ToTrash(file.Snapshot, trashUntil!.Value) with { Id = file.Backup.Id } }
+                : file
+        );
+    }
+}

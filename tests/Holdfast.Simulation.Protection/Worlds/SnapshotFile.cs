@@ -1,0 +1,22 @@
+using Holdfast.Simulation.Protection.Oracle;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Simulation.Protection.Worlds;
+
+/// <summary>A snapshot in a vault. The product sees only <paramref name="Snapshot"/>, the checks the rest.</summary>
+internal sealed record SnapshotFile(Backup Backup, Snapshot Snapshot)
+{
+    public DateTimeOffset Written { get; init; }
+
+    /// <summary>Gets until when it is in the trash; null if it is not.</summary>
+    public DateTimeOffset? TrashedUntil { get; init; }
+
+    /// <summary>Gets whether it has lost data, which no check has found yet.</summary>
+    public bool HasHiddenDamage { get; init; }
+
+    public bool HasKnownDamage { get; init; }
+
+    public bool IsLive => TrashedUntil is null;
+
+    public bool IsSound => IsLive && !HasKnownDamage && Backup is { IsIncomplete: false, IsOfOtherCluster: false };
+}
