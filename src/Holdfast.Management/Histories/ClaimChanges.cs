@@ -56,7 +56,8 @@ internal sealed class ClaimChanges
     private static PolicyRetention RulesOf(RetentionClaim claim) =>
         claim.IsPaused ? new() : new() { Keep = claim.Keep.ToImmutableSortedDictionary() };
 
+    // A pause belongs to the prune job, and ends when another job replaces that.
     private static string Describe(RetentionClaim claim) =>
-        $"{claim.Policy} {claim.Host} {claim.IsPaused} {claim.HasLogs} {string.Join(' ', claim.Keep)} "
+        $"{claim.Policy} {claim.Host} {claim.PruneJob} {claim.IsPaused} {claim.HasLogs} {string.Join(' ', claim.Keep)} "
         + string.Join(' ', claim.Adopted);
 }
