@@ -17,6 +17,7 @@ internal static class CopyVerdicts
             NewestPoint = copy.Listing?.Point,
             HasUnlistedRun =
                 ended is [var last, ..]
+                && copy.Listing is not { IsBypassed: true }
                 && copy.Listing?.ListedRuns.Contains(VaultSource.RunKey(copy.Job!, last.Id)) != true,
             LastBackup = copy
                 .Snapshots.Where(saved => !saved.IsIncomplete && saved.Completed <= now)

@@ -139,6 +139,8 @@ internal sealed class CoverageRules
                 new(vault.Problem is null, point, rpo)
                 {
                     Problem = point is null && sources.Count > 0 ? WhyNewestIsUnusable(item, sources) : null,
+                    IsBypassed =
+                        jobs.Count > 0 && !jobs.Exists(job => job.Vault == VaultState.Normalize(vault.Location)),
                     ListedRuns = vault.ListedRuns,
                 }
             );
