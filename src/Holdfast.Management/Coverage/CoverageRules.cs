@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Jobs;
@@ -47,7 +48,7 @@ internal sealed class CoverageRules
 
         // A full or read-only vault cannot record its damage, so the jobs' results count too.
         _damage = input
-            .Jobs.Where(job => job.FailedCheck is not null)
+            .Jobs.Where(job => job.FailedCheck is not null && !IsSuperseded(job))
             .Select(job => (job.Vault, Damage: ($"job {job.Name}", job.FailedCheck!.Reason)))
             .Concat(
                 from vault in input.Vaults
@@ -72,6 +73,14 @@ internal sealed class CoverageRules
             [.. input.Vaults.Select(vault => (vault, PlaceOf(vault, null), IsUsable(vault)))],
             input.IsPrivileged
         );
+
+        // The job of a suspended policy cannot withdraw its finding, so a later check does.
+        bool IsSuperseded(VaultJobFacts job) =>
+            !job.IsEnabled
+            && _checkJobs[job.Vault]
+                .Any(other =>
+                    other.Info?.Last is { State: JobState.Completed } last && last.Started > job.FailedCheck!.Ended
+                );
 
         bool IsUsable(VaultState vault) => vault.Problem is null && !DamageOf(vault).Any();
 
