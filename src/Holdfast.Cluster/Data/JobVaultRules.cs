@@ -23,17 +23,14 @@ public static class JobVaultRules
     {
         var location = DataRecords.LocationOf(DataKind.JobVault, job);
         var records = Records(view).Where(record => record.Location == location).ToList();
-        var moved = Records(view).Where(record => record.Location != location && HasMovedHere(record)).ToList();
+        var moved = Records(view)
+            .Where(record => record.Location != location && HasMovedTo(view, record, location))
+            .ToList();
         return isDirectory && !moved.Exists(record => record.Role == role) && !records.Exists(IsKnownHere)
             ? [.. moved.Where(IsKnownHere).SelectMany(record => record.Ids).Distinct()]
             : [.. records.Concat(moved).SelectMany(record => record.Ids).Distinct()];
 
         bool IsKnownHere(DataRecord record) => record.Nodes.Contains(node);
-
-        bool HasMovedHere(DataRecord record) =>
-            view.FindResource(record.Role, record.Resource) is { } other
-            && FollowsItsVault(other)
-            && DataRecords.LocationOf(DataKind.JobVault, other) == location;
     }
 
     /// <summary>
@@ -42,10 +39,11 @@ public static class JobVaultRules
     /// </summary>
     public static bool FollowsItsVault(ResourceSpec job) => job.Properties.ContainsKey("policy");
 
-    /// <summary>Returns the locations at which jobs have found the same vault as at this one.</summary>
+    /// <summary>Returns where jobs have found the vault that is at a location, or has moved to it.</summary>
     public static IEnumerable<string> AliasesOf(ClusterView view, string location)
     {
-        var ids = Records(view).Where(one => one.Location == location).SelectMany(one => one.Ids).ToHashSet();
+        var here = Records(view).Where(record => record.Location == location || HasMovedTo(view, record, location));
+        var ids = here.SelectMany(record => record.Ids).ToHashSet();
         return Records(view).Where(record => ids.Overlaps(record.Ids)).Select(record => record.Location);
     }
 
@@ -71,6 +69,11 @@ public static class JobVaultRules
                 Mismatches = left,
             };
     }
+
+    private static bool HasMovedTo(ClusterView view, DataRecord record, string location) =>
+        view.FindResource(record.Role, record.Resource) is { } job
+        && FollowsItsVault(job)
+        && DataRecords.LocationOf(DataKind.JobVault, job) == location;
 
     private static IEnumerable<DataRecord> Records(ClusterView view) =>
         view.Data.Values.Select(stored => stored.Value).Where(record => record.Kind == DataKind.JobVault);
