@@ -24,10 +24,27 @@ public sealed record LogBackupResult(
 
     /// <summary>Adds what the chain shows after the run.</summary>
     internal LogBackupResult With(LogChain chain) =>
-        this with
-        {
-            HasListed = chain.IsListed,
-            Warning = chain.DamageWarning is { } damage ? $"{Warning} {damage}".TrimStart() : Warning,
-            SecuredUntil = (Warning ?? chain.DamageWarning) is null ? null : chain.Entries.Max(entry => entry.DataTime),
-        };
+        (this with { HasListed = chain.IsListed }).With(chain.Entries, chain.DamageWarning);
+
+    /// <param name="chain">The snapshots of one database name, oldest first.</param>
+    internal LogBackupResult With(List<DatabaseSnapshot> chain, string? damage)
+    {
+        // Otherwise the log of a database that was created again would keep its predecessor's backup within the RPO.
+        var restorable = chain.Where(entry => entry.IsBase).Select(entry => entry.Facts.Id).ToHashSet();
+        var baseless =
+            restorable.Count > 0
+            && chain.FindLast(entry => !entry.IsBase)?.Facts is { } log
+            && !restorable.Contains(log.Id)
+                ? $"The base backups of '{log.Name}' are of another database than its log. Take a new base backup."
+                : null;
+        var warning = string.Join(' ', new[] { Warning, damage, baseless }.OfType<string>());
+        var secured = chain.Where(entry => baseless is null || restorable.Contains(entry.Facts.Id));
+        return warning.Length == 0
+            ? this
+            : this with
+            {
+                Warning = warning,
+                SecuredUntil = secured.Max(entry => entry.DataTime),
+            };
+    }
 }
