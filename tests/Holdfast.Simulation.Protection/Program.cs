@@ -9,17 +9,29 @@ seeds.Validators.Add(result =>
     if (result.GetValueOrDefault<int>() < 1)
         result.AddError("--seeds must be at least 1");
 });
-var first = new Option<int>("--first") { Description = "The first seed. A seed always replays identically.", DefaultValueFactory = _ => 1 };
-var mistake = new Option<Mistake>("--mistake") { Description = "A fault to put back deliberately. The simulation must then fail." };
+var first = new Option<int>("--first")
+{
+    Description = "The first seed. A seed always replays identically.",
+    DefaultValueFactory = _ => 1,
+};
+var mistake = new Option<Mistake>("--mistake")
+{
+    Description = "A fault to put back deliberately. The simulation must then fail.",
+};
 var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };
-var command = new RootCommand("Simulates a year of backups, changes and faults for each seed, and checks the invariants of data protection.")
+var command = new RootCommand(
+    "Simulates a year of backups, changes and faults for each seed, and checks the invariants of data protection."
+)
 {
     seeds,
     first,
     mistake,
     json,
 };
-var jsonOptions = new JsonSerializerOptions(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };
+var jsonOptions = new JsonSerializerOptions(JsonSerializerDefaults.Web)
+{
+    Converters = { new JsonStringEnumConverter() },
+};
 command.SetAction(parsed =>
 {
     var result = Campaign.Run(parsed.GetValue(first), parsed.GetValue(seeds), parsed.GetValue(mistake));

@@ -8,5 +8,8 @@ internal sealed record Outcome(Counts Counts, Failure? Failure);
 internal sealed record Failure(Invariant Invariant, int Day, string Message, IReadOnlyList<string> Steps)
 {
     public override string ToString() =>
-        string.Join('\n', [.. Steps.Select(step => $"  {step}"), $"Invariant {(int)Invariant} ({Invariant}) fails on {Message}"]);
+        string.Join(
+            '\n',
+            [.. Steps.Select(step => $"  {step}"), $"Invariant {(int)Invariant} ({Invariant}) fails on {Message}"]
+        );
 }

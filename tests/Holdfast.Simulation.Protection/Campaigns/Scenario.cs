@@ -30,7 +30,7 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
         return new(random.OneIn(3), [.. steps.OrderBy(step => step.Day)]);
     }
 
-    public Outcome Play(Mistake mistake)
+    public Outcome Play(Mistake mistake, int lastDay = Days)
     {
         var site = new Site(mistake);
         site.World.RunsRelease = StartsOnRelease;
@@ -40,11 +40,22 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
         {
             for (; day < Days; day++)
             {
+                if (day > lastDay)
+                    return new(site.Counts, null);
                 site.PassNight(day);
+
+                // Views take most of the time, and seldom change long after a step.
+                if (day % 5 == 0 || Steps.Any(step => step.Day == day - 1))
+                    site.Observe(listsVaults: true);
                 foreach (var step in Steps.Where(step => step.Day == day))
                 {
                     var random = new Random(step.Seed);
-                    if (Perform(step.Kind.Plan(site, random), listsVaults: random.OneIn(2)))
+                    if (
+                        Perform(
+                            step.Kind.Plan(site, random),
+                            listsVaults: !site.Monitoring.HasRecentListings || random.OneIn(2)
+                        )
+                    )
                         site.Counts.AddStep(step.Kind.Name);
                 }
 
@@ -59,7 +70,9 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
         }
         catch (Exception error)
         {
-            var (invariant, message) = error is ViolationException found ? (found.Invariant, found.Message) : (Invariant.NoError, error.ToString());
+            var (invariant, message) = error is ViolationException found
+                ? (found.Invariant, found.Message)
+                : (Invariant.NoError, error.ToString());
             return new(site.Counts, new(invariant, day, $"{Calendar.Describe(site.World.Now)}: {message}", trace));
         }
 
@@ -99,7 +112,7 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
             for (var start = 0; start < best.Steps.Count; )
             {
                 var shorter = best with { Steps = [.. best.Steps.Take(start), .. best.Steps.Skip(start + size)] };
-                if (shorter.Play(mistake).Failure is { } found && found.Invariant == failure.Invariant)
+                if (shorter.Play(mistake, failure.Day).Failure is { } found && found.Invariant == failure.Invariant)
                     (best, failure) = (shorter, found);
                 else
                     start += size;

@@ -64,7 +64,6 @@ internal sealed class Site
         World.Now = midnight.AddHours(6);
         Runner.Run(job => job.Options is CheckJob);
         World.Now = midnight.AddHours(12);
-        Observe(listsVaults: true);
     }
 
     public ViewChecks Observe(bool listsVaults)
@@ -82,7 +81,6 @@ internal sealed class Site
     public void Change(Func<List<RetentionReport>> change)
     {
         var (before, wasRelease) = (Cluster.View, World.RunsRelease);
-        var vaults = World.Registered.ToDictionary();
         var previews = change();
         Service.Reconcile();
         Monitoring.NoteChange();
@@ -94,11 +92,20 @@ internal sealed class Site
         {
             var added = Prunes.Rehearse(Cluster.View, vault);
             if (added.Count > 0)
-                added.ExceptWith(Prunes.Rehearse(before, vault, wasRelease, vaults[vault.Name].Location));
+                added.ExceptWith(Prunes.Rehearse(before, vault, wasRelease, withMisdirected: true));
             var preview = previews.Find(report => report.Vault == vault.Name);
-            RetentionChecks.CheckPreview(vault, added, [.. preview?.Expiring.Select(one => one.Id) ?? []], preview?.LogSnapshots ?? 0);
+            RetentionChecks.CheckPreview(
+                vault,
+                added,
+                [.. preview?.Expiring.Select(one => one.Id) ?? []],
+                preview?.LogSnapshots ?? 0
+            );
             Counts.Previewed += added.Count;
-            RetentionChecks.CheckUnmanaged(vault, [.. Unmanaged(vault).SelectMany(history => history.Points, (_, point) => point.Id)]);
+            RetentionChecks.CheckUnmanaged(
+                vault,
+                [.. Unmanaged(vault).SelectMany(history => history.Points, (_, point) => point.Id)],
+                IsMisdirected
+            );
         }
     }
 
@@ -116,6 +123,10 @@ internal sealed class Site
             Array.ForEach(policies, Record.Apply);
             return Service.Apply(policies);
         });
+
+    /// <summary>Whether an item has a job at a former location, so that its rules may not run in the vault.</summary>
+    public bool IsMisdirected(Custody custody) =>
+        JobChecks.JobsOf(custody, Cluster.Jobs).Exists(job => job.Location != World.Registered[custody.Vault].Location);
 
     public List<History> Unmanaged(MemoryVault vault)
     {

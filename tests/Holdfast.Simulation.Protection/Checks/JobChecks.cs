@@ -31,7 +31,9 @@ internal sealed class JobChecks(World world, Record record)
         {
             var vault = world.Registered[world.Locations[job.Location].Name];
             if ((job.Location, job.Options.Vault.PasswordFile) != (vault.Location, vault.PasswordFile))
-                throw Violation($"Job {job.Name} has not followed vault {vault.Name} to {vault.Location} and {vault.PasswordFile}.");
+                throw Violation(
+                    $"Job {job.Name} has not followed vault {vault.Name} to {vault.Location} and {vault.PasswordFile}."
+                );
             if (world.SourceIn(job.Item) is { } source && record.Find(job.Policy, source, vault.Name) is null)
                 throw Violation($"No policy wants job {job.Name}.");
         }
@@ -62,6 +64,6 @@ internal sealed class JobChecks(World world, Record record)
             && jobs.TrueForAll(job => job.IsEnabled != custody.Policy.IsSuspended)
             && rules.ToHashSet().SetEquals(custody.Policy.Keep.Write());
         if (!isMatch)
-            throw Violation($"The jobs of {custody.Source} do not match {custody}: {string.Join(", ", jobs.Select(job => job.Name))}.");
+            throw Violation($"The jobs of {custody.Source} do not match {custody}.");
     }
 }

@@ -20,12 +20,18 @@ internal sealed class RetentionChecks(World world, Record record)
         {
             var own = custodies.Find(custody => custody.Policy.Id == policy && custody.Source == same.Key);
             if (same.FirstOrDefault(backup => own is null || !MayExpire(own, backup)) is { } foreign)
-                throw new ViolationException(Invariant.KeptStays, $"Policy {policy} expired {foreign}, which it neither made nor adopted.");
+                throw new ViolationException(
+                    Invariant.KeptStays,
+                    $"Policy {policy} expired {foreign}, which it neither made nor adopted."
+                );
 
             var files = vault.Files.FindAll(file => file.IsLive && file.Backup.Source == same.Key);
             var sound = files.FindAll(file => file is { IsSound: true, Backup.IsLog: false });
             if (sound.Count > 0 && sound.TrueForAll(file => forgotten.Contains(file.Backup.Id)))
-                throw new ViolationException(Invariant.LastSoundStays, $"{sound[^1].Backup} was the last sound one, and expired.");
+                throw new ViolationException(
+                    Invariant.LastSoundStays,
+                    $"{sound[^1].Backup} was the last sound one, and expired."
+                );
 
             foreach (var custody in custodies.Where(custody => custody.Source == same.Key))
             {
@@ -37,9 +43,9 @@ internal sealed class RetentionChecks(World world, Record record)
     }
 
     /// <summary>Checks the expiry of an unmanaged history.</summary>
-    public void CheckExpiry(MemoryVault vault, HashSet<string> forgotten)
+    public void CheckExpiry(MemoryVault vault, HashSet<string> forgotten, Predicate<Custody> isMisdirected)
     {
-        foreach (var custody in CustodiesOf(vault))
+        foreach (var custody in CustodiesOf(vault).Where(custody => !isMisdirected(custody)))
         {
             var files = vault.Files.FindAll(file => file.IsLive && file.Backup.Source == custody.Source);
             CheckRules(custody, files, forgotten, Invariant.KeptStays);
@@ -51,14 +57,23 @@ internal sealed class RetentionChecks(World world, Record record)
     /// <param name="logs">The number of log snapshots that its preview has counted.</param>
     public static void CheckPreview(MemoryVault vault, HashSet<string> added, HashSet<string> listed, int logs)
     {
-        var lost = vault.Files.Select(file => file.Backup).Where(one => added.Contains(one.Id)).ToLookup(one => one.IsLog);
+        var lost = vault
+            .Files.Select(file => file.Backup)
+            .Where(one => added.Contains(one.Id))
+            .ToLookup(one => one.IsLog);
         if (lost[false].FirstOrDefault(backup => !listed.Contains(backup.Id)) is { } uncounted)
-            throw new ViolationException(Invariant.PreviewCounts, $"The change expires {uncounted} in vault {vault.Name} without a preview.");
+            throw new ViolationException(
+                Invariant.PreviewCounts,
+                $"The change expires {uncounted} in vault {vault.Name} without a preview."
+            );
         if (lost[true].Count() > logs)
-            throw new ViolationException(Invariant.PreviewCounts, $"The change expires {lost[true].Count()} logs in vault {vault.Name}, but its preview counted {logs}.");
+            throw new ViolationException(
+                Invariant.PreviewCounts,
+                $"The change expires {lost[true].Count()} logs in vault {vault.Name}, but its preview counted {logs}."
+            );
     }
 
-    public void CheckUnmanaged(MemoryVault vault, HashSet<string> listed)
+    public void CheckUnmanaged(MemoryVault vault, HashSet<string> listed, Predicate<Custody> isMisdirected)
     {
         var custodies = CustodiesOf(vault);
         foreach (var backup in vault.Files.Where(file => file.IsLive).Select(file => file.Backup))
@@ -66,12 +81,18 @@ internal sealed class RetentionChecks(World world, Record record)
             if (!listed.Contains(backup.Id))
             {
                 if (!backup.IsOfOtherCluster && !custodies.Exists(custody => MayExpire(custody, backup)))
-                    throw new ViolationException(Invariant.ManagedOrListed, $"No rule applies to {backup} in vault {vault.Name}, but it is not listed.");
+                    throw new ViolationException(
+                        Invariant.ManagedOrListed,
+                        $"No rule applies to {backup} in vault {vault.Name}, but it is not listed."
+                    );
             }
             else if (backup.IsOfOtherCluster)
                 throw new ViolationException(Invariant.ManagedOrListed, $"{backup} is offered for expiry.");
-            else if (custodies.Find(custody => custody.Owns(backup)) is { } owner)
-                throw new ViolationException(Invariant.ManagedOrListed, $"{backup} belongs to {owner}, but is listed as unmanaged.");
+            else if (custodies.Find(custody => custody.Owns(backup) && !isMisdirected(custody)) is { } owner)
+                throw new ViolationException(
+                    Invariant.ManagedOrListed,
+                    $"{backup} belongs to {owner}, but is listed as unmanaged."
+                );
         }
     }
 
@@ -92,26 +113,37 @@ internal sealed class RetentionChecks(World world, Record record)
 
             // The rules apply to up to three sets of points. The last prune was up to a week ago.
             if (alone > (3 * custody.Keep.Capacity) + 10)
-                throw new ViolationException(Invariant.ManagedOrListed, $"{custody} still has backups of {custody.Source} from {alone} days.");
+                throw new ViolationException(
+                    Invariant.ManagedOrListed,
+                    $"{custody} still has backups of {custody.Source} from {alone} days."
+                );
         }
     }
 
     private List<Custody> CustodiesOf(MemoryVault vault) => record.Custodies.FindAll(one => one.Vault == vault.Name);
 
     private bool MayExpire(Custody custody, Backup backup) =>
-        backup is { IsLog: true, IsOfOtherCluster: false } ? custody.Source.IsDatabase : record.MayCount(custody, backup);
+        backup is { IsLog: true, IsOfOtherCluster: false }
+            ? custody.Source.IsDatabase
+            : record.MayCount(custody, backup);
 
     // Counting a point that the policy need not count can only make the oracle demand less.
     private void CheckRules(Custody custody, List<SnapshotFile> files, HashSet<string> forgotten, Invariant invariant)
     {
-        var counted = files.Select(file => file.Backup).Where(backup => record.MayCount(custody, backup)).ToLookup(backup => backup.Time > world.Now);
+        var counted = files
+            .Select(file => file.Backup)
+            .Where(backup => record.MayCount(custody, backup))
+            .ToLookup(backup => backup.Time > world.Now);
         var kept = counted[false]
             .OrderByDescending(backup => backup.Time)
             .GroupBy(backup => backup.Generation)
             .SelectMany(chain => custody.Keep.Select([.. chain]))
             .Concat(counted[true]);
         if (kept.FirstOrDefault(backup => forgotten.Contains(backup.Id) && custody.Owns(backup)) is { } lost)
-            throw new ViolationException(invariant, $"{lost} expired, although {custody} keeps it (keep {custody.Keep}).");
+            throw new ViolationException(
+                invariant,
+                $"{lost} expired, although {custody} keeps it (keep {custody.Keep})."
+            );
     }
 
     private void CheckWindow(Custody custody, List<SnapshotFile> files, HashSet<string> forgotten)
@@ -120,10 +152,16 @@ internal sealed class RetentionChecks(World world, Record record)
             return;
         var start = custody.Keep == Keep.All ? DateTimeOffset.MinValue : world.Now.AddDays(-custody.Keep.WithinDays);
         var before = files.Where(file => file.IsSound).Select(file => file.Backup).ToLookup(backup => backup.IsLog);
-        var after = LogReplay.Reach(before[false].Where(Stays), before[true].Where(Stays)).Select(log => log.Id).ToHashSet();
+        var after = LogReplay
+            .Reach(before[false].Where(Stays), before[true].Where(Stays))
+            .Select(log => log.Id)
+            .ToHashSet();
         var promised = LogReplay.Reach(before[false].Where(custody.Owns), before[true]).Where(log => log.Time > start);
         if (promised.FirstOrDefault(log => !after.Contains(log.Id)) is { } lost)
-            throw new ViolationException(Invariant.KeptStays, $"{lost} cannot be reached any more, although {custody} keeps {custody.Keep}.");
+            throw new ViolationException(
+                Invariant.KeptStays,
+                $"{lost} cannot be reached any more, although {custody} keeps {custody.Keep}."
+            );
 
         bool Stays(Backup backup) => !forgotten.Contains(backup.Id);
     }

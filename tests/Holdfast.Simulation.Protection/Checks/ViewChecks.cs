@@ -28,9 +28,20 @@ internal sealed class ViewChecks(World world, Record record, Views views)
         foreach (var policy in record.Policies.Where(policy => !policy.IsSuspended))
         {
             if (views.Statuses.Single(one => one.Policy == policy.Name) is { Status: not PolicyStatus.Active } status)
-                throw new ViolationException(Invariant.JobsMatchPolicies, $"Policy {policy.Name} is still {status.Status}: {status.Reason}");
-            if (views.Items.FirstOrDefault(item => item.Policy == policy.Name && (HasAlert(item) || !IsMet(item, policy))) is { } late)
-                throw new ViolationException(Invariant.JobsMatchPolicies, $"{late.Key} of {policy.Name} is still not protected: {late.Sentence}");
+                throw new ViolationException(
+                    Invariant.JobsMatchPolicies,
+                    $"Policy {policy.Name} is still {status.Status}: {status.Reason}"
+                );
+            if (
+                views.Items.FirstOrDefault(item =>
+                    item.Policy == policy.Name && (HasAlert(item) || !IsMet(item, policy))
+                ) is
+                { } late
+            )
+                throw new ViolationException(
+                    Invariant.JobsMatchPolicies,
+                    $"{late.Key} of {policy.Name} is still not protected: {late.Sentence}"
+                );
         }
     }
 
@@ -40,7 +51,11 @@ internal sealed class ViewChecks(World world, Record record, Views views)
         {
             var vault = world.Registered.GetValueOrDefault(copy.Vault) ?? world.Locations[copy.Vault];
             if (!copy.Stale && !Restores(vault, item.Name, TimeSpan.FromSeconds(copy.RpoSeconds!.Value)))
-                throw Untrue($"Coverage shows {item.Id} in vault {copy.Vault} as of {Calendar.Describe(copy.Time)}", vault, item.Name);
+                throw Untrue(
+                    $"Coverage shows {item.Id} in vault {copy.Vault} as of {Calendar.Describe(copy.Time)}",
+                    vault,
+                    item.Name
+                );
         }
     }
 
@@ -59,11 +74,20 @@ internal sealed class ViewChecks(World world, Record record, Views views)
         }
 
         if (item.Overdue && views.Statuses.Single(status => status.Policy == policy.Name).Status == PolicyStatus.Active)
-            throw new ViolationException(Invariant.ProtectedRestores, $"{item.Key} is overdue, but policy {policy.Name} is active.");
+            throw new ViolationException(
+                Invariant.ProtectedRestores,
+                $"{item.Key} is overdue, but policy {policy.Name} is active."
+            );
         if (item.State == ComplianceState.Broken && !HasAlert(item))
-            throw new ViolationException(Invariant.ProtectedRestores, $"The RPO of {item.Key} is broken, but there is no alert.");
+            throw new ViolationException(
+                Invariant.ProtectedRestores,
+                $"The RPO of {item.Key} is broken, but there is no alert."
+            );
         if (item.State == ComplianceState.Met && policy.Vaults.Except(CoveredIn(item)).FirstOrDefault() is { } missing)
-            throw new ViolationException(Invariant.ProtectedRestores, $"The RPO of {item.Key} is met, but coverage has no copy in vault {missing}.");
+            throw new ViolationException(
+                Invariant.ProtectedRestores,
+                $"The RPO of {item.Key} is met, but coverage has no copy in vault {missing}."
+            );
     }
 
     private void CheckResolved(AlertMessage message)
@@ -73,7 +97,10 @@ internal sealed class ViewChecks(World world, Record record, Views views)
                 && IsMet(item, record.Policies.Single(policy => policy.Name == item.Policy))
             : views.Coverage.Report.Items.Any(one => IsClosed(one, message.Subject));
         if (!isGood)
-            throw new ViolationException(Invariant.ResolvedIsGood, $"The alert on {message.Subject} says resolved: {message.Sentence}");
+            throw new ViolationException(
+                Invariant.ResolvedIsGood,
+                $"The alert on {message.Subject} says resolved: {message.Sentence}"
+            );
     }
 
     // CheckCoverage has compared the copies with the vaults.
@@ -109,7 +136,7 @@ internal sealed class ViewChecks(World world, Record record, Views views)
 
     private bool Restores(MemoryVault vault, string item, TimeSpan rpo) => world.Now - Newest(vault, item) <= rpo;
 
-    /// <summary>Returns the latest time that a vault restores, if nothing was lost that the service cannot know.</summary>
+    /// <summary>Returns the latest time that a vault restores, with what it has lost unnoticed.</summary>
     private DateTimeOffset? Newest(MemoryVault vault, string item)
     {
         var (source, path) = (world.SourceIn(item)!, PathOf(item)!);
@@ -132,6 +159,7 @@ internal sealed class ViewChecks(World world, Record record, Views views)
     private ViolationException Untrue(string claim, MemoryVault vault, string item) =>
         new(
             Invariant.ProtectedRestores,
-            $"{claim}, but vault {vault.Name} restores {(Newest(vault, item) is { } time ? $"only {Calendar.Describe(time)}" : "nothing")}."
+            $"{claim}, but vault {vault.Name} restores "
+                + (Newest(vault, item) is { } time ? $"only {Calendar.Describe(time)}." : "nothing.")
         );
 }

@@ -7,11 +7,13 @@ using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Simulation.Protection.Product;
 
-/// <summary>Stands for <c>VaultLister</c> and the history database: what the last listing of each vault showed.</summary>
+/// <summary>Stands for <c>VaultLister</c> and the history database: the last listing of each vault.</summary>
 internal sealed class Catalog(World world)
 {
     private readonly Dictionary<string, (VaultState State, List<SnapshotSeries> Series)> _listings = [];
-    private readonly Dictionary<Snapshot, (SnapshotContent, SeriesSnapshot)> _rows = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Snapshot, (SnapshotContent, SeriesSnapshot)> _rows = new(
+        ReferenceEqualityComparer.Instance
+    );
     private readonly Dictionary<string, SnapshotContent> _contents = [];
 
     /// <param name="isDue">False to use the last listing, as the service does for up to an hour.</param>
@@ -50,7 +52,12 @@ internal sealed class Catalog(World world)
         }
 
         return (
-            state with { Listed = world.Now, ListedOn = [world.Node], Damage = vault.HasDamageRecord ? new(world.Now, 1, "lost packs") : null },
+            state with
+            {
+                Listed = world.Now,
+                ListedOn = [world.Node],
+                Damage = vault.HasDamageRecord ? new(world.Now, 1, "lost packs") : null,
+            },
             [.. series.Select(one => new SnapshotSeries(vault.Location, one.Key, one.Value))]
         );
     }
@@ -61,7 +68,10 @@ internal sealed class Catalog(World world)
             return known;
         var entry = CatalogListing.EntryOf(snapshot.ToLine(), CatalogFacts.CurrentRevision);
         var content = new SnapshotContent(entry.Host, entry.Node, entry.Paths, entry.SharedVolumes ?? [], entry.Facts!);
-        var key = string.Join('\n', [entry.Host, entry.Node, entry.Facts!.ToJson(), .. entry.Paths, .. content.Attached]);
+        var key = string.Join(
+            '\n',
+            [entry.Host, entry.Node, entry.Facts!.ToJson(), .. entry.Paths, .. content.Attached]
+        );
         _contents.TryAdd(key, content);
         return _rows[snapshot] = (_contents[key], new(entry.Id, entry.Taken, entry.Status == "forgotten"));
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
@@ -18,7 +17,7 @@ internal sealed class ClusterState(World world)
 
     private readonly Dictionary<string, ImmutableArray<RunInfo>> _runs = [];
 
-    public static DeclarationSchema Schema { get; } = new((_, _) => []);
+    public CachingSchema Schema { get; } = new();
 
     public ClusterView View { get; private set; } =
         ClusterView.Empty with
@@ -52,7 +51,12 @@ internal sealed class ClusterState(World world)
 
     /// <summary>Stores jobs as they are, except that each stays started or stopped.</summary>
     public void Write(IEnumerable<RoleSpec> jobs) =>
-        Apply(string.Join("\n---\n", jobs.Select(job => DeclarationWriter.Write(job with { Desired = DesiredState.Online }))));
+        Apply(
+            string.Join(
+                "\n---\n",
+                jobs.Select(job => DeclarationWriter.Write(job with { Desired = DesiredState.Online }))
+            )
+        );
 
     public void Delete(IEnumerable<string> jobs)
     {
@@ -62,7 +66,9 @@ internal sealed class ClusterState(World world)
         {
             Roles = View.Roles.RemoveRange(names),
             Ledgers = View.Ledgers.RemoveRange(names),
-            Data = View.Data.RemoveRange(View.Data.Where(one => names.Contains(one.Value.Value.Role)).Select(one => one.Key)),
+            Data = View.Data.RemoveRange(
+                View.Data.Where(one => names.Contains(one.Value.Value.Role)).Select(one => one.Key)
+            ),
         };
         Store([]);
     }
@@ -92,13 +98,15 @@ internal sealed class ClusterState(World world)
     }
 
     public DataRecord? FindRefusal(MemoryVault vault) =>
-        View.Data.Values.Select(stored => stored.Value)
+        View
+            .Data.Values.Select(stored => stored.Value)
             .FirstOrDefault(record => record.Mismatches.Any(mismatch => mismatch.Found.Contains(vault.Id)));
 
     /// <summary>Does <c>resource accept-data</c> for one job that has refused a vault.</summary>
     public void Accept(DataRecord refusal, MemoryVault vault) => Store(refusal.Accept([vault.Id], keep: true)!);
 
-    private void Store(DataRecord record) => View = View with { Data = View.Data.SetItem(record.Unit(), new(record, 1)) };
+    private void Store(DataRecord record) =>
+        View = View with { Data = View.Data.SetItem(record.Unit(), new(record, 1)) };
 
     private void Store(IEnumerable<RoleSpec> roles)
     {

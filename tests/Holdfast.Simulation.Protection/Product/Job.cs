@@ -1,5 +1,5 @@
-using Holdfast.Configuration;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 

@@ -1,6 +1,8 @@
-using Holdfast.Configuration;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Protection.Databases;
 using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Worlds;
@@ -12,6 +14,9 @@ namespace Holdfast.Simulation.Protection.Product;
 internal sealed class JobRunner(Site site)
 {
     private readonly World _world = site.World;
+
+    // A run gets its assignment before it opens the vault.
+    private ClusterView _view = ClusterView.Empty;
 
     /// <summary>Gets the jobs whose next run is killed, each with what decides how far it gets.</summary>
     public Dictionary<string, Random> Kills { get; } = [];
@@ -26,9 +31,13 @@ internal sealed class JobRunner(Site site)
             Kills.Remove(job.Name, out var kill);
             var vault = _world.Locations[job.Location];
             Dictionary<string, long> figures = [];
+            _view = site.Cluster.View;
             var isCompleted = Open(job, vault) && Work(job, vault, kill, figures) && kill is null;
             var (state, now) = (isCompleted ? JobState.Completed : JobState.Failed, _world.Now);
-            site.Cluster.AddRun(job.Name, new($"run{_world.NextNumber()}", now, state, "", _world.Node, 1, 0, 0, now, now, null, figures));
+            site.Cluster.AddRun(
+                job.Name,
+                new($"run{_world.NextNumber()}", now, state, "", _world.Node, 1, 0, 0, now, now, null, figures)
+            );
         }
     }
 
@@ -65,7 +74,7 @@ internal sealed class JobRunner(Site site)
             IsOfRelease = _world.RunsRelease,
             IsIncomplete = source.UnreadableUntil > _world.Now,
         };
-        site.Writer.Save(vault, backup, job.Options.SnapshotHost()!, site.Prunes.Assign(site.Cluster.View, job));
+        site.Writer.Save(vault, backup, job.Options.SnapshotHost()!, site.Prunes.Assign(_view, job));
         custody?.HasRun = true;
         if (backup.IsIncomplete)
             figures[RunFigures.Incomplete] = 1;
@@ -76,9 +85,17 @@ internal sealed class JobRunner(Site site)
     private bool SaveLog(Job job, MemoryVault vault, Dictionary<string, long> figures)
     {
         var source = _world.Database;
-        var log = site.Writer.Read(source, _world.Now) with { IsLog = true, FirstSegment = source.Spooled, Policy = job.Policy };
+        var log = site.Writer.Read(source, _world.Now) with
+        {
+            IsLog = true,
+            FirstSegment = source.Spooled,
+            Policy = job.Policy,
+        };
         source.Spooled = source.Segment;
-        site.Writer.Save(vault, log, source.Name, site.Prunes.Assign(site.Cluster.View, job));
+        site.Writer.Save(vault, log, source.Name, site.Prunes.Assign(_view, job));
+        var entries = vault.Files.Where(file => file.IsLive).Select(file => file.Entry).OfType<DatabaseSnapshot>();
+        if (new LogBackupResult(null, [], null).With([.. entries], damage: null).SecuredUntil is { } until)
+            figures[DatabaseJob.SecuredUntilFigure] = until.ToUnixTimeMilliseconds();
         var chain = vault
             .Files.Where(file => file.IsLive && !file.Backup.IsOfOtherCluster)
             .Select(file => file.Backup)
@@ -94,7 +111,12 @@ internal sealed class JobRunner(Site site)
         {
             vault.Change(file =>
                 file.HasHiddenDamage
-                    ? file with { HasHiddenDamage = false, HasKnownDamage = true, Snapshot = file.Snapshot with { IsDamaged = true } }
+                    ? file with
+                    {
+                        HasHiddenDamage = false,
+                        HasKnownDamage = true,
+                        Snapshot = file.Snapshot with { IsDamaged = true },
+                    }
                     : file
             );
         }
@@ -107,7 +129,7 @@ internal sealed class JobRunner(Site site)
     private bool Prune(Job job, MemoryVault vault, Random? kill)
     {
         var snapshots = vault.Files.ConvertAll(file => file.Snapshot);
-        var plan = site.Prunes.Plan(site.Cluster.View, job, snapshots, _world.RunsRelease);
+        var plan = site.Prunes.Plan(_view, job, snapshots, _world.RunsRelease);
         var forgotten = plan.Forget.Where(_ => kill?.Next(2) != 0).Select(snapshot => snapshot.Id).ToHashSet();
         var purged = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
         site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged);
@@ -116,12 +138,23 @@ internal sealed class JobRunner(Site site)
         return true;
     }
 
-    public static void Forget(MemoryVault vault, HashSet<string> forgotten, HashSet<string> purged, DateTimeOffset? trashUntil)
+    public static void Forget(
+        MemoryVault vault,
+        HashSet<string> forgotten,
+        HashSet<string> purged,
+        DateTimeOffset? trashUntil
+    )
     {
-        vault.Files.RemoveAll(file => purged.Contains(file.Backup.Id) || (trashUntil is null && forgotten.Contains(file.Backup.Id)));
+        vault.Files.RemoveAll(file =>
+            purged.Contains(file.Backup.Id) || (trashUntil is null && forgotten.Contains(file.Backup.Id))
+        );
         vault.Change(file =>
             forgotten.Contains(file.Backup.Id)
-                ? file with { TrashedUntil = trashUntil, Snapshot = ForgetPlanner.ToTrash(file.Snapshot, trashUntil!.Value) with { Id = file.Backup.Id } }
+                ? file with
+                {
+                    TrashedUntil = trashUntil,
+                    Snapshot = ForgetPlanner.ToTrash(file.Snapshot, trashUntil!.Value) with { Id = file.Backup.Id },
+                }
                 : file
         );
     }

@@ -1,7 +1,7 @@
-using Holdfast.Cluster.Calendars;
-using Holdfast.Configuration;
 using System.Collections.Immutable;
+using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -20,25 +20,44 @@ namespace Holdfast.Simulation.Protection.Product;
 internal sealed class Monitoring(Site site)
 {
     private static readonly AlertSettings Settings = new(
-        DefaultAlertRules.All.RemoveAll(rule => rule.Trigger is not (AlertTrigger.RpoBroken or AlertTrigger.CoverageGap)),
+        DefaultAlertRules.All.RemoveAll(rule =>
+            rule.Trigger is not (AlertTrigger.RpoBroken or AlertTrigger.CoverageGap)
+        ),
         [DefaultAlertRules.Channel],
         []
     );
 
     private readonly World _world = site.World;
     private readonly Catalog _catalog = new(site.World);
+    private DateTimeOffset _listed;
     private AlertState _alerts = AlertState.Empty;
-    private (ClusterTopology Topology, List<VaultJobFacts> Jobs, List<(Policy Policy, CompiledPolicy Compiled)> Policies)? _declared;
+    private (
+        ClusterTopology Topology,
+        List<VaultJobFacts> Jobs,
+        List<(Policy Policy, CompiledPolicy Compiled)> Policies
+    )? _declared;
+
+    public bool HasRecentListings => _world.Now - _listed < TimeSpan.FromHours(1);
 
     public void NoteChange() => _declared = null;
 
     public Views Evaluate(bool listsVaults)
     {
+        _listed = listsVaults ? _world.Now : _listed;
         var (topology, declaredJobs, policies) = _declared ??= ReadDeclarations();
         var jobs = declaredJobs.ConvertAll(WithRuns);
-        var listings = VaultSource.Of(site.Service.Vaults, jobs).Select(one => _catalog.Read(one, listsVaults)).ToList();
+        var listings = VaultSource
+            .Of(site.Service.Vaults, jobs)
+            .Select(one => _catalog.Read(one, listsVaults))
+            .ToList();
         var coverage = CoverageRules.Evaluate(
-            new(topology, jobs, listings.ConvertAll(one => one.State), [.. listings.SelectMany(one => one.Series)], _world.Now)
+            new(
+                topology,
+                jobs,
+                listings.ConvertAll(one => one.State),
+                [.. listings.SelectMany(one => one.Series)],
+                _world.Now
+            )
             {
                 Policies = site.Service.Policies,
                 PolicyItems = [.. policies.SelectMany(one => one.Compiled.Things, (one, item) => (one.Policy, item))],
@@ -50,7 +69,10 @@ internal sealed class Monitoring(Site site)
             .. from one in policies
             from item in one.Compiled.Things
             let facts = CopyVerdicts.WithListings(FactsOf(one.Policy, one.Compiled, item, infos), coverage)
-            select ComplianceReport.WithUnreachable(ComplianceReport.Of(WithMistake(facts), _world.Now), Unreachable(one.Policy)),
+            select ComplianceReport.WithUnreachable(
+                ComplianceReport.Of(WithMistake(facts), _world.Now),
+                Unreachable(one.Policy)
+            ),
         ];
         var statuses = policies.ConvertAll(one =>
         {
@@ -67,49 +89,106 @@ internal sealed class Monitoring(Site site)
     private (ClusterTopology, List<VaultJobFacts>, List<(Policy, CompiledPolicy)>) ReadDeclarations()
     {
         var topology = Topologies.Of(_world, site.Cluster.Roles);
-        return (topology, [.. VaultJobFacts.Of(topology)], [.. site.Service.Policies.Select(policy => (policy, site.Service.Compile(policy)))]);
+        return (
+            topology,
+            [.. VaultJobFacts.Of(topology)],
+            [.. site.Service.Policies.Select(policy => (policy, site.Service.Compile(policy)))]
+        );
     }
 
     private List<(string, string)> Unreachable(Policy policy) =>
-        [.. policy.Vaults.Where(name => _world.Registered[name].AwayUntil > _world.Now).Select(name => (name, "It is away."))];
+        [
+            .. policy
+                .Vaults.Where(name => _world.Registered[name].AwayUntil > _world.Now)
+                .Select(name => (name, "It is away.")),
+        ];
 
     private VaultJobFacts WithRuns(VaultJobFacts facts)
     {
         var (job, runs) = (site.Cluster.Jobs.First(one => one.Name == facts.Name), site.Cluster.RunsOf(facts.Name));
-        var status = !job.IsEnabled ? JobStatus.Disabled : site.Cluster.IsPaused(job) ? JobStatus.Paused : JobStatus.Scheduled;
+        var status =
+            !job.IsEnabled ? JobStatus.Disabled
+            : site.Cluster.IsPaused(job) ? JobStatus.Paused
+            : JobStatus.Scheduled;
         var next = facts.Spec!.NextDue(_world.Now, _world.Now, CalendarBook.Empty);
         var check = runs.FirstOrDefault(run => run.Figures.ContainsKey(CheckJob.ErrorsFigure));
         return facts with
         {
-            Info = new(job.Name, job.Resource.Text("run")!, "", JobState.Waiting, "", _world.Node, next, runs.FirstOrDefault(), null, Status: status),
+            Info = new(
+                job.Name,
+                job.Resource.Text("run")!,
+                "",
+                JobState.Waiting,
+                "",
+                _world.Node,
+                next,
+                runs.FirstOrDefault(),
+                null,
+                Status: status
+            ),
             WalSaved = facts.IsWal ? SnapshotsOf(runs).Max(saved => (DateTimeOffset?)saved.Taken) : null,
             FailedCheck = check?.Figures[CheckJob.ErrorsFigure] > 0 ? check : null,
         };
     }
 
-    private ThingFacts FactsOf(Policy policy, CompiledPolicy compiled, ProtectedThing item, Dictionary<string, JobInfo> jobs)
+    private ThingFacts FactsOf(
+        Policy policy,
+        CompiledPolicy compiled,
+        ProtectedThing item,
+        Dictionary<string, JobInfo> jobs
+    )
     {
-        return new() { Policy = policy, Thing = item, Copies = [.. policy.Vaults.Select(CopyIn)] };
+        return new()
+        {
+            Policy = policy,
+            Thing = item,
+            Copies = [.. policy.Vaults.Select(CopyIn)],
+        };
 
         VaultCopy CopyIn(string vault)
         {
             var own = compiled.Jobs.Where(job => job.Thing == item.JobKey && job.Vault == vault).ToList();
             var backup = own.Single(job => job.Purpose == "backup").Name;
             var runs = site.Cluster.RunsOf(backup);
-            var copy = new VaultCopy(vault, backup, [.. SnapshotsOf(runs)], [.. runs.Select(Describe)], jobs[backup].Next, null, false);
+            var copy = new VaultCopy(
+                vault,
+                backup,
+                [.. SnapshotsOf(runs)],
+                [.. runs.Select(Describe)],
+                jobs[backup].Next,
+                null,
+                false
+            );
             return own.Find(job => job.Purpose == "log") is { } log && !copy.Snapshots.IsEmpty
-                ? copy with { Snapshots = [.. copy.Snapshots, .. SnapshotsOf(site.Cluster.RunsOf(log.Name))], NextDue = jobs[log.Name].Next }
+                ? copy with
+                {
+                    Snapshots = [.. copy.Snapshots, .. SnapshotsOf(site.Cluster.RunsOf(log.Name))],
+                    NextDue = jobs[log.Name].Next,
+                }
                 : copy;
         }
 
         static JobRun Describe(RunInfo run) =>
-            new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended };
+            new()
+            {
+                Id = run.Id,
+                Due = run.Due,
+                State = run.State,
+                Reason = run.Reason,
+                Started = run.Started,
+                Ended = run.Ended,
+            };
     }
 
     private static IEnumerable<TakenSnapshot> SnapshotsOf(ImmutableArray<RunInfo> runs) =>
         from run in runs
         where run.State == JobState.Completed
-        select new TakenSnapshot(DataTime.Of(run.Started!.Value, run.Figures), run.Ended!.Value, null, run.Status == RunStatus.Incomplete);
+        select new TakenSnapshot(
+            DataTime.Of(run.Started!.Value, run.Figures),
+            run.Ended!.Value,
+            null,
+            run.Status == RunStatus.Incomplete
+        );
 
     private ThingFacts WithMistake(ThingFacts facts) =>
         site.Mistake != Mistake.VerdictTrustsRuns
@@ -120,7 +199,10 @@ internal sealed class Monitoring(Site site)
                 [
                     .. from copy in facts.Copies
                     let lastRun = copy.Snapshots.Where(one => !one.IsIncomplete).Max(one => (DateTimeOffset?)one.Taken)
-                    select copy with { Listing = copy.Listing! with { Point = copy.Listing.Point ?? lastRun } },
+                    select copy with
+                    {
+                        Listing = copy.Listing! with { Point = copy.Listing.Point ?? lastRun },
+                    },
                 ],
             };
 
@@ -131,8 +213,18 @@ internal sealed class Monitoring(Site site)
         var broken = ComplianceSignals.Of(items, new HashSet<string>(), _alerts.Alerts.Values, _ => [], _world.Now);
         return
         [
-            .. Tell(new(CoverageSignals.Source, gaps) { OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, coverage.Report) }),
-            .. Tell(new(ComplianceSignals.Source, broken) { OutcomeOf = signal => ComplianceSignals.OutcomeOf(signal, items) }),
+            .. Tell(
+                new(CoverageSignals.Source, gaps)
+                {
+                    OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, coverage.Report),
+                }
+            ),
+            .. Tell(
+                new(ComplianceSignals.Source, broken)
+                {
+                    OutcomeOf = signal => ComplianceSignals.OutcomeOf(signal, items),
+                }
+            ),
         ];
     }
 
@@ -142,6 +234,11 @@ internal sealed class Monitoring(Site site)
         var holding = _alerts.Alerts.Values.Where(alert => alert.Holds).Select(alert => alert.Id).ToHashSet();
         var state = AlertEngine.Step(_alerts, observed, Settings, _world.Now).State;
         _alerts = state with { Outbox = [] };
-        return [.. state.Outbox.Select(one => one.Message).Where(one => one.Kind == "closed" && holding.Contains(one.Alert))];
+        return
+        [
+            .. state
+                .Outbox.Select(one => one.Message)
+                .Where(one => one.Kind == "closed" && holding.Contains(one.Alert)),
+        ];
     }
 }

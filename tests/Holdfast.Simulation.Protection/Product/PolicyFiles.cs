@@ -32,14 +32,26 @@ internal static class PolicyFiles
             [world.Disks.Name],
             [
                 .. from path in world.Disks.Paths
-                select new InventoryThing(ThingKind.SharedVolume, World.DiskId(path), null, world.Disks.Name, [path], "xfs"),
+                select new InventoryThing(
+                    ThingKind.SharedVolume,
+                    World.DiskId(path),
+                    null,
+                    world.Disks.Name,
+                    [path],
+                    "xfs"
+                ),
             ]
         );
 
     private static PolicyThing ItemOf(Source source, string node, bool savesLog) =>
         source.Kind switch
         {
-            SourceKind.Directory => new() { Kind = ThingKind.Tree, Name = source.Paths[0], Node = node },
+            SourceKind.Directory => new()
+            {
+                Kind = ThingKind.Tree,
+                Name = source.Paths[0],
+                Node = node,
+            },
             SourceKind.Disks => new() { Kind = ThingKind.SharedVolume, Name = $"{source.Name}/*" },
             _ => new()
             {

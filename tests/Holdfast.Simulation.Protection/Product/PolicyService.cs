@@ -20,7 +20,7 @@ internal sealed class PolicyService(Site site)
 {
     private readonly World _world = site.World;
     private readonly ClusterState _cluster = site.Cluster;
-    private readonly PolicyBook _book = new(ClusterState.Schema);
+    private readonly PolicyBook _book = new(site.Cluster.Schema);
     private ItemHistories _histories = ItemHistories.Empty;
 
     public ImmutableArray<Policy> Policies { get; private set; } = [];
@@ -31,7 +31,12 @@ internal sealed class PolicyService(Site site)
     public IReadOnlyList<VaultRecord> Vaults =>
         [
             .. from vault in _world.Registered.Values
-            select new VaultRecord(vault.Name, vault.Location, vault.PasswordFile, vault.Location.StartsWith('/') ? _world.Node : null),
+            select new VaultRecord(
+                vault.Name,
+                vault.Location,
+                vault.PasswordFile,
+                vault.Location.StartsWith('/') ? _world.Node : null
+            ),
         ];
 
     private bool CanFollow => !_world.RunsRelease;
@@ -43,7 +48,14 @@ internal sealed class PolicyService(Site site)
     public List<RetentionReport> Apply(IEnumerable<Intent> declared)
     {
         var (edition, roles) = (Edition(), _cluster.Roles);
-        var planner = new PolicyPlanner(Policies, edition.Vaults, edition.Inventory, ClusterState.Schema, canHeal: true, CanFollow);
+        var planner = new PolicyPlanner(
+            Policies,
+            edition.Vaults,
+            edition.Inventory,
+            _cluster.Schema,
+            canHeal: true,
+            CanFollow
+        );
         var batch = planner.Plan([.. declared.Select(one => PolicyFiles.Write(one, _world.Node))], _histories, roles);
         batch.ThrowIfInvalid(named: true);
         var preview = Preview([.. batch.Policies.Select(policy => policy.Identity)], ClaimChanges.After(batch, roles));
@@ -104,7 +116,12 @@ internal sealed class PolicyService(Site site)
         foreach (var policy in Policies)
         {
             if (CanFollow)
-                _histories = JobReconciliation.ContinueRoles(_histories, Compile(policy), _cluster.Roles, onlyIntact: true);
+                _histories = JobReconciliation.ContinueRoles(
+                    _histories,
+                    Compile(policy),
+                    _cluster.Roles,
+                    onlyIntact: true
+                );
             var plan = Compare(policy);
             var created = plan.Missing.Select(job => CanFollow ? JobDigest.Declare(job) : job.Declaration);
             _cluster.Apply(string.Join("\n---\n", created));
@@ -116,7 +133,12 @@ internal sealed class PolicyService(Site site)
     private JobReconciliation Compare(Policy policy)
     {
         var plan = JobReconciliation.Of(Compile(policy), _cluster.Roles, CanFollow);
-        return site.Mistake == Mistake.JobsStayAtOldVault ? plan with { Updates = plan.Updates.RemoveAll(Moves) } : plan;
+        return site.Mistake == Mistake.JobsStayAtOldVault
+            ? plan with
+            {
+                Updates = plan.Updates.RemoveAll(Moves),
+            }
+            : plan;
 
         bool Moves(RoleSpec role) => new Job(role).Location != new Job(_cluster.View.Roles[role.Name].Value).Location;
     }
@@ -127,11 +149,17 @@ internal sealed class PolicyService(Site site)
             where CanFollow
             let changes = new ClaimChanges(policies, vault.Location, _cluster.Roles, after)
             where changes.HasEffect
-            select RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), changes.Query) with { Vault = vault.Name },
+            select RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), changes.Query) with
+            {
+                Vault = vault.Name,
+            },
         ];
 
     private void Store(ImmutableArray<Policy> changed) =>
-        Policies = [.. Policies.ExceptBy(changed.Select(policy => policy.Identity), policy => policy.Identity), .. changed];
+        Policies = [
+            .. Policies.ExceptBy(changed.Select(policy => policy.Identity), policy => policy.Identity),
+            .. changed,
+        ];
 
     private PolicyBook.Edition Edition() =>
         _book.Of(Policies, [.. Vaults.Select(vault => vault.ForPolicies)], PolicyFiles.InventoryOf(_world), _histories);

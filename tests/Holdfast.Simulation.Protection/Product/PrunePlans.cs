@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Model.Retention;
 using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Worlds;
 using Holdfast.Vault.Keeping;
@@ -13,6 +15,8 @@ namespace Holdfast.Simulation.Protection.Product;
 /// <summary>Gives jobs their assignments as the agent does, and asks the product what a prune job forgets.</summary>
 internal sealed class PrunePlans(World world, Mistake mistake)
 {
+    private readonly ConditionalWeakTable<ClusterView, Dictionary<string, IReadOnlyList<RetentionClaim>?>> _claims = [];
+
     public WorkerAssignment Assign(ClusterView view, Job job) =>
         new()
         {
@@ -24,7 +28,7 @@ internal sealed class PrunePlans(World world, Mistake mistake)
             Node = world.Node,
             Cluster = World.ClusterId,
             HasBackupJob = true,
-            Claims = RetentionScope.ClaimsFor(view, job.Role.Name, job.Resource),
+            Claims = ClaimsFor(view, job),
             Properties = job.Resource.Properties,
         };
 
@@ -38,12 +42,18 @@ internal sealed class PrunePlans(World world, Mistake mistake)
     }
 
     /// <summary>Returns the IDs of what would be gone if a vault's prune jobs ran now, one after the other.</summary>
-    public HashSet<string> Rehearse(ClusterView view, MemoryVault vault, bool asRelease = false, string? formerLocation = null)
+    /// <param name="withMisdirected">Whether the jobs that still have a former location of the vault run too.</param>
+    public HashSet<string> Rehearse(
+        ClusterView view,
+        MemoryVault vault,
+        bool asRelease = false,
+        bool withMisdirected = false
+    )
     {
         HashSet<string> gone = [];
         foreach (var job in view.Roles.Values.Select(role => new Job(role.Value)))
         {
-            if (job is not { Options: PruneJob, IsEnabled: true } || (job.Location != vault.Location && job.Location != formerLocation))
+            if (job is not { Options: PruneJob, IsEnabled: true } || !IsOfVault(job))
                 continue;
             if (view.Ledgers.ContainsKey(job.Role.Name))
                 continue;
@@ -52,6 +62,9 @@ internal sealed class PrunePlans(World world, Mistake mistake)
         }
 
         return gone;
+
+        bool IsOfVault(Job job) =>
+            withMisdirected ? world.Locations[job.Location].Name == vault.Name : job.Location == vault.Location;
     }
 
     /// <summary>Returns a vault as the helper for previews sees it.</summary>
@@ -62,4 +75,12 @@ internal sealed class PrunePlans(World world, Mistake mistake)
             world.Now,
             TimeZoneInfo.Utc
         );
+
+    private IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, Job job)
+    {
+        var known = _claims.GetOrCreateValue(view);
+        return known.TryGetValue(job.Name, out var claims)
+            ? claims
+            : known[job.Name] = RetentionScope.ClaimsFor(view, job.Role.Name, job.Resource);
+    }
 }

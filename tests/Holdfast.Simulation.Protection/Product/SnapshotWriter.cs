@@ -27,6 +27,7 @@ internal sealed class SnapshotWriter(World world)
     public void Save(MemoryVault vault, Backup backup, string host, WorkerAssignment? job)
     {
         var disks = backup.Source.Kind == SourceKind.Disks ? backup.Paths : [];
+        var database = backup.Source.IsDatabase ? DatabaseFactsOf(backup) : null;
         var facts = new SnapshotFacts
         {
             Cluster = backup.IsOfOtherCluster ? "other" : World.ClusterId,
@@ -36,7 +37,7 @@ internal sealed class SnapshotWriter(World world)
             Volumes = [.. disks.Select(World.DiskId)],
             SharedVolumes = [.. world.Disks.Paths.Select(World.DiskId)],
             FileSystems = [.. disks.Select(path => (World.DiskId(path), world.DiskUuid(path)))],
-            Unknown = backup.Source.IsDatabase ? DatabaseFactsOf(backup).Format() : [],
+            Unknown = database?.Format() ?? [],
         };
         var snapshot = new Snapshot
         {
@@ -49,7 +50,10 @@ internal sealed class SnapshotWriter(World world)
             Facts = job is null || backup.IsOfRelease ? facts : job.WithOrigin(facts),
         };
         var position = vault.Files.FindLastIndex(file => file.Backup.Time <= backup.Time) + 1;
-        vault.Files.Insert(position, new(backup, snapshot) { Written = world.Now });
+        vault.Files.Insert(
+            position,
+            new(backup, snapshot) { Written = world.Now, Entry = database is null ? null : new(snapshot, database) }
+        );
     }
 
     private static IEnumerable<string> ItemTags(WorkerAssignment job) =>
@@ -71,7 +75,10 @@ internal sealed class SnapshotWriter(World world)
             SegmentBytes = SegmentBytes,
             Segments =
             [
-                .. from number in Enumerable.Range((int)backup.FirstSegment, (int)(backup.LastSegment - backup.FirstSegment + 1))
+                .. from number in Enumerable.Range(
+                    (int)backup.FirstSegment,
+                    (int)(backup.LastSegment - backup.FirstSegment + 1)
+                )
                 select new WalSegment(1, (ulong)number),
             ],
             Until = backup.Time,

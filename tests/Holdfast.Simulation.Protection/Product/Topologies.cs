@@ -21,11 +21,27 @@ internal static class Topologies
             AnsweredBy = world.Node,
             Store = "ok",
             Nodes = [new(world.Node, NodeKind.Member, true, true, "10.0.0.1", "up", NodeIntent.Active, 1, 1, [])],
-            Roles = [.. roles.Select(role => new RoleSummary(role.Name.Value, world.Node, "1.1", default, "online", "", default, "", []))],
+            Roles =
+            [
+                .. roles.Select(role => new RoleSummary(
+                    role.Name.Value,
+                    world.Node,
+                    "1.1",
+                    default,
+                    "online",
+                    "",
+                    default,
+                    "",
+                    []
+                )),
+            ],
             SharedVolumes =
             [
                 .. from path in world.Disks.Paths
-                select new SharedVolumeSummary(World.DiskId(path), world.Disks.Name, path, world.Node) { Uuid = world.DiskUuid(path) },
+                select new SharedVolumeSummary(World.DiskId(path), world.Disks.Name, path, world.Node)
+                {
+                    Uuid = world.DiskUuid(path),
+                },
             ],
             Warnings = [],
         };

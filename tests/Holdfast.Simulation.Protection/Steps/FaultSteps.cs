@@ -18,7 +18,9 @@ internal static class FaultSteps
         new("damage-vault", 2, Damage),
         new("roll-back-vault", 2, RollBack),
         new("lose-snapshot", 3, LoseSnapshot),
-        new("log-gap", 2, (site, _) => new("the spool loses a log segment", () => site.World.Database.Spooled = ++site.World.Database.Segment)),
+        new("log-gap", 2, (site, _) =>
+            new("the spool loses a log segment", () => site.World.Database.Spooled = ++site.World.Database.Segment)
+        ),
         new("replace-source", 2, ReplaceSource),
         new("unreadable-files", 2, UnreadableFiles),
         new("wrong-clock", 3, WrongClock),
@@ -43,18 +45,23 @@ internal static class FaultSteps
         if (random.Pick(vault.Files)?.Backup.Source is not { } source)
             return null;
         var since = site.World.Now.AddDays(-random.Next(1, 30));
-        return new(
-            $"vault {vault.Name} loses data of the backups of {source} since {Calendar.Describe(since)}",
-            () => vault.Change(file => file.Backup.Source == source && file.Written > since && !file.Backup.IsLog ? file with { HasHiddenDamage = true } : file)
+        return new($"vault {vault.Name} loses data of the backups of {source} since {Calendar.Describe(since)}", () =>
+            vault.Change(file =>
+                file.Backup.Source == source && file.Written > since && !file.Backup.IsLog
+                    ? file with
+                    {
+                        HasHiddenDamage = true,
+                    }
+                    : file
+            )
         );
     }
 
     private static PlannedStep RollBack(Site site, Random random)
     {
         var (vault, days) = (random.PickVault(site), random.Next(1, 20));
-        return new(
-            $"vault {vault.Name} is rolled back by {days} days",
-            () => vault.Lose(file => file.Written > site.World.Now.AddDays(-days), site.World.Now)
+        return new($"vault {vault.Name} is rolled back by {days} days", () =>
+            vault.Lose(file => file.Written > site.World.Now.AddDays(-days), site.World.Now)
         );
     }
 
@@ -62,34 +69,40 @@ internal static class FaultSteps
     {
         var vault = random.PickVault(site);
         return random.Pick(random.OneIn(2) ? vault.Files : vault.Files.TakeLast(4))?.Backup is { } lost
-            ? new($"vault {vault.Name} loses {lost}", () => vault.Lose(file => file.Backup.Id == lost.Id, site.World.Now))
+            ? new($"vault {vault.Name} loses {lost}", () =>
+                vault.Lose(file => file.Backup.Id == lost.Id, site.World.Now)
+            )
             : null;
     }
 
     private static PlannedStep ReplaceSource(Site site, Random random)
     {
         var source = random.OneIn(2) ? site.World.Database : site.World.Disks;
-        return new(
-            $"{source} is replaced by new data",
-            () =>
-            {
-                source.Generation++;
-                source.Spooled = source.Segment = 1;
-                site.Monitoring.NoteChange();
-            }
-        );
+        return new($"{source} is replaced by new data", () =>
+        {
+            source.Generation++;
+            source.Spooled = source.Segment = 1;
+            site.Monitoring.NoteChange();
+        });
     }
 
     private static PlannedStep UnreadableFiles(Site site, Random random)
     {
-        var (source, days) = (random.Pick(site.World.Sources.Where(one => !one.IsDatabase))!, random.Next(1, LongestDays));
-        return new($"some files of {source} are unreadable for {days} days", () => source.UnreadableUntil = site.World.Now.AddDays(days));
+        var (source, days) = (
+            random.Pick(site.World.Sources.Where(one => !one.IsDatabase))!,
+            random.Next(1, LongestDays)
+        );
+        return new($"some files of {source} are unreadable for {days} days", () =>
+            source.UnreadableUntil = site.World.Now.AddDays(days)
+        );
     }
 
     private static PlannedStep WrongClock(Site site, Random random)
     {
         var error = TimeSpan.FromDays(random.Next(-30, LongestDays)) + TimeSpan.FromMinutes(10);
-        return new($"the clock is wrong by {error.Days} days during the next night's backups", () => site.World.ClockError = error);
+        return new($"the clock is wrong by {error.Days} days during the next night's backups", () =>
+            site.World.ClockError = error
+        );
     }
 
     private static PlannedStep? SecondCluster(Site site, Random random)
@@ -103,8 +116,16 @@ internal static class FaultSteps
             for (var count = 0; count < 3; count++)
             {
                 site.World.Now += TimeSpan.FromSeconds(1);
-                var backup = new Backup(site.World.NewSnapshotId(), site.World.SourceIn(job.Item)!, site.World.Now) { IsOfOtherCluster = true };
-                site.Writer.Save(site.World.Locations[job.Location], backup, job.Options.SnapshotHost()!, site.Prunes.Assign(site.Cluster.View, job));
+                var backup = new Backup(site.World.NewSnapshotId(), site.World.SourceIn(job.Item)!, site.World.Now)
+                {
+                    IsOfOtherCluster = true,
+                };
+                site.Writer.Save(
+                    site.World.Locations[job.Location],
+                    backup,
+                    job.Options.SnapshotHost()!,
+                    site.Prunes.Assign(site.Cluster.View, job)
+                );
             }
         }
     }

@@ -30,7 +30,10 @@ internal static class HistorySteps
         return random.Pick(
             from policy in site.Record.Policies
             where policy.Vaults.Contains(vault.Name)
-            let matcher = new AdoptionMatcher(site.Service.Compile(site.Service.Require(policy.Name)), [site.World.Node])
+            let matcher = new AdoptionMatcher(
+                site.Service.Compile(site.Service.Require(policy.Name)),
+                [site.World.Node]
+            )
             from history in listed
             let points = histories[history.Id].Points.Select(point => point.Id).ToHashSet()
             let backups = vault.Files.Select(file => file.Backup).Where(backup => points.Contains(backup.Id)).ToList()
@@ -56,27 +59,29 @@ internal static class HistorySteps
         var vault = random.PickVault(site);
         if (site.World.RunsRelease || random.Pick(List(site, vault)) is not { } history)
             return null;
-        return new(
-            $"expire {history.Snapshots} unmanaged snapshots of {history.Host} in vault {vault.Name}",
-            () =>
+        return new($"expire {history.Snapshots} unmanaged snapshots of {history.Host} in vault {vault.Name}", () =>
+        {
+            try
             {
-                try
-                {
-                    var plan = site.Prunes.Open(site.Cluster.View, vault).PlanExpiry(history.Id, history.Newest, TimeSpan.FromDays(7));
-                    var forgotten = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet();
-                    if (forgotten.Count > history.Snapshots)
-                        throw new ViolationException(Invariant.PreviewCounts, $"The expiry removes {forgotten.Count} snapshots.");
-                    site.RetentionChecks.CheckExpiry(vault, forgotten);
-                    var files = vault.Files.FindAll(file => forgotten.Contains(file.Backup.Id));
-                    vault.NoteLoss(files, site.World.Now);
-                    JobRunner.Forget(vault, forgotten, [], plan.DeleteAfter);
-                }
-                catch (HoldfastException refused) when (refused.Code == "history.needed")
-                {
-                    // A log stays while its database has a base backup.
-                }
+                var plan = site
+                    .Prunes.Open(site.Cluster.View, vault)
+                    .PlanExpiry(history.Id, history.Newest, TimeSpan.FromDays(7));
+                var forgotten = plan.Forget.Select(snapshot => snapshot.Id).ToHashSet();
+                if (forgotten.Count > history.Snapshots)
+                    throw new ViolationException(
+                        Invariant.PreviewCounts,
+                        $"The expiry removes {forgotten.Count} snapshots."
+                    );
+                site.RetentionChecks.CheckExpiry(vault, forgotten, site.IsMisdirected);
+                var files = vault.Files.FindAll(file => forgotten.Contains(file.Backup.Id));
+                vault.NoteLoss(files, site.World.Now);
+                JobRunner.Forget(vault, forgotten, [], plan.DeleteAfter);
             }
-        );
+            catch (HoldfastException refused) when (refused.Code == "history.needed")
+            {
+                // A log stays while its database has a base backup.
+            }
+        });
     }
 
     private static PlannedStep BackUp(Site site, Random random)
@@ -84,9 +89,8 @@ internal static class HistorySteps
         var vault = random.PickVault(site);
         var source = random.Pick(site.World.Sources.Where(one => one.Kind != SourceKind.Disks))!;
         var host = source.IsDatabase ? source.Name : site.World.Node;
-        return new(
-            $"back up {source} to vault {vault.Name} by hand",
-            () => site.Writer.Save(vault, site.Writer.Read(source, site.World.Now), host, job: null)
+        return new($"back up {source} to vault {vault.Name} by hand", () =>
+            site.Writer.Save(vault, site.Writer.Read(source, site.World.Now), host, job: null)
         );
     }
 
@@ -96,15 +100,17 @@ internal static class HistorySteps
         if (random.Pick(vault.Files)?.Backup.Source is not { } source)
             return null;
         var since = site.World.Now.AddDays(random.OneIn(3) ? -365 : -random.Next(1, 10));
-        return new(
-            $"forget by hand what vault {vault.Name} has of {source} since {Calendar.Describe(since)}",
-            () => vault.Lose(file => file.Backup.Source == source && file.Backup.Time > since, site.World.Now)
+        return new($"forget by hand what vault {vault.Name} has of {source} since {Calendar.Describe(since)}", () =>
+            vault.Lose(file => file.Backup.Source == source && file.Backup.Time > since, site.World.Now)
         );
     }
 
     private static List<UnmanagedHistory> List(Site site, MemoryVault vault) =>
         [
             .. from history in RetentionReports.OfChange(site.Prunes.Open(site.Cluster.View, vault), new()).Unmanaged
-            select history with { Vault = vault.Name },
+            select history with
+            {
+                Vault = vault.Name,
+            },
         ];
 }

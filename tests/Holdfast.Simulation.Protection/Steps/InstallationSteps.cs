@@ -11,7 +11,10 @@ internal static class InstallationSteps
     private const int MaxDisks = 4;
 
     public static StepKind Upgrade { get; } =
-        new("upgrade", 0, (site, _) => site.World.RunsRelease ? new("upgrade", () => site.Change(() => { site.World.RunsRelease = false; })) : null);
+        new("upgrade", 0, (site, _) => site.World.RunsRelease ? new("upgrade", () => site.Change(() =>
+                    {
+                        site.World.RunsRelease = false;
+                    })) : null);
 
     public static IReadOnlyList<StepKind> All { get; } =
     [
@@ -26,16 +29,11 @@ internal static class InstallationSteps
     ];
 
     public static PlannedStep? Accept(Site site, MemoryVault vault) =>
-        site.Cluster.FindRefusal(vault) is not { } refusal
-            ? null
-            : new(
-                $"accept the new vault {vault.Name}",
-                () =>
-                {
-                    site.Cluster.Accept(refusal, vault);
-                    site.World.AcceptedVaults.Add(vault.Id);
-                }
-            );
+        site.Cluster.FindRefusal(vault) is not { } refusal ? null : new($"accept the new vault {vault.Name}", () =>
+            {
+                site.Cluster.Accept(refusal, vault);
+                site.World.AcceptedVaults.Add(vault.Id);
+            });
 
     public static PlannedStep? Repair(Site site, MemoryVault vault)
     {
@@ -46,7 +44,14 @@ internal static class InstallationSteps
             vault.HasDamageRecord = false;
             vault.Change(file =>
                 file.Snapshot.IsDamaged
-                    ? file with { Snapshot = file.Snapshot with { IsDamaged = false, Tags = [.. file.Snapshot.Tags, ReservedTags.Repaired] } }
+                    ? file with
+                    {
+                        Snapshot = file.Snapshot with
+                        {
+                            IsDamaged = false,
+                            Tags = [.. file.Snapshot.Tags, ReservedTags.Repaired],
+                        },
+                    }
                     : file
             );
         }
@@ -55,14 +60,21 @@ internal static class InstallationSteps
     private static PlannedStep Relocate(Site site, MemoryVault old, bool isCopied)
     {
         var world = site.World;
-        var vault = new MemoryVault(old.Name, world.NewLocation(old.Name), isCopied ? old.Id : $"id{world.NextNumber()}", old.PasswordFile)
+        var vault = new MemoryVault(
+            old.Name,
+            world.NewLocation(old.Name),
+            isCopied ? old.Id : $"id{world.NextNumber()}",
+            old.PasswordFile
+        )
         {
             Files = isCopied ? [.. old.Files] : [],
             HasDamageRecord = isCopied && old.HasDamageRecord,
             ChainBroken = isCopied ? old.ChainBroken : world.Now,
         };
         return new(
-            isCopied ? $"move vault {old.Name} to {vault.Location}" : $"replace vault {old.Name} by an empty one at {vault.Location}",
+            isCopied
+                ? $"move vault {old.Name} to {vault.Location}"
+                : $"replace vault {old.Name} by an empty one at {vault.Location}",
             () => Redirect(site, policy => policy.Vaults.Contains(old.Name), () => world.Register(vault))
         );
     }
@@ -70,25 +82,25 @@ internal static class InstallationSteps
     private static PlannedStep ChangePassword(Site site, Random random)
     {
         var vault = random.PickVault(site);
-        return new(
-            $"change the password of vault {vault.Name}",
-            () => Redirect(site, policy => policy.Vaults.Contains(vault.Name), () => vault.PasswordFile = $"/etc/holdfast/{site.World.NextNumber()}.key")
+        return new($"change the password of vault {vault.Name}", () =>
+            Redirect(
+                site,
+                policy => policy.Vaults.Contains(vault.Name),
+                () => vault.PasswordFile = $"/etc/holdfast/{site.World.NextNumber()}.key"
+            )
         );
     }
 
     private static PlannedStep RenameNode(Site site, Random random)
     {
         var name = $"node{site.World.NextNumber()}";
-        return new(
-            $"rename the node to {name}, and apply all policies with that name",
-            () =>
-            {
-                site.World.Node = name;
-                site.JobChecks.ForgetVaults();
-                site.Record.Restart(custody => custody.Source.Kind != SourceKind.Disks);
-                site.Apply([.. site.Record.Policies]);
-            }
-        );
+        return new($"rename the node to {name}, and apply all policies with that name", () =>
+        {
+            site.World.Node = name;
+            site.JobChecks.ForgetVaults();
+            site.Record.Restart(custody => custody.Source.Kind != SourceKind.Disks);
+            site.Apply([.. site.Record.Policies]);
+        });
     }
 
     private static PlannedStep? AddDisk(Site site, Random random)
@@ -103,7 +115,9 @@ internal static class InstallationSteps
                 () =>
                 {
                     // Jobs that wait for confirmation stay as they are, and the role gets new ones beside them.
-                    site.Record.Restart(custody => custody.Source == disks && site.Record.Unconfirmed.Contains(custody.Policy.Id));
+                    site.Record.Restart(custody =>
+                        custody.Source == disks && site.Record.Unconfirmed.Contains(custody.Policy.Id)
+                    );
                     disks.Paths = [.. disks.Paths, $"/srv/{disks}/disk{disks.Paths.Count}"];
                 }
             );

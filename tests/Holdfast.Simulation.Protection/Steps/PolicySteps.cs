@@ -14,7 +14,18 @@ internal static class PolicySteps
     private const int MaxPolicies = 4;
 
     // Few names, so that a new policy often gets that of a deleted one.
-    private static readonly string[] Names = ["gold", "silver", "bronze", "iron", "lead", "tin", "zinc", "steel", "brass"];
+    private static readonly string[] Names =
+    [
+        "gold",
+        "silver",
+        "bronze",
+        "iron",
+        "lead",
+        "tin",
+        "zinc",
+        "steel",
+        "brass",
+    ];
 
     public static StepKind Add { get; } = new("add-policy", 8, AddPolicy);
 
@@ -31,20 +42,19 @@ internal static class PolicySteps
         new("run-policy", 4, OnPolicy(Run)),
         new("edit-prune-job", 2, EditPruneJob),
         new("pause-prune-job", 2, PausePruneJob),
-        new("run-prune-jobs", 5, (site, _) => new("run all prune jobs", () => site.Runner.Run(job => job.Options is PruneJob))),
+        new("run-prune-jobs", 5, (site, _) =>
+            new("run all prune jobs", () => site.Runner.Run(job => job.Options is PruneJob))
+        ),
     ];
 
     public static PlannedStep? Confirm(Site site, Intent policy) =>
         site.World.RunsRelease || !site.Record.Unconfirmed.Contains(policy.Id)
             ? null
-            : new(
-                $"confirm policy {policy.Name}",
-                () => site.Change(() =>
+            : new($"confirm policy {policy.Name}", () => site.Change(() =>
                 {
                     site.Record.Confirm(policy);
                     return site.Service.Confirm(policy.Name);
-                })
-            );
+                }));
 
     private static Func<Site, Random, PlannedStep?> OnPolicy(Func<Site, Random, Intent, PlannedStep?> plan) =>
         (site, random) => random.Pick(site.Record.Policies) is { } policy ? plan(site, random, policy) : null;
@@ -56,15 +66,23 @@ internal static class PolicySteps
     {
         if (site.Record.Policies.Count >= MaxPolicies)
             return null;
-        var sources = Enumerable.Range(0, random.Next(1, 3)).Select(_ => random.OneIn(3) ? site.World.Database : random.Pick(site.World.Sources)!);
-        var policy = new Intent(FreeName(site, random), [.. sources.Distinct()], PickVaults(random), random.OneIn(2) ? Schedule.Daily : random.Pick(Schedule.All)!)
+        var sources = Enumerable
+            .Range(0, random.Next(1, 3))
+            .Select(_ => random.OneIn(3) ? site.World.Database : random.Pick(site.World.Sources)!);
+        var policy = new Intent(
+            FreeName(site, random),
+            [.. sources.Distinct()],
+            PickVaults(random),
+            random.OneIn(2) ? Schedule.Daily : random.Pick(Schedule.All)!
+        )
         {
             StatesRpo = !random.OneIn(5),
             UsesTrash = random.OneIn(3),
         };
 
         // A log job empties the spool, so a database can have only one.
-        var canSaveLog = policy.Sources.Contains(site.World.Database) && !site.Record.Policies.Exists(one => one.SavesLog);
+        var canSaveLog =
+            policy.Sources.Contains(site.World.Database) && !site.Record.Policies.Exists(one => one.SavesLog);
         policy = policy with { SavesLog = canSaveLog && !random.OneIn(3) };
         return Applying(site, policy with { Keep = PickKeep(site, random, policy) });
     }
@@ -84,37 +102,39 @@ internal static class PolicySteps
     private static PlannedStep? Rename(Site site, Random random, Intent policy)
     {
         var name = FreeName(site, random);
-        return site.World.RunsRelease
-            ? null
-            : new(
-                $"rename policy {policy.Name} to {name}",
-                () =>
-                {
-                    site.Record.Rename(policy, name);
-                    site.Change(() => site.Service.Rename(policy.Name, name));
-                }
-            );
+        return site.World.RunsRelease ? null : new($"rename policy {policy.Name} to {name}", () =>
+            {
+                site.Record.Rename(policy, name);
+                site.Change(() => site.Service.Rename(policy.Name, name));
+            });
     }
 
     private static PlannedStep Delete(Site site, Random random, Intent policy) =>
-        new(
-            $"delete policy {policy.Name}",
-            () =>
-            {
-                site.Record.Delete(policy);
-                site.Change(() => site.Service.Delete(policy.Name));
-            }
-        );
+        new($"delete policy {policy.Name}", () =>
+        {
+            site.Record.Delete(policy);
+            site.Change(() => site.Service.Delete(policy.Name));
+        });
 
     private static PlannedStep? MoveItem(Site site, Random random, Intent former)
     {
         var source = random.Pick(former.Sources)!;
-        if (former.Sources.Count == 1 || random.Pick(site.Record.Policies.Where(one => !one.Sources.Contains(source))) is not { } next)
+        if (
+            former.Sources.Count == 1
+            || random.Pick(site.Record.Policies.Where(one => !one.Sources.Contains(source))) is not { } next
+        )
             return null;
         return Applying(
             site,
-            former with { Sources = former.Sources.Remove(source), SavesLog = former.SavesLog && !source.IsDatabase },
-            next with { Sources = next.Sources.Add(source) }
+            former with
+            {
+                Sources = former.Sources.Remove(source),
+                SavesLog = former.SavesLog && !source.IsDatabase,
+            },
+            next with
+            {
+                Sources = next.Sources.Add(source),
+            }
         );
     }
 
@@ -126,16 +146,16 @@ internal static class PolicySteps
         if (PickPruneJob(site, random) is not var (custody, job))
             return null;
         var keep = custody.Policy.Keep with { Last = 60 };
-        var keys = job.Resource.Properties.SetItem("keep", PropertyValue.Of(keep.Write().ToImmutableSortedDictionary()));
-        return new(
-            $"edit job {job.Name} to keep {keep}",
-            () =>
-            {
-                custody.EditedKeep = keep;
-                site.Record.Unconfirmed.Add(custody.Policy.Id);
-                site.Change(() => site.Cluster.Write([JobDigest.WithKeys(job.Role, keys)]));
-            }
+        var keys = job.Resource.Properties.SetItem(
+            "keep",
+            PropertyValue.Of(keep.Write().ToImmutableSortedDictionary())
         );
+        return new($"edit job {job.Name} to keep {keep}", () =>
+        {
+            custody.EditedKeep = keep;
+            site.Record.Unconfirmed.Add(custody.Policy.Id);
+            site.Change(() => site.Cluster.Write([JobDigest.WithKeys(job.Role, keys)]));
+        });
     }
 
     private static PlannedStep? PausePruneJob(Site site, Random random)
@@ -144,25 +164,18 @@ internal static class PolicySteps
             return Resume(site);
         if (PickPruneJob(site, random) is not var (custody, job))
             return null;
-        return new(
-            $"pause job {job.Name}",
-            () =>
-            {
-                custody.IsPaused = true;
-                site.Cluster.Pause(job);
-            }
-        );
+        return new($"pause job {job.Name}", () =>
+        {
+            custody.IsPaused = true;
+            site.Cluster.Pause(job);
+        });
     }
 
-    public static PlannedStep Resume(Site site) =>
-        new(
-            "resume all jobs",
-            () =>
-            {
-                site.Record.Custodies.ForEach(custody => custody.IsPaused = false);
-                site.Cluster.ResumeAll();
-            }
-        );
+    public static PlannedStep Resume(Site site) => new("resume all jobs", () =>
+        {
+            site.Record.Custodies.ForEach(custody => custody.IsPaused = false);
+            site.Cluster.ResumeAll();
+        });
 
     private static (Custody, Product.Job)? PickPruneJob(Site site, Random random) =>
         random.Pick(site.Record.Custodies) is { } custody

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Databases;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Vault.Snapshots;
 
@@ -6,6 +7,9 @@ namespace Holdfast.Simulation.Protection.Worlds;
 /// <summary>A snapshot in a vault. The product sees only <paramref name="Snapshot"/>, the checks the rest.</summary>
 internal sealed record SnapshotFile(Backup Backup, Snapshot Snapshot)
 {
+    /// <summary>Gets it as the log job reads it; null if it is of no database.</summary>
+    public DatabaseSnapshot? Entry { get; init; }
+
     public DateTimeOffset Written { get; init; }
 
     /// <summary>Gets until when it is in the trash; null if it is not.</summary>

@@ -33,7 +33,12 @@ internal sealed class World
     public Source Database { get; } = new("orders", SourceKind.Database, "/var/lib/orders");
 
     public IReadOnlyList<Source> Sources =>
-        field ??= [new("docs", SourceKind.Directory, "/srv/docs"), new("mail", SourceKind.Directory, "/srv/mail"), Disks, Database];
+        field ??= [
+            new("docs", SourceKind.Directory, "/srv/docs"),
+            new("mail", SourceKind.Directory, "/srv/mail"),
+            Disks,
+            Database,
+        ];
 
     public Dictionary<string, MemoryVault> Locations { get; } = [];
 
@@ -43,7 +48,8 @@ internal sealed class World
 
     public static string DiskId(string path) => path["/srv/".Length..];
 
-    public string DiskUuid(string path) => $"{Path.GetFileName(path)}-{(path == Disks.Paths[0] ? Disks.Generation : 0)}";
+    public string DiskUuid(string path) =>
+        $"{Path.GetFileName(path)}-{(path == Disks.Paths[0] ? Disks.Generation : 0)}";
 
     public int NextNumber() => ++_numbers;
 

@@ -1,0 +1,45 @@
+using Holdfast.Simulation.Protection.Campaigns;
+using Holdfast.Simulation.Protection.Checks;
+using Holdfast.Simulation.Protection.Steps;
+
+namespace Holdfast.Simulation.Protection.Tests;
+
+[Tier(Tier.Quick), Area(Area.Simulation)]
+public sealed class CampaignTests
+{
+    [Fact]
+    public void A_year_of_changes_and_faults_breaks_no_invariant()
+    {
+        var result = Campaign.Run(first: 1, Tier.IsLong ? 200 : 3);
+
+        Assert.True(result.Failure is null, result.ToString());
+        Assert.DoesNotContain(0, (long[])[result.Counts.Expired, result.Counts.Previewed, result.Counts.ClosedAlerts]);
+        if (Tier.IsLong)
+            Assert.Equal(
+                StepKind.All.Select(kind => kind.Name).Order(StringComparer.Ordinal),
+                result.Counts.Steps.Keys
+            );
+    }
+
+    [Theory]
+    [InlineData(Mistake.PruneIgnoresOtherPolicies, Invariant.KeptStays)]
+    [InlineData(Mistake.JobsStayAtOldVault, Invariant.JobsMatchPolicies)]
+    [InlineData(Mistake.VerdictTrustsRuns, Invariant.ProtectedRestores)]
+    [InlineData(Mistake.RenameStartsNewHistory, Invariant.ManagedOrListed)]
+    [Slow]
+    internal void A_fault_of_the_release_that_is_put_back_is_found(Mistake mistake, Invariant broken) =>
+        Assert.Contains(Enumerable.Range(1, 30), seed => Scenario.Of(seed).Play(mistake).Failure?.Invariant == broken);
+
+    [Fact]
+    [Slow]
+    public void A_failing_seed_is_reduced_to_the_same_few_steps_each_time()
+    {
+        var result = Campaign.Run(first: 1, count: 30, Mistake.JobsStayAtOldVault);
+
+        Assert.InRange(result.Failure!.Steps.Count, 2, 4);
+        Assert.Equal(
+            result.ToString(),
+            Campaign.Run(result.FailingSeed!.Value, 1, Mistake.JobsStayAtOldVault).ToString()
+        );
+    }
+}
