@@ -87,7 +87,6 @@ internal sealed class Site
         if (World.RunsRelease)
             return;
 
-        JobChecks.CheckJobs(Cluster.Jobs);
         foreach (var vault in World.Registered.Values)
         {
             var added = Prunes.Rehearse(Cluster.View, vault);
@@ -107,6 +106,8 @@ internal sealed class Site
                 IsMisdirected
             );
         }
+
+        JobChecks.CheckJobs(Cluster.Jobs);
     }
 
     /// <summary>Makes a change that has no preview, and so must expire nothing.</summary>
