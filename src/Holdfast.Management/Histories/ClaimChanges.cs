@@ -10,19 +10,33 @@ namespace Holdfast.Management.Histories;
 internal sealed class ClaimChanges
 {
     private readonly List<RetentionClaim> _before;
+    private readonly bool _changesMisdirected;
 
     /// <param name="policies">The IDs of the policies that change.</param>
     /// <param name="before">All present roles.</param>
     /// <param name="after">All roles after the change.</param>
+    /// <param name="registered">The locations of all registered vaults.</param>
     public ClaimChanges(
         IReadOnlyList<string> policies,
         string vault,
         IEnumerable<RoleSpec> before,
-        IEnumerable<RoleSpec> after
+        IEnumerable<RoleSpec> after,
+        IReadOnlyCollection<string>? registered = null
     )
     {
         _before = ClaimsOf(before);
         Query = new(Job: null, policies, ClaimsOf(after));
+
+        // A job at a former location still keeps a database's shared backups in the vault that has moved.
+        _changesMisdirected = MisdirectedIn(before).Except(MisdirectedIn(after)).Any();
+
+        IEnumerable<string> MisdirectedIn(IEnumerable<RoleSpec> roles) =>
+            RetentionClaims
+                .Of(roles.Where(role => policies.Contains(PolicyPlan.PolicyIdOf(role))), location =>
+                    registered?.Contains(location) == false
+                )
+                .Where(claim => claim.IsDatabase)
+                .Select(Describe);
 
         List<RetentionClaim> ClaimsOf(IEnumerable<RoleSpec> roles) =>
             RetentionClaims.Of(roles.Where(role => policies.Contains(PolicyPlan.PolicyIdOf(role))), location =>
@@ -33,7 +47,8 @@ internal sealed class ClaimChanges
     public RetentionQuery Query { get; }
 
     /// <summary>Gets whether the change can affect any snapshot.</summary>
-    public bool HasEffect => !_before.Select(Describe).ToHashSet().SetEquals(Query.Claims!.Select(Describe));
+    public bool HasEffect =>
+        _changesMisdirected || !_before.Select(Describe).ToHashSet().SetEquals(Query.Claims!.Select(Describe));
 
     /// <summary>Gets whether a point that is kept now could expire, whatever the vault holds.</summary>
     public bool KeepsLess =>

@@ -47,7 +47,13 @@ internal sealed class RetentionPreviews(
         List<string> ids = [.. changed.Select(policy => policy.Id)];
         var affected =
             from vault in vaults.All.DistinctBy(vault => vault.Location)
-            let changes = new ClaimChanges(ids, vault.Location, before, after)
+            let changes = new ClaimChanges(
+                ids,
+                vault.Location,
+                before,
+                after,
+                [.. vaults.All.Select(one => one.Location)]
+            )
             where changes.HasEffect
             select CountAsync(vault, changes);
         var all = await Task.WhenAll(affected);

@@ -15,6 +15,10 @@ public sealed class ReplacedPruneJobTests
         Assert.Equal(expected, changes.HasEffect);
     }
 
+    [Fact]
+    public void Deleting_a_database_policy_whose_jobs_have_a_former_location_is_previewed() =>
+        Assert.True(new ClaimChanges(["gold"], "/moved", JobsOn("a"), [], registered: ["/moved"]).HasEffect);
+
     private static RoleSpec[] JobsOn(string node)
     {
         var database = new PolicyThing

@@ -147,7 +147,13 @@ internal sealed class PolicyService(Site site)
         [
             .. from vault in _world.Registered.Values
             where CanFollow
-            let changes = new ClaimChanges(policies, vault.Location, _cluster.Roles, after)
+            let changes = new ClaimChanges(
+                policies,
+                vault.Location,
+                _cluster.Roles,
+                after,
+                [.. Vaults.Select(one => one.Location)]
+            )
             where changes.HasEffect
             select RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), changes.Query) with
             {
