@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+using Holdfast.Agent.Jobs;
+using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Model.Retention;
+using Holdfast.Simulation.Protection.Campaigns;
+using Holdfast.Simulation.Protection.Worlds;
+using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Jobs;
+
+namespace Holdfast.Simulation.Protection.Product;
+
+/// <summary>Gives jobs their assignments as the agent does, and asks the product what a prune job forgets.</summary>
+internal sealed class PrunePlans(World world, Mistake mistake)
+{
+    private readonly ConditionalWeakTable<ClusterView, Dictionary<string, IReadOnlyList<RetentionClaim>?>> _claims = [];
+
+    public WorkerAssignment Assign(ClusterView view, Job job) =>
+        new()
+        {
+            Job = job.Name,
+            Run = $"run{world.NextNumber()}",
+            Due = world.Now,
+            Attempt = 1,
+            Epoch = "1.1",
+            Node = world.Node,
+            Cluster = World.ClusterId,
+            HasBackupJob = true,
+            Claims = ClaimsFor(view, job),
+            Properties = job.Resource.Properties,
+        };
+
+    /// <param name="asRelease">Whether to prune by host alone. Without claims, the product still does that.</param>
+    public ForgetPlan Plan(ClusterView view, Job job, IReadOnlyList<Snapshot> snapshots, bool asRelease)
+    {
+        var assignment = Assign(view, job);
+        if (asRelease || mistake == Mistake.PruneIgnoresOtherPolicies)
+            assignment = assignment with { Claims = null };
+        return new VaultRetention(snapshots, assignment, world.Now, TimeZoneInfo.Utc).Plan((PruneJob)job.Options);
+    }
+
+    /// <summary>Returns the IDs of what would be gone if a vault's prune jobs ran now, one after the other.</summary>
+    /// <param name="withMisdirected">Whether the jobs that still have a former location of the vault run too.</param>
+    public HashSet<string> Rehearse(
+        ClusterView view,
+        MemoryVault vault,
+        bool asRelease = false,
+        bool withMisdirected = false
+    )
+    {
+        HashSet<string> gone = [];
+        foreach (var job in view.Roles.Values.Select(role => new Job(role.Value)))
+        {
+            if (job is not { Options: PruneJob, IsEnabled: true } || !IsOfVault(job))
+                continue;
+            if (view.Ledgers.ContainsKey(job.Role.Name))
+                continue;
+            var left = vault.Files.Select(file => file.Snapshot).Where(snapshot => !gone.Contains(snapshot.Id));
+            gone.UnionWith(Plan(view, job, [.. left], asRelease).Forget.Select(snapshot => snapshot.Id));
+        }
+
+        return gone;
+
+        bool IsOfVault(Job job) =>
+            withMisdirected ? world.Locations[job.Location].Name == vault.Name : job.Location == vault.Location;
+    }
+
+    /// <summary>Returns a vault as the helper for previews sees it.</summary>
+    public VaultRetention Open(ClusterView view, MemoryVault vault) =>
+        new(
+            vault.Files.ConvertAll(file => file.Snapshot),
+            RetentionScope.ContextOf(view, vault.Location, job: null, world.Now),
+            world.Now,
+            TimeZoneInfo.Utc
+        );
+
+    private IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, Job job)
+    {
+        var known = _claims.GetOrCreateValue(view);
+        return known.TryGetValue(job.Name, out var claims)
+            ? claims
+            : known[job.Name] = RetentionScope.ClaimsFor(view, job.Role.Name, job.Resource);
+    }
+}
