@@ -58,6 +58,28 @@ internal sealed class ClaimChanges
                 : old.IsDatabase
         );
 
+    /// <summary>
+    /// Asks what is unmanaged in a vault. A job that waits at a former location still manages its snapshots there.
+    /// </summary>
+    public static RetentionQuery QueryUnmanaged(
+        IEnumerable<CompiledPolicy> policies,
+        string vault,
+        IReadOnlyCollection<RoleSpec> roles
+    )
+    {
+        var redirected = (
+            from job in policies.SelectMany(policy => policy.Jobs)
+            where LocationOf(job.Role) == vault
+            join role in roles on job.Name equals role.Name.Value
+            where LocationOf(role) != vault
+            select JobDigest.WithKeys(role, JobDigest.KeysOf(role).SetItem("vault", PropertyValue.Of(vault)))
+        ).ToList();
+        List<string> ids = [.. redirected.Select(PolicyPlan.PolicyIdOf).OfType<string>().Distinct()];
+        return new ClaimChanges(ids, vault, roles, After(roles, redirected, [])).Query;
+
+        static string? LocationOf(RoleSpec role) => JobDigest.KeysOf(role).GetValueOrDefault("vault")?.Text;
+    }
+
     /// <summary>Returns the roles as they are once a batch has been applied.</summary>
     public static IEnumerable<RoleSpec> After(PolicyBatch batch, IEnumerable<RoleSpec> roles) =>
         After(roles, batch.Compiled.SelectMany(policy => policy.Jobs, (_, job) => job.Role), batch.Retiring);

@@ -31,7 +31,8 @@ internal sealed class UnmanagedService(
         {
             try
             {
-                var report = await previews.AskAsync(vault, RetentionPreviews.NodeOf(vault, roles), new(), token);
+                var query = ClaimChanges.QueryUnmanaged(policies.All.Select(policies.Compile), vault.Location, roles);
+                var report = await previews.AskAsync(vault, RetentionPreviews.NodeOf(vault, roles), query, token);
                 histories.AddRange(report.Unmanaged);
             }
             catch (HoldfastException error) when (name is null && error.Code != "format.not-yet")

@@ -34,6 +34,7 @@ internal static class RecoveryWindow
                     EndOf(entry) <= start
                     && entry.Snapshot.ToPoint().IsSound
                     && !logs.Exists(log => entry.LogRules?.Bypasses(log, entry) == true)
+                    && Precedes(entry, logs.Where(log => log.Snapshot.Time > start))
                 )
                     break;
             }
@@ -49,6 +50,10 @@ internal static class RecoveryWindow
         chain.Select(entry => entry.Snapshot.Facts.LogWindowStart).LastOrDefault(time => time is not null) is { } start
             ? gaps.Where(gap => EndOf(gap.NextBase) > start)
             : gaps;
+
+    // A clock that was behind may have dated it, so the positions in the log decide.
+    private static bool Precedes(DatabaseSnapshot backup, IEnumerable<DatabaseSnapshot> logs) =>
+        backup.LogRules?.PlanRetention([backup]) is not { } whyNeeded || logs.All(log => whyNeeded(log) is not null);
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) =>
         backup.DataTime is { } stop && stop > backup.Snapshot.Time ? stop : backup.Snapshot.Time;

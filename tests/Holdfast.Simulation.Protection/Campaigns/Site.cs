@@ -102,8 +102,7 @@ internal sealed class Site
             Counts.Previewed += added.Count;
             RetentionChecks.CheckUnmanaged(
                 vault,
-                [.. Unmanaged(vault).SelectMany(history => history.Points, (_, point) => point.Id)],
-                IsMisdirected
+                [.. Unmanaged(vault).SelectMany(history => history.Points, (_, point) => point.Id)]
             );
         }
 
@@ -125,13 +124,18 @@ internal sealed class Site
             return Service.Apply(policies);
         });
 
-    /// <summary>Whether an item has a job at a former location, so that its rules may not run in the vault.</summary>
-    public bool IsMisdirected(Custody custody) =>
-        JobChecks.JobsOf(custody, Cluster.Jobs).Exists(job => job.Location != World.Registered[custody.Vault].Location);
-
+    /// <summary>Returns the points of each history that is listed as unmanaged.</summary>
     public List<History> Unmanaged(MemoryVault vault)
     {
-        var opened = Prunes.Open(Cluster.View, vault);
-        return [.. opened.PlannerFor(opened.Claims).FindUnmanaged()];
+        var points = Prunes.Open(Cluster.View, vault).Points;
+        return
+        [
+            .. from listed in Service.ListUnmanaged(vault)
+            join history in History.Group(points) on listed.Id equals history.Id
+            select history with
+            {
+                Points = [.. history.Points.Where(point => point.Time >= listed.Oldest)],
+            },
+        ];
     }
 }

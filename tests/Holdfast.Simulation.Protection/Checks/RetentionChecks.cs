@@ -43,9 +43,9 @@ internal sealed class RetentionChecks(World world, Record record)
     }
 
     /// <summary>Checks the expiry of an unmanaged history.</summary>
-    public void CheckExpiry(MemoryVault vault, HashSet<string> forgotten, Predicate<Custody> isMisdirected)
+    public void CheckExpiry(MemoryVault vault, HashSet<string> forgotten)
     {
-        foreach (var custody in CustodiesOf(vault).Where(custody => !isMisdirected(custody)))
+        foreach (var custody in CustodiesOf(vault))
         {
             var files = vault.Files.FindAll(file => file.IsLive && file.Backup.Source == custody.Source);
             CheckRules(custody, files, forgotten, Invariant.KeptStays);
@@ -73,7 +73,7 @@ internal sealed class RetentionChecks(World world, Record record)
             );
     }
 
-    public void CheckUnmanaged(MemoryVault vault, HashSet<string> listed, Predicate<Custody> isMisdirected)
+    public void CheckUnmanaged(MemoryVault vault, HashSet<string> listed)
     {
         var custodies = CustodiesOf(vault);
         foreach (var backup in vault.Files.Where(file => file.IsLive).Select(file => file.Backup))
@@ -88,7 +88,7 @@ internal sealed class RetentionChecks(World world, Record record)
             }
             else if (backup.IsOfOtherCluster)
                 throw new ViolationException(Invariant.ManagedOrListed, $"{backup} is offered for expiry.");
-            else if (custodies.Find(custody => custody.Owns(backup) && !isMisdirected(custody)) is { } owner)
+            else if (custodies.Find(custody => custody.Owns(backup)) is { } owner)
                 throw new ViolationException(
                     Invariant.ManagedOrListed,
                     $"{backup} belongs to {owner}, but is listed as unmanaged."

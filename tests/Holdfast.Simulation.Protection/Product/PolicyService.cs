@@ -110,6 +110,13 @@ internal sealed class PolicyService(Site site)
         return preview;
     }
 
+    public List<UnmanagedHistory> ListUnmanaged(MemoryVault vault)
+    {
+        var query = ClaimChanges.QueryUnmanaged(Policies.Select(Compile), vault.Location, _cluster.Roles);
+        var report = RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), query);
+        return [.. report.Unmanaged.Select(history => history with { Vault = vault.Name })];
+    }
+
     /// <summary>Does one round of <c>PolicyKeeper</c>.</summary>
     public void Reconcile()
     {

@@ -1,11 +1,8 @@
-using Holdfast.Contracts.Policies;
 using Holdfast.Management.Histories;
 using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Checks;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Product;
-using Holdfast.Simulation.Protection.Worlds;
-using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Simulation.Protection.Steps;
 
@@ -26,7 +23,7 @@ internal static class HistorySteps
             return null;
         var vault = random.PickVault(site);
         var histories = site.Unmanaged(vault).ToDictionary(history => history.Id);
-        var listed = List(site, vault);
+        var listed = site.Service.ListUnmanaged(vault);
         return random.Pick(
             from policy in site.Record.Policies
             where policy.Vaults.Contains(vault.Name)
@@ -57,7 +54,7 @@ internal static class HistorySteps
     private static PlannedStep? Expire(Site site, Random random)
     {
         var vault = random.PickVault(site);
-        if (site.World.RunsRelease || random.Pick(List(site, vault)) is not { } history)
+        if (site.World.RunsRelease || random.Pick(site.Service.ListUnmanaged(vault)) is not { } history)
             return null;
         return new($"expire {history.Snapshots} unmanaged snapshots of {history.Host} in vault {vault.Name}", () =>
         {
@@ -72,7 +69,7 @@ internal static class HistorySteps
                         Invariant.PreviewCounts,
                         $"The expiry removes {forgotten.Count} snapshots."
                     );
-                site.RetentionChecks.CheckExpiry(vault, forgotten, site.IsMisdirected);
+                site.RetentionChecks.CheckExpiry(vault, forgotten);
                 var files = vault.Files.FindAll(file => forgotten.Contains(file.Backup.Id));
                 vault.NoteLoss(files, site.World.Now);
                 JobRunner.Forget(vault, forgotten, [], plan.DeleteAfter);
@@ -104,13 +101,4 @@ internal static class HistorySteps
             vault.Lose(file => file.Backup.Source == source && file.Backup.Time > since, site.World.Now)
         );
     }
-
-    private static List<UnmanagedHistory> List(Site site, MemoryVault vault) =>
-        [
-            .. from history in RetentionReports.OfChange(site.Prunes.Open(site.Cluster.View, vault), new()).Unmanaged
-            select history with
-            {
-                Vault = vault.Name,
-            },
-        ];
 }

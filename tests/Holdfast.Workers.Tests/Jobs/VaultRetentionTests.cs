@@ -87,6 +87,17 @@ public sealed class VaultRetentionTests
     }
 
     [Fact]
+    public void A_base_backup_that_is_dated_too_early_does_not_end_the_window()
+    {
+        var policy = OfDatabase("gold", "within=3d") with { HasLogs = true };
+        var backdated = Base(99, "gold") with { Time = TimeOf(95), Id = "backdated" };
+        var facts = backdated.Facts.Unknown.Where(fact => !fact.Contains("stop-time", StringComparison.Ordinal));
+        backdated = backdated with { Facts = backdated.Facts with { Unknown = [.. facts] } };
+
+        Assert.Equal("", Forgotten([Base(94, "gold"), backdated, Log(98), Log(99), Base(100, "gold")], policy));
+    }
+
+    [Fact]
     public void A_short_window_leaves_the_log_of_a_longer_one()
     {
         var brief = OfDatabase("brief", "within=1d") with { HasLogs = true };

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -28,7 +29,10 @@ internal static class RetentionReports
         var claims = (query.Claims ?? []).Select(WithFailedTests).ToList();
         var before = vault.PlannerFor(vault.Claims);
         var after = vault.PlannerFor([.. vault.Claims.Except(changed), .. claims]);
-        var (due, expired) = (before.FindExpired(), after.FindExpired());
+        var (due, expired) =
+            changed.Count + claims.Count > 0
+                ? (before.FindExpired(), after.FindExpired())
+                : (FrozenSet<string>.Empty, FrozenSet<string>.Empty);
 
         var expiring = vault.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)).ToList();
         var own = claims.SelectMany(after.PointsOf).DistinctBy(point => point.Id).ToList();
