@@ -27,17 +27,8 @@ internal static class RecoveryWindow
             var logs = databases.Where(log => !log.IsBase && (log.Facts.Id, log.Facts.Name) == chain.Key).ToList();
             if (logs.Count == 0 || chain.Concat(logs).All(entry => entry.Snapshot.Time <= start))
                 continue;
-            foreach (var entry in chain)
-            {
+            foreach (var entry in Select([.. chain], logs, start))
                 yield return entry.Snapshot.Id;
-                if (
-                    EndOf(entry) <= start
-                    && entry.Snapshot.ToPoint().IsSound
-                    && !logs.Exists(log => entry.LogRules?.Bypasses(log, entry) == true)
-                    && Precedes(entry, logs.Where(log => log.Snapshot.Time > start))
-                )
-                    break;
-            }
         }
     }
 
@@ -51,9 +42,32 @@ internal static class RecoveryWindow
             ? gaps.Where(gap => EndOf(gap.NextBase) > start)
             : gaps;
 
-    // A clock that was behind may have dated it, so the positions in the log decide.
-    private static bool Precedes(DatabaseSnapshot backup, IEnumerable<DatabaseSnapshot> logs) =>
-        backup.LogRules?.PlanRetention([backup]) is not { } whyNeeded || logs.All(log => whyNeeded(log) is not null);
+    // A clock that was behind may have dated a base backup, so its position in the log must agree with its time.
+    private static IEnumerable<DatabaseSnapshot> Select(
+        List<DatabaseSnapshot> bases,
+        List<DatabaseSnapshot> logs,
+        DateTimeOffset start
+    )
+    {
+        var last = bases.FindIndex(entry =>
+            EndOf(entry) <= start
+            && entry.Snapshot.ToPoint().IsSound
+            && !IsAbandoned(entry)
+            && logs.Where(log => log.Snapshot.Time > start).All(Follows(entry))
+        );
+        if (last < 0)
+            return bases;
+        var first = logs.FirstOrDefault(Follows(bases[last]));
+        return bases.Where(
+            (entry, index) => index <= last || (first is not null && !Follows(entry)(first) && !IsAbandoned(entry))
+        );
+
+        bool IsAbandoned(DatabaseSnapshot entry) => logs.Exists(log => entry.LogRules?.Bypasses(log, entry) == true);
+    }
+
+    /// <summary>Returns whether a log lies after a base backup.</summary>
+    private static Func<DatabaseSnapshot, bool> Follows(DatabaseSnapshot backup) =>
+        backup.LogRules?.PlanRetention([backup]) is { } whyNeeded ? log => whyNeeded(log) is not null : _ => true;
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) =>
         backup.DataTime is { } stop && stop > backup.Snapshot.Time ? stop : backup.Snapshot.Time;

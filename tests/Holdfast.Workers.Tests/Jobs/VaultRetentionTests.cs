@@ -86,11 +86,11 @@ public sealed class VaultRetentionTests
         Assert.Equal(unmanaged, Change([Files(1)], [declared], new()).Unmanaged.Count);
     }
 
-    [Fact]
-    public void A_base_backup_that_is_dated_too_early_does_not_end_the_window()
+    [Theory, InlineData(95), InlineData(80)]
+    public void A_base_backup_that_is_dated_too_early_neither_ends_the_window_nor_expires(int day)
     {
         var policy = OfDatabase("gold", "within=3d") with { HasLogs = true };
-        var backdated = Base(99, "gold") with { Time = TimeOf(95), Id = "backdated" };
+        var backdated = Base(99, "gold") with { Time = TimeOf(day), Id = "backdated" };
         var facts = backdated.Facts.Unknown.Where(fact => !fact.Contains("stop-time", StringComparison.Ordinal));
         backdated = backdated with { Facts = backdated.Facts with { Unknown = [.. facts] } };
 
@@ -179,6 +179,18 @@ public sealed class VaultRetentionTests
 
         Assert.Equal("base-1", Assert.Single(report.Expiring).Id);
         Assert.True(Assert.Single(report.Unmanaged) is { Owner: "policy/archive", WasManaged: true });
+    }
+
+    [Fact]
+    public void A_preview_counts_a_base_backup_that_stays_only_as_long_as_its_log()
+    {
+        Snapshot[] all = [Base(60, "gold"), Log(61), Base(90, "other"), Base(100, "gold")];
+        var archiving = OfDatabase("other", "within=1d") with { HasLogs = true };
+        RetentionClaim[] before = [OfDatabase("gold", "within=30d"), archiving with { HasLogs = false }];
+
+        var report = Change(all, before, new(Policies: ["other"], Claims: [archiving]));
+
+        Assert.Equal((1, "base-60"), (report.LogSnapshots, Assert.Single(report.Expiring).Id));
     }
 
     [Fact]

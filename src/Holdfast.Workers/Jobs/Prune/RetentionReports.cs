@@ -28,10 +28,11 @@ internal static class RetentionReports
         var changed = vault.Claims.Where(claim => query.Policies?.Contains(claim.Policy) == true).ToList();
         var claims = (query.Claims ?? []).Select(WithFailedTests).ToList();
         var before = vault.PlannerFor(vault.Claims);
-        var after = vault.PlannerFor([.. vault.Claims.Except(changed), .. claims]);
+        List<RetentionClaim> next = [.. vault.Claims.Except(changed), .. claims];
+        var after = vault.PlannerFor(next);
         var (due, expired) =
             changed.Count + claims.Count > 0
-                ? (before.FindExpired(), after.FindExpired())
+                ? (vault.FindExpired(vault.Claims), vault.FindExpired(next))
                 : (FrozenSet<string>.Empty, FrozenSet<string>.Empty);
 
         var expiring = vault.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)).ToList();

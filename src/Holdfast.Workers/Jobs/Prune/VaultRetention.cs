@@ -43,6 +43,18 @@ internal sealed class VaultRetention
     public RetentionPlanner PlannerFor(IReadOnlyList<RetentionClaim> claims) =>
         new(Points, claims, _chains, _now, _zone);
 
+    /// <summary>Returns the IDs of what is gone once the prune jobs of these claims have settled.</summary>
+    public IReadOnlySet<string> FindExpired(IReadOnlyList<RetentionClaim> claims)
+    {
+        var expired = PlannerFor(claims).FindExpired();
+        if (!Points.Any(point => point.Type == PointType.Log && expired.Contains(point.Id)))
+            return expired;
+
+        // Without its log, a base backup no longer leads into a recovery window, so the next run may remove it.
+        var rest = new VaultRetention([.. _all.Where(one => !expired.Contains(one.Id))], _context, _now, _zone);
+        return expired.Union(rest.FindExpired(claims)).ToHashSet();
+    }
+
     /// <summary>Decides what a run of the context's prune job forgets.</summary>
     /// <exception cref="HoldfastException"><c>forget.removes-all</c>, or a code for a key that is invalid.</exception>
     public ForgetPlan Plan(PruneJob job)
