@@ -22,6 +22,13 @@ public sealed class CampaignTests
     }
 
     [Theory]
+    [InlineData(191)] // A vault is replaced before the upgrade, and two policies share a database in it.
+    [InlineData(295)] // A log job is redirected to an older copy of its vault.
+    [Slow]
+    public void A_rare_sequence_of_steps_breaks_no_invariant(int seed) =>
+        Assert.Null(Scenario.Of(seed).Play(Mistake.None).Failure);
+
+    [Theory]
     [InlineData(Mistake.PruneIgnoresOtherPolicies, Invariant.KeptStays)]
     [InlineData(Mistake.JobsStayAtOldVault, Invariant.JobsMatchPolicies)]
     [InlineData(Mistake.VerdictTrustsRuns, Invariant.ProtectedRestores)]

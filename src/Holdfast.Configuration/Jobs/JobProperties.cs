@@ -59,6 +59,7 @@ public static class JobProperties
         Text("thing", "The policy's protected item that the job belongs to. Set automatically."),
         Text("policy-id", "The first name of the job's policy, if that was renamed. Set automatically."),
         Text("policy-digest", "Shows whether the job was edited since its policy wrote it. Set automatically."),
+        Text("policy-vault", "The new location of the policy's vault, until the job follows it. Set automatically."),
         Map("adopted", "The earlier snapshots that 'holdfast policy adopt' gave to the item. Set automatically."),
     ];
 

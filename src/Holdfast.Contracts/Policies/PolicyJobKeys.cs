@@ -15,6 +15,9 @@ public static class PolicyJobKeys
     public const string Digest = "policy-digest";
     public const string Adopted = "adopted";
 
+    /// <summary>The present location of the policy's vault, in a job that still uses another one.</summary>
+    public const string RegisteredVault = "policy-vault";
+
     /// <summary>Begins the tag with the item of a snapshot.</summary>
     public const string ItemTag = "hf:thing=";
 
@@ -24,13 +27,15 @@ public static class PolicyJobKeys
     public const string VerificationSuffix = "-proof";
 
     /// <summary>Gets the keys that need <see cref="SinceFormat"/>.</summary>
-    public static IReadOnlyList<string> NewKeys { get; } = [PolicyId, Digest, Adopted];
+    public static IReadOnlyList<string> NewKeys { get; } = [PolicyId, Digest, Adopted, RegisteredVault];
 
     // A comma separates tags.
     public static string TagOf(string item) => ItemTag + item.Replace(',', '_');
 
     public static ResourceSpec? JobOf(RoleSpec role) =>
         role.Resources.FirstOrDefault(resource => resource.Type == JobRoles.ResourceType);
+
+    public static string? VaultOf(RoleSpec role) => JobOf(role)?.Properties.GetValueOrDefault("vault")?.Text;
 
     /// <summary>Returns the ID of the job's policy, which is its first name; null if a user declared the job.</summary>
     public static string? PolicyIdOf(IReadOnlyDictionary<string, PropertyValue> job) =>

@@ -18,6 +18,10 @@ public static class PolicyNames
     public static string Of(string policy, string what, string vault, string speaking, string? purpose) =>
         $"{policy}-{Slug(speaking)}{Hash($"{what}\n{vault}")}{(purpose is null ? "" : $"-{purpose}")}";
 
+    /// <summary>Whether a name is one that <see cref="Of"/> gives to the jobs of an item and a vault.</summary>
+    public static bool IsOf(string name, string what, string vault) =>
+        name.Contains($"-{Hash($"{what}\n{vault}")}", StringComparison.Ordinal);
+
     /// <summary>Whether a policy uses a job kind to back up its items.</summary>
     public static bool IsBackupKind(string kind) => kind is "backup" or "image" or "database" or "manifest";
 

@@ -24,7 +24,12 @@ public static class RetentionClaims
             select new Job(role, resource, options)
         ).ToList();
         var logged = all.Where(job => job.IsLog).Select(job => (job.Policy, job.Item)).ToHashSet();
-        var here = all.FindAll(job => isVault(job.Options.Vault.Location));
+
+        // A job that waits at a former location keeps its policy's snapshots in both places.
+        var here = all.FindAll(job =>
+            isVault(job.Options.Vault.Location)
+            || (job.Key(PolicyJobKeys.RegisteredVault)?.Text is { } registered && isVault(registered))
+        );
         var backups = here.Where(job => job is { Policy: not null, IsLog: false, Host: not null })
             .ToDictionary(job => job.Role.Name.Value + PolicyJobKeys.PruneSuffix);
 

@@ -16,9 +16,12 @@ internal static class CopyVerdicts
             IsListed = copy.Listing is { IsListed: true },
             NewestPoint = copy.Listing?.Point,
             HasUnlistedRun =
-                ended is [var last, ..]
-                && copy.Listing is not { IsBypassed: true }
-                && copy.Listing?.ListedRuns.Contains(VaultSource.RunKey(copy.Job!, last.Id)) != true,
+                copy.Listing is { AwaitsLog: true }
+                || (
+                    ended is [var last, ..]
+                    && copy.Listing is not { IsBypassed: true }
+                    && copy.Listing?.ListedRuns.Contains(VaultSource.RunKey(copy.Job!, last.Id)) != true
+                ),
             LastBackup = copy
                 .Snapshots.Where(saved => !saved.IsIncomplete && saved.Completed <= now)
                 .Max(saved => (DateTimeOffset?)saved.Taken),

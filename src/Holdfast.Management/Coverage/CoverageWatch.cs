@@ -246,7 +246,7 @@ internal sealed partial class CoverageWatch(
                 job with
                 {
                     Info = info,
-                    WalSaved = job.IsWal ? await WalSavedAsync(info) : null,
+                    WalSaved = job.IsWal ? await WalSavedAsync(job, info) : null,
                     LastTest =
                         job.Options is ProofJob
                             ? await LastRunAsync(info, run => run.State is JobState.Completed or JobState.Failed)
@@ -259,13 +259,10 @@ internal sealed partial class CoverageWatch(
         return jobs;
 
         // A run that was behind may know less than an earlier one did.
-        async Task<DateTimeOffset?> WalSavedAsync(JobInfo? job) =>
-            job?.Last is not { } last ? null
-            : SavedBy(last) is { } saved && saved == last.Started ? saved
-            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.Max(SavedBy);
-
-        static DateTimeOffset? SavedBy(RunInfo run) =>
-            run is { State: JobState.Completed, Started: { } started } ? DataTime.Of(started, run.Figures) : null;
+        async Task<DateTimeOffset?> WalSavedAsync(VaultJobFacts job, JobInfo? info) =>
+            info?.Last is not { } last ? null
+            : job.SavedBy(last) is { } saved && saved == last.Started ? saved
+            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.Max(job.SavedBy);
 
         async Task<RunInfo?> LastRunAsync(JobInfo? job, Func<RunInfo, bool> matches) =>
             job?.Last is not { } last ? null

@@ -4,6 +4,7 @@ using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Compliance;
 using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Coverage;
@@ -41,6 +42,9 @@ internal sealed record VaultJobFacts(
 
     public bool IsBackup => !IsWal && Options.SnapshotHost() is not null;
 
+    /// <summary>Gets whether it is a WAL job that has not run since its vault moved.</summary>
+    public bool AwaitsRun => Info?.Last is { } last && WroteElsewhere(last);
+
     public static IEnumerable<VaultJobFacts> Of(ClusterTopology topology) =>
         from role in topology.Roles.Values
         from resource in role.Resources
@@ -76,6 +80,20 @@ internal sealed record VaultJobFacts(
                 Excludes = (Options as BackupJob)?.Exclude ?? [],
             }
         );
+
+    /// <summary>
+    /// Returns the time up to which a run of a WAL job has saved every commit. The new location of a vault may hold an
+    /// older copy, so a run at the former one proves nothing.
+    /// </summary>
+    public DateTimeOffset? SavedBy(RunInfo run) =>
+        run is { State: JobState.Completed, Started: { } started } && !WroteElsewhere(run)
+            ? DataTime.Of(started, run.Figures)
+            : null;
+
+    private bool WroteElsewhere(RunInfo run) =>
+        Options is DatabaseJob job
+        && run.Figures.TryGetValue(DatabaseJob.VaultFigure, out var digest)
+        && digest != job.VaultDigest();
 
     private static string? FollowedBy(RoleSpec job) =>
         job.IsJobOnly() ? job.Affinity.FirstOrDefault(affinity => affinity.Required)?.Role.Value : job.Name.Value;

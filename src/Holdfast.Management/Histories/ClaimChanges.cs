@@ -10,33 +10,19 @@ namespace Holdfast.Management.Histories;
 internal sealed class ClaimChanges
 {
     private readonly List<RetentionClaim> _before;
-    private readonly bool _changesMisdirected;
 
     /// <param name="policies">The IDs of the policies that change.</param>
     /// <param name="before">All present roles.</param>
     /// <param name="after">All roles after the change.</param>
-    /// <param name="registered">The locations of all registered vaults.</param>
     public ClaimChanges(
         IReadOnlyList<string> policies,
         string vault,
         IEnumerable<RoleSpec> before,
-        IEnumerable<RoleSpec> after,
-        IReadOnlyCollection<string>? registered = null
+        IEnumerable<RoleSpec> after
     )
     {
         _before = ClaimsOf(before);
         Query = new(Job: null, policies, ClaimsOf(after));
-
-        // A job at a former location still keeps a database's shared backups in the vault that has moved.
-        _changesMisdirected = MisdirectedIn(before).Except(MisdirectedIn(after)).Any();
-
-        IEnumerable<string> MisdirectedIn(IEnumerable<RoleSpec> roles) =>
-            RetentionClaims
-                .Of(roles.Where(role => policies.Contains(PolicyPlan.PolicyIdOf(role))), location =>
-                    registered?.Contains(location) == false
-                )
-                .Where(claim => claim.IsDatabase)
-                .Select(Describe);
 
         List<RetentionClaim> ClaimsOf(IEnumerable<RoleSpec> roles) =>
             RetentionClaims.Of(roles.Where(role => policies.Contains(PolicyPlan.PolicyIdOf(role))), location =>
@@ -47,8 +33,7 @@ internal sealed class ClaimChanges
     public RetentionQuery Query { get; }
 
     /// <summary>Gets whether the change can affect any snapshot.</summary>
-    public bool HasEffect =>
-        _changesMisdirected || !_before.Select(Describe).ToHashSet().SetEquals(Query.Claims!.Select(Describe));
+    public bool HasEffect => !_before.Select(Describe).ToHashSet().SetEquals(Query.Claims!.Select(Describe));
 
     /// <summary>Gets whether a point that is kept now could expire, whatever the vault holds.</summary>
     public bool KeepsLess =>
@@ -57,28 +42,6 @@ internal sealed class ClaimChanges
                 ? RetentionChange.Lowers(RulesOf(old), RulesOf(next)) || next.HasLogs != old.HasLogs
                 : old.IsDatabase
         );
-
-    /// <summary>
-    /// Asks what is unmanaged in a vault. A job that waits at a former location still manages its snapshots there.
-    /// </summary>
-    public static RetentionQuery QueryUnmanaged(
-        IEnumerable<CompiledPolicy> policies,
-        string vault,
-        IReadOnlyCollection<RoleSpec> roles
-    )
-    {
-        var redirected = (
-            from job in policies.SelectMany(policy => policy.Jobs)
-            where LocationOf(job.Role) == vault
-            join role in roles on job.Name equals role.Name.Value
-            where LocationOf(role) != vault
-            select JobDigest.WithKeys(role, JobDigest.KeysOf(role).SetItem("vault", PropertyValue.Of(vault)))
-        ).ToList();
-        List<string> ids = [.. redirected.Select(PolicyPlan.PolicyIdOf).OfType<string>().Distinct()];
-        return new ClaimChanges(ids, vault, roles, After(roles, redirected, [])).Query;
-
-        static string? LocationOf(RoleSpec role) => JobDigest.KeysOf(role).GetValueOrDefault("vault")?.Text;
-    }
 
     /// <summary>Returns the roles as they are once a batch has been applied.</summary>
     public static IEnumerable<RoleSpec> After(PolicyBatch batch, IEnumerable<RoleSpec> roles) =>

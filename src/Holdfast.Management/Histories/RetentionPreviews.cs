@@ -48,13 +48,7 @@ internal sealed class RetentionPreviews(
         List<string> ids = [.. changed.Select(policy => policy.Id)];
         var affected =
             from vault in vaults.All.DistinctBy(vault => vault.Location)
-            let changes = new ClaimChanges(
-                ids,
-                vault.Location,
-                before,
-                after,
-                [.. vaults.All.Select(one => one.Location)]
-            )
+            let changes = new ClaimChanges(ids, vault.Location, before, after)
             where changes.HasEffect
             select CountAsync(vault, changes);
         var all = await Task.WhenAll(affected);
@@ -109,7 +103,7 @@ internal sealed class RetentionPreviews(
         vault.Node
         ?? roles
             .Where(role => !VaultPlace.IsOnServer(vault.Location) && PolicyPlan.PolicyOf(role) is not null)
-            .Where(role => PolicyJobKeys.JobOf(role)!.Text("vault") == vault.Location)
+            .Where(role => PolicyJobKeys.VaultOf(role) == vault.Location)
             .SelectMany(role => role.PossibleOwners, (_, node) => node.Value)
             .FirstOrDefault();
 

@@ -31,8 +31,7 @@ internal sealed class UnmanagedService(
         {
             try
             {
-                var query = ClaimChanges.QueryUnmanaged(policies.All.Select(policies.Compile), vault.Location, roles);
-                var report = await previews.AskAsync(vault, RetentionPreviews.NodeOf(vault, roles), query, token);
+                var report = await previews.AskAsync(vault, RetentionPreviews.NodeOf(vault, roles), new(), token);
                 histories.AddRange(report.Unmanaged);
             }
             catch (HoldfastException error) when (name is null && error.Code != "format.not-yet")
@@ -53,7 +52,12 @@ internal sealed class UnmanagedService(
         var roles = await policies.RolesAsync(token);
         var chosen = await ChooseAsync(policy, request, token);
         if (chosen.Count == 0)
-            return new($"The vaults of policy {name} have no earlier snapshots of its items to adopt.", [], [], []);
+        {
+            var message =
+                $"The vaults of policy {name} have no earlier snapshots that a job made of its items. "
+                + "To adopt manual backups, give their history's ID from 'holdfast policy unmanaged'.";
+            return new(message, [], [], []);
+        }
 
         var histories = chosen.Aggregate(policies.Histories, (all, one) =>
             all.Adopt(

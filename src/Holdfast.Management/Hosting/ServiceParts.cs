@@ -74,7 +74,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
         var policies = _policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format,
             schema);
-        var policyJobs = new PolicyJobService(agent, policies, format, _fleet, _repository);
+        var policyJobs = new PolicyJobService(agent, policies, vaults, format, _fleet, _repository);
         var keeper = new PolicyKeeper(policies, policyJobs, time, loggers.CreateLogger<PolicyKeeper>());
         var expiry = new Histories.RetentionPreviews(agent, policies, vaults, probes, _follower, format, time);
         var unmanaged = new Histories.UnmanagedService(agent, policies, policyJobs, vaults, expiry);

@@ -14,6 +14,8 @@ internal static class JobDigest
 {
     private const int Bytes = 8;
 
+    private static readonly string[] Marks = [PolicyJobKeys.Digest, PolicyJobKeys.RegisteredVault];
+
     public static string Of(RoleSpec role)
     {
         var keys = KeysOf(Remove(role)).OrderBy(key => key.Key, StringComparer.Ordinal);
@@ -41,10 +43,9 @@ internal static class JobDigest
     public static string Declare(PolicyJob job) =>
         $"{job.Declaration.TrimEnd('\n')}\n{PolicyJobKeys.Digest}: \"{Of(job.Role)}\"\n";
 
+    /// <summary>Returns a job without the keys that only describe its state.</summary>
     public static RoleSpec Remove(RoleSpec role) =>
-        KeysOf(role).ContainsKey(PolicyJobKeys.Digest)
-            ? WithKeys(role, KeysOf(role).Remove(PolicyJobKeys.Digest))
-            : role;
+        Marks.Any(KeysOf(role).ContainsKey) ? WithKeys(role, KeysOf(role).RemoveRange(Marks)) : role;
 
     public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(RoleSpec role) =>
         PolicyJobKeys.JobOf(role)?.Properties ?? ImmutableSortedDictionary<string, PropertyValue>.Empty;

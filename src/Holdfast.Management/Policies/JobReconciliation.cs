@@ -113,6 +113,24 @@ internal sealed record JobReconciliation(
         where !role.Deleting && !Equals(adopted, JobDigest.KeysOf(role).GetValueOrDefault(PolicyJobKeys.Adopted))
         select WithKey(role, PolicyJobKeys.Adopted, adopted);
 
+    /// <summary>
+    /// Tells the jobs that have not followed their vault where it is, so that other policies respect their rules there.
+    /// </summary>
+    /// <returns>The jobs that change, as they will be.</returns>
+    public static IEnumerable<RoleSpec> MarkMisdirected(
+        string policyId,
+        IReadOnlyCollection<PolicyVault> vaults,
+        ItemHistories histories,
+        IEnumerable<RoleSpec> existing
+    ) =>
+        from role in existing
+        where !role.Deleting && PolicyPlan.PolicyIdOf(role) == policyId && PolicyPlan.ThingOf(role) is not null
+        let stem = histories.StemOf(policyId, new(PolicyPlan.ThingOf(role)!, ""))
+        let location = vaults.FirstOrDefault(vault => PolicyNames.IsOf(role.Name.Value, stem.Key, vault.Name))?.Location
+        let mark = location is null || location == PolicyJobKeys.VaultOf(role) ? null : PropertyValue.Of(location)
+        where !Equals(mark, JobDigest.KeysOf(role).GetValueOrDefault(PolicyJobKeys.RegisteredVault))
+        select WithKey(role, PolicyJobKeys.RegisteredVault, mark);
+
     /// <summary>Changes one key of a job, and keeps any edits. An intact job stays intact.</summary>
     private static RoleSpec WithKey(RoleSpec present, string key, PropertyValue? value)
     {
@@ -138,6 +156,5 @@ internal sealed record JobReconciliation(
         && PolicyJobKeys.JobOf(present)!.List("paths").Except(job.Role.Resources[0].List("paths")).Any();
 
     private static bool IsMisdirected(PolicyJob job, RoleSpec present) =>
-        job.Purpose is "backup" or "log"
-        && PolicyJobKeys.JobOf(present)!.Text("vault") != job.Role.Resources[0].Text("vault");
+        job.Purpose is "backup" or "log" && PolicyJobKeys.VaultOf(present) != PolicyJobKeys.VaultOf(job.Role);
 }

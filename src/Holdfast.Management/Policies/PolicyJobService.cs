@@ -9,6 +9,7 @@ using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
+using Holdfast.Management.Vaults;
 
 namespace Holdfast.Management.Policies;
 
@@ -18,6 +19,7 @@ namespace Holdfast.Management.Policies;
 internal sealed class PolicyJobService(
     AgentLink agent,
     PolicyDesk policies,
+    VaultDesk vaults,
     FormatGuard format,
     FleetLink fleet,
     RepositoryDatabase repository
@@ -53,6 +55,16 @@ internal sealed class PolicyJobService(
         }
 
         var plan = Compare(policy, roles, recordFormat);
+        if (canUpdate)
+        {
+            var waiting = roles.ExceptBy(plan.Updates.Select(role => role.Name), role => role.Name);
+            var marked = JobReconciliation
+                .MarkMisdirected(policy.Identity, vaults.ForPolicies, policies.Histories, waiting)
+                .ToList();
+            await WriteAsync(marked, caller: null, token);
+            Note("marked", marked);
+        }
+
         await WriteAllAsync(isCheck: false);
         var surplus = PolicyPlan.SurplusLogJobs(policies.Compile(policy), roles);
         await DeleteAsync(surplus, caller: null, token);

@@ -1,5 +1,4 @@
 using Holdfast.Cluster.Roles;
-using Holdfast.Configuration;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
@@ -13,10 +12,13 @@ internal static class SharedDatabases
     /// <summary>Returns one sentence for each database of a policy that another policy prunes in its vault.</summary>
     public static IEnumerable<string> FindWarnings(string policyId, IReadOnlyCollection<RoleSpec> roles)
     {
-        var locations = roles.Where(role => PolicyPlan.PolicyIdOf(role) == policyId).Select(VaultOf).Distinct();
+        var locations = roles
+            .Where(role => PolicyPlan.PolicyIdOf(role) == policyId)
+            .Select(PolicyJobKeys.VaultOf)
+            .Distinct();
         return (
             from location in locations
-            let claims = RetentionClaims.Of(roles.Where(role => VaultOf(role) == location), _ => true)
+            let claims = RetentionClaims.Of(roles.Where(role => PolicyJobKeys.VaultOf(role) == location), _ => true)
             from own in claims.Where(claim => claim.IsDatabase && claim.Policy == policyId)
             from other in claims
             where other.IsDatabase && other.IsActive && other.Host == own.Host && other.Policy != policyId
@@ -24,6 +26,4 @@ internal static class SharedDatabases
                 + "can remove this policy's backups. Pause its prune job, or finish the cluster's upgrade."
         ).Distinct();
     }
-
-    private static string? VaultOf(RoleSpec role) => PolicyJobKeys.JobOf(role)?.Text("vault");
 }

@@ -38,7 +38,7 @@ internal static class SharedSpools
     private static string? SpoolOf(RoleSpec role) => PolicyJobKeys.JobOf(role)?.Text("spool")?.TrimEnd('/');
 
     private static (string? Vault, string? Database) TargetOf(RoleSpec role) =>
-        (PolicyJobKeys.JobOf(role)!.Text("vault")?.TrimEnd('/'), PolicyJobKeys.JobOf(role)!.Text("database"));
+        (PolicyJobKeys.VaultOf(role)?.TrimEnd('/'), PolicyJobKeys.JobOf(role)!.Text("database"));
 
     // Several nodes or roles may each have their own spool at one path.
     private static bool IsBeside(RoleSpec job, RoleSpec other) =>

@@ -1,6 +1,8 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Histories;
+using Holdfast.Management.Policies;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Tests.Policies;
 
@@ -16,8 +18,30 @@ public sealed class ReplacedPruneJobTests
     }
 
     [Fact]
-    public void Deleting_a_database_policy_whose_jobs_have_a_former_location_is_previewed() =>
-        Assert.True(new ClaimChanges(["gold"], "/moved", JobsOn("a"), [], registered: ["/moved"]).HasEffect);
+    public void Jobs_that_wait_at_a_former_location_keep_their_claim_in_the_registered_vault()
+    {
+        PolicyVault[] vaults = [new("other", "/other", "/password"), PolicySamples.Office with { Location = "/moved" }];
+
+        var marked = JobReconciliation.MarkMisdirected("gold", vaults, ItemHistories.Empty, JobsOn("a")).ToList();
+
+        Assert.NotEmpty(Assert.Single(RetentionClaims.Of(marked, location => location == "/moved")).Keep);
+        Assert.Empty(RetentionClaims.Of(marked, location => location == "/other"));
+        Assert.True(new ClaimChanges(["gold"], "/moved", marked, []).KeepsLess);
+        Assert.Empty(JobReconciliation.MarkMisdirected("gold", vaults, ItemHistories.Empty, marked));
+    }
+
+    [Fact]
+    public void The_mark_of_a_misdirected_job_is_no_edit_and_goes_when_the_vault_returns()
+    {
+        var jobs = JobsOn("a").Select(JobDigest.Add).ToList();
+        PolicyVault[] moved = [PolicySamples.Office with { Location = "/moved" }];
+
+        var marked = JobReconciliation.MarkMisdirected("gold", moved, ItemHistories.Empty, jobs).ToList();
+        var back = JobReconciliation.MarkMisdirected("gold", [PolicySamples.Office], ItemHistories.Empty, marked);
+
+        Assert.All(marked, job => Assert.True(JobDigest.IsIntact(job)));
+        Assert.Equal(marked.Select(_ => false), back.Select(job => JobDigest.KeysOf(job).ContainsKey("policy-vault")));
+    }
 
     private static RoleSpec[] JobsOn(string node)
     {

@@ -126,7 +126,7 @@ internal sealed class Monitoring(Site site)
                 null,
                 Status: status
             ),
-            WalSaved = facts.IsWal ? SnapshotsOf(runs).Max(saved => (DateTimeOffset?)saved.Taken) : null,
+            WalSaved = facts.IsWal ? runs.Max(facts.SavedBy) : null,
             FailedCheck = check?.Figures[CheckJob.ErrorsFigure] > 0 ? check : null,
         };
     }

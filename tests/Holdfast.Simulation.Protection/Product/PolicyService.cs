@@ -112,8 +112,7 @@ internal sealed class PolicyService(Site site)
 
     public List<UnmanagedHistory> ListUnmanaged(MemoryVault vault)
     {
-        var query = ClaimChanges.QueryUnmanaged(Policies.Select(Compile), vault.Location, _cluster.Roles);
-        var report = RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), query);
+        var report = RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), new());
         return [.. report.Unmanaged.Select(history => history with { Vault = vault.Name })];
     }
 
@@ -133,6 +132,10 @@ internal sealed class PolicyService(Site site)
             var created = plan.Missing.Select(job => CanFollow ? JobDigest.Declare(job) : job.Declaration);
             _cluster.Apply(string.Join("\n---\n", created));
             _cluster.Write(plan.Updates);
+            if (CanFollow)
+                _cluster.Write(
+                    JobReconciliation.MarkMisdirected(policy.Identity, Edition().Vaults, _histories, _cluster.Roles)
+                );
             Differences[policy.Name] = plan.Missing.IsEmpty && plan.Updates.IsEmpty ? plan : Compare(policy);
         }
     }
@@ -154,13 +157,7 @@ internal sealed class PolicyService(Site site)
         [
             .. from vault in _world.Registered.Values
             where CanFollow
-            let changes = new ClaimChanges(
-                policies,
-                vault.Location,
-                _cluster.Roles,
-                after,
-                [.. Vaults.Select(one => one.Location)]
-            )
+            let changes = new ClaimChanges(policies, vault.Location, _cluster.Roles, after)
             where changes.HasEffect
             select RetentionReports.OfChange(site.Prunes.Open(_cluster.View, vault), changes.Query) with
             {

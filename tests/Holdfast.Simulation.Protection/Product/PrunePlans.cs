@@ -51,6 +51,7 @@ internal sealed class PrunePlans(World world, Mistake mistake)
     )
     {
         HashSet<string> gone = [];
+        HashSet<string> goneIfFirst = [];
         foreach (var job in view.Roles.Values.Select(role => new Job(role.Value)))
         {
             if (job is not { Options: PruneJob, IsEnabled: true } || !IsOfVault(job))
@@ -59,9 +60,16 @@ internal sealed class PrunePlans(World world, Mistake mistake)
                 continue;
             var left = vault.Files.Select(file => file.Snapshot).Where(snapshot => !gone.Contains(snapshot.Id));
             gone.UnionWith(Plan(view, job, [.. left], asRelease).Forget.Select(snapshot => snapshot.Id));
+
+            // The release's jobs remove each other's base backups, so what stays depends on which of them runs first.
+            if (asRelease)
+                goneIfFirst.UnionWith(
+                    Plan(view, job, vault.Files.ConvertAll(file => file.Snapshot), asRelease)
+                        .Forget.Select(one => one.Id)
+                );
         }
 
-        return gone;
+        return [.. gone, .. goneIfFirst];
 
         bool IsOfVault(Job job) =>
             withMisdirected ? world.Locations[job.Location].Name == vault.Name : job.Location == vault.Location;

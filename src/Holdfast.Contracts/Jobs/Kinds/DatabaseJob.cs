@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Cluster.Data;
 using Holdfast.Contracts.Databases;
 using static Holdfast.Configuration.Jobs.JobProperties;
 
@@ -49,6 +53,9 @@ public sealed record DatabaseJob(
 
     /// <summary>The figure of a WAL run with the database's system identifier.</summary>
     public const string SystemFigure = "walSystem";
+
+    /// <summary>The figure of a WAL run with the <see cref="VaultDigest"/> of the location that it wrote to.</summary>
+    public const string VaultFigure = "walVault";
 
     public static JobKind<DatabaseJob> Kind { get; } =
         new(
@@ -103,6 +110,13 @@ public sealed record DatabaseJob(
 
     // A database's chain belongs to its name, wherever it runs.
     public override string SnapshotHost() => Name;
+
+    /// <summary>Identifies the vault's location by a number that fits into a figure.</summary>
+    public long VaultDigest()
+    {
+        var location = DataRecords.WithoutLogin(Vault.Location).TrimEnd('/');
+        return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(location)));
+    }
 
     private static DatabaseJob Read(JobOptionsReader reader)
     {

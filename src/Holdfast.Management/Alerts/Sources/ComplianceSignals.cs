@@ -25,7 +25,9 @@ public static class ComplianceSignals
         {
             // Without an RPO the state stays unknown, and a snapshot is all that can close the alert.
             var rpoState = thing is { State: ComplianceState.Unknown, RpoSeconds: null, AgeSeconds: not null } ? ComplianceState.Met : thing.State;
-            Say(AlertTrigger.RpoBroken, rpoState, () => Signal(thing, AlertTrigger.RpoBroken, $"The RPO of {thing.DisplayName} is not met.", thing.Sentence, thing.Hint ?? "Run a backup now.", thing.AgeSeconds));
+            Say(AlertTrigger.RpoBroken, rpoState, () => Signal(
+                thing, AlertTrigger.RpoBroken, $"The RPO of {thing.DisplayName} is not met in policy {thing.Policy}.",
+                thing.Sentence, thing.Hint ?? "Run a backup now.", thing.AgeSeconds));
             Say(AlertTrigger.RtoBroken, thing.RtoState, () => Signal(thing, AlertTrigger.RtoBroken, $"The RTO of {thing.DisplayName} would not be met.", thing.Sentence, "Use a faster vault, split the item into smaller ones, or raise the RTO.", thing.RtoSeconds));
             Say(AlertTrigger.VerificationOld, thing.ProofState, () => Proof(thing, isOverdue: true));
             // Rules with a threshold of their own judge by the number, whatever the policy allows.

@@ -46,7 +46,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
             return result;
         if (wal is { HasListed: true })
             await LogJobMerge.RunAsync(job, assignment, talk, time, stop);
-        return WithSecuredTime(result, wal);
+        return WithSecuredTime(job, result, wal);
 
         Task<WorkerMessage.Result> SaveAsync(WorkerVault opened, IReadOnlyList<Snapshot> all, BackupHooks hooks) =>
             hooks.RunAsync(() => BackUpAsync(opened, all), IsSuccess, opened.Working);
@@ -66,11 +66,18 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     }
 
     /// <param name="wal">Null if an earlier attempt wrote the snapshot. Its segment switch may have failed.</param>
-    private static WorkerMessage.Result WithSecuredTime(WorkerMessage.Result ended, LogBackupResult? wal)
+    private static WorkerMessage.Result WithSecuredTime(
+        DatabaseJob job,
+        WorkerMessage.Result ended,
+        LogBackupResult? wal
+    )
     {
+        var figures = (ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty).Add(
+            DatabaseJob.VaultFigure,
+            job.VaultDigest()
+        );
         if (wal is { Warning: null })
-            return ended;
-        var figures = ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty;
+            return ended with { Figures = figures };
         var until = wal?.SecuredUntil?.ToUnixTimeMilliseconds() ?? 0;
         return ended with { Figures = figures.Add(DatabaseJob.SecuredUntilFigure, until) };
     }
