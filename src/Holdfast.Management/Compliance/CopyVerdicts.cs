@@ -16,12 +16,9 @@ internal static class CopyVerdicts
             IsListed = copy.Listing is { IsListed: true },
             NewestPoint = copy.Listing?.Point,
             HasUnlistedRun =
-                copy.Listing is { AwaitsLog: true }
-                || (
-                    ended is [var last, ..]
-                    && copy.Listing is not { IsBypassed: true }
-                    && copy.Listing?.ListedRuns.Contains(VaultSource.RunKey(copy.Job!, last.Id)) != true
-                ),
+                ended is [var last, ..]
+                && copy.Listing is not { IsBypassed: true }
+                && copy.Listing?.ListedRuns.Contains(VaultSource.RunKey(copy.Job!, last.Id)) != true,
             LastBackup = copy
                 .Snapshots.Where(saved => !saved.IsIncomplete && saved.Completed <= now)
                 .Max(saved => (DateTimeOffset?)saved.Taken),

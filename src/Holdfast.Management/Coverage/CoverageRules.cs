@@ -150,10 +150,6 @@ internal sealed class CoverageRules
                     Problem = point is null && sources.Count > 0 ? WhyNewestIsUnusable(item, sources) : null,
                     IsBypassed =
                         jobs.Count > 0 && !jobs.Exists(job => job.Vault == VaultState.Normalize(vault.Location)),
-                    AwaitsLog = jobs.SelectMany(job =>
-                            _walJobs[(VaultState.Normalize(vault.Location), job.Options.SnapshotHost())]
-                        )
-                        .Any(log => log.AwaitsRun),
                     ListedRuns = vault.ListedRuns,
                 }
             );

@@ -12,9 +12,6 @@ public sealed record PolicyCopy(bool IsListed, DateTimeOffset? Point, TimeSpan R
     /// <summary>Gets whether the item's jobs all write to other places, so that their runs prove nothing.</summary>
     public bool IsBypassed { get; init; }
 
-    /// <summary>Gets whether the item's WAL job has yet to run at the vault's new location.</summary>
-    public bool AwaitsLog { get; init; }
-
     /// <summary>Gets the last run of each job when the vault was listed, as <c>JOB:RUN</c>.</summary>
     public IReadOnlySet<string> ListedRuns { get; init; } = new HashSet<string>();
 }

@@ -42,9 +42,6 @@ internal sealed record VaultJobFacts(
 
     public bool IsBackup => !IsWal && Options.SnapshotHost() is not null;
 
-    /// <summary>Gets whether it is a WAL job that has not run since its vault moved.</summary>
-    public bool AwaitsRun => Info?.Last is { } last && WroteElsewhere(last);
-
     public static IEnumerable<VaultJobFacts> Of(ClusterTopology topology) =>
         from role in topology.Roles.Values
         from resource in role.Resources
