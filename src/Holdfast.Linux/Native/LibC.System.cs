@@ -28,6 +28,9 @@ public static unsafe partial class LibC
     [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
     public static partial int chown(string path, uint user, uint group);
 
+    [LibraryImport("libc", SetLastError = true)]
+    public static partial int fchown(SafeFileHandle file, uint user, uint group);
+
     [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
     public static partial int link(string from, string to);
 

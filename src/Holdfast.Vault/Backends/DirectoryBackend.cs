@@ -14,6 +14,7 @@ public sealed class DirectoryBackend : IVaultBackend
 {
     private readonly VaultLayout _layout;
     private readonly SpaceReserve _reserve;
+    private readonly DirectoryOwner _owner;
     private UnixFileMode? _sharedWithGroup;
     private volatile bool _hasConfig;
 
@@ -23,6 +24,7 @@ public sealed class DirectoryBackend : IVaultBackend
     {
         _layout = new(Path.GetFullPath(path));
         _reserve = new(_layout.Root);
+        _owner = new(_layout.PathOf(VaultFile.Config));
     }
 
     /// <inheritdoc/>
@@ -62,6 +64,7 @@ public sealed class DirectoryBackend : IVaultBackend
         if (file.Kind == VaultFileKind.Pack) CreateMetadataFoldersIfEmpty();
         var partial = $"{target}-tmp-{RandomNumberGenerator.GetHexString(12, lowercase: true)}"; // restic's pattern: both tools know what to ignore.
         var content = OpenNew(partial);
+        _owner.Take(content.SafeFileHandle);
         if (file.Kind == VaultFileKind.Pack) _reserve.Ensure();
         return new DirectoryUpload(this, file, target, partial, content, FileModes);
     }, cancellationToken);
@@ -183,7 +186,9 @@ public sealed class DirectoryBackend : IVaultBackend
 
     private void CreateFolder(string folder)
     {
-        if (!Directory.Exists(folder)) Directory.CreateDirectory(folder, FolderModes);
+        if (Directory.Exists(folder)) return;
+        Directory.CreateDirectory(folder, FolderModes);
+        _owner.Take(folder);
     }
 
     private FileStream OpenNew(string path)
