@@ -19,9 +19,12 @@ internal static class HealSources
             await work(vault, stop);
         });
 
+    /// <summary>The vaults of the machine's policies come first. It may have had any other policy before.</summary>
     public static IReadOnlyList<HealSource> Offsite(FleetServices fleet, Machine machine) =>
         [
-            .. from target in JobCatalog.OffsiteOf(fleet.Jobs.For(machine))
+            .. from target in JobCatalog
+                .OffsiteOf(fleet.Jobs.For(machine))
+                .UnionBy(fleet.Jobs.Offsite, vault => vault.Location)
             where !fleet.Recovery.IsRehearsal
             select new HealSource(target.Location, async (work, stop) =>
             {

@@ -18,6 +18,7 @@ internal sealed partial class VaultDesk
 {
     // A sheet is needed most during an outage, so it does not wait long for the vault.
     private static readonly TimeSpan SheetCheckLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ModelSearchLimit = TimeSpan.FromSeconds(8);
 
     private readonly SealedPasswordClient _passwords = new(agent);
     private readonly ConcurrentDictionary<string, string> _shownSheets = new(StringComparer.Ordinal);
@@ -158,7 +159,12 @@ internal sealed partial class VaultDesk
         {
             if (put.Create)
             {
-                var request = new VaultActRequest(VaultAct.Create, vault.Location, vault.PasswordFile);
+                var model = await FindChunkerModelAsync(vault, cancellationToken);
+                var request = new VaultActRequest(VaultAct.Create, vault.Location, vault.PasswordFile)
+                {
+                    Like = model?.Location,
+                    LikePasswordFile = model?.PasswordFile,
+                };
                 var made = await agent.DownloadAsync(
                     NodeVaultApi.ChangeVault.At(NodeFor(vault)),
                     request,
@@ -187,6 +193,37 @@ internal sealed partial class VaultDesk
             await _passwords.DeleteAsync(vault.PasswordFile, cancellationToken);
             throw;
         }
+    }
+
+    /// <summary>Returns a vault whose chunker parameters a new one can take, so that they share their blobs.</summary>
+    private async Task<VaultRecord?> FindChunkerModelAsync(VaultRecord created, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(ModelSearchLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var node = NodeFor(created);
+        var candidates =
+            from vault in All
+            where
+                TroubleOf(vault.Name) is null && (VaultPlace.IsOnServer(vault.Location) || (vault.Node ?? node) == node)
+            orderby VaultPlace.IsOnServer(vault.Location)
+            select vault with
+            {
+                Node = node,
+            };
+        try
+        {
+            foreach (var vault in candidates)
+            {
+                if (await OpensAsync(vault, either.Token))
+                    return vault;
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Vaults with different parameters still heal each other, only more slowly.
+        }
+
+        return null;
     }
 
     private async Task<bool> OpensAsync(VaultRecord vault, CancellationToken cancellationToken)

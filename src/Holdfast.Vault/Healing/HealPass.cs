@@ -30,7 +30,7 @@ internal sealed class HealPass(
 
     public async Task RunAsync(IEnumerable<HealSource> sources, CancellationToken token)
     {
-        await FillAsync(copy: null, token);
+        await FillAsync(fetch: null, token);
         foreach (var source in sources.TakeWhile(_ => _needed.Blobs.Count + DamagedSnapshots.Count > 0))
         {
             try
@@ -47,7 +47,7 @@ internal sealed class HealPass(
 
         if (_unindexed.Indexed > 0)
             Actions.Add($"Indexed {Plural.Of(_unindexed.Indexed, "pack")} again.");
-        Note(_salvage, "Salvaged", "damaged packs");
+        Note(_salvage.Total, "Salvaged", "damaged packs");
     }
 
     private async Task CopyAsync(string name, VaultRepository source, CancellationToken token)
@@ -55,9 +55,12 @@ internal sealed class HealPass(
         var replacements = await FindReplacementsAsync(source, token);
         await source.LoadIndexAsync((_, error) => warn(error.Message), token);
         _needed.Blobs.UnionWith(replacements.Values.Select(snapshot => new BlobHandle(BlobKind.Tree, snapshot.Tree)));
-        var copy = new BlobRescue(source, vault);
-        await FillAsync(copy, token);
-        Note(copy, "Copied", name);
+        var (byId, byPath) = (new BlobRescue(source, vault), new PathRescue(source, vault));
+        await FillAsync(
+            async blobs => await byId.CopyAsync(blobs, token) || await byPath.CopyAsync(blobs, token),
+            token
+        );
+        Note(byId.Total + byPath.Total, "Copied", name);
         if (replacements.Count == 0)
             return;
 
@@ -96,7 +99,7 @@ internal sealed class HealPass(
     }
 
     // The vault's own files come first, because another vault's may cost time and money.
-    private async Task FillAsync(BlobRescue? copy, CancellationToken token)
+    private async Task FillAsync(Func<HashSet<BlobHandle>, Task<bool>>? fetch, CancellationToken token)
     {
         while (true)
         {
@@ -106,16 +109,16 @@ internal sealed class HealPass(
             var hasFound =
                 await _unindexed.IndexAsync(_needed.Blobs, token)
                 || await _salvage.CopyAsync(_needed.Blobs, token)
-                || (copy is not null && await copy.CopyAsync(_needed.Blobs, token));
+                || (fetch is not null && await fetch(_needed.Blobs));
             if (!hasFound)
                 return;
         }
     }
 
-    private void Note(BlobRescue rescue, string verb, string source)
+    private void Note(BlobTotal total, string verb, string source)
     {
-        Stored += rescue.Total;
-        if (rescue.Total.Blobs > 0)
-            Actions.Add($"{verb} {Plural.Of(rescue.Total.Blobs, "blob")} from {source}.");
+        Stored += total;
+        if (total.Blobs > 0)
+            Actions.Add($"{verb} {Plural.Of(total.Blobs, "blob")} from {source}.");
     }
 }
