@@ -140,7 +140,7 @@ internal sealed class CacheFolder
         var goal = total > _budget - (_budget / ShareToCheckAfter) ? _budget - (_budget / ShareToCheckAfter * 2) : total;
         foreach (var file in files)
         {
-            // Most machines never list the packs, so those that a prune removed go by their age.
+            // The packs that a prune removed from a large vault go by their age.
             var isOld = now - file.LastWriteTimeUtc > (VaultLayout.IsName(file.Name) ? UnusedLifetime : LeftoverAge);
             if (total <= goal && !isOld) continue;
             total -= OnDisk(file.Length);

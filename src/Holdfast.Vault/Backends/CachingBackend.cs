@@ -128,6 +128,13 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
     /// <summary>Removes a file from the cache, and leaves it in the vault.</summary>
     internal void Evict(VaultFile file) => _cache?.Remove(file);
 
+    /// <summary>Removes packs from the cache. Most machines never list the packs, and so miss a prune.</summary>
+    internal void EvictPacks(Func<BlobId, bool> isGone)
+    {
+        foreach (var pack in (_cache?.List(VaultFileKind.Pack) ?? []).Where(isGone))
+            Evict(new(VaultFileKind.Pack, pack.ToString()));
+    }
+
     // Locks are never kept: they tell what others do now. Keys and the config are few, and read once.
     private bool IsKept(VaultFile file) => file.Kind is VaultFileKind.Index or VaultFileKind.Snapshot || (file.Kind == VaultFileKind.Pack && IsTreePack?.Invoke(file) == true);
 

@@ -10,7 +10,7 @@ public sealed partial class VaultRepository
     /// <summary>Gets the damage records that were loaded with the index.</summary>
     internal DamageRecords Records { get; private set; } = DamageRecords.None;
 
-    /// <summary>Gets the index files that the last load skipped, because their damage is on record.</summary>
+    /// <summary>Gets the index files that the last load skipped, because they are damaged.</summary>
     internal List<string> SkippedIndexFiles { get; } = [];
 
     /// <inheritdoc/>

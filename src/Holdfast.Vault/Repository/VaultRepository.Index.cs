@@ -48,6 +48,7 @@ public sealed partial class VaultRepository
         Index.Clear();
         var files = await ListIndexFilesAsync(cancellationToken);
         await LoadDamageAsync(files, cancellationToken);
+        SkipFilesWithoutPacks(files, skipsEmpty: unreadable is null);
         if (cache is not null)
             Index.SetTables(await cache.OpenAsync(files, cancellationToken));
         var atOnce = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce;
@@ -55,15 +56,12 @@ public sealed partial class VaultRepository
         var read = 0L;
         await Parallel.ForEachAsync(files.Keys, parallel, ReadAsync);
 
+        // The tables of a large index cannot list their packs, so there the cache goes by age.
+        if (Backend is CachingBackend cached && !Index.HasTables)
+            cached.EvictPacks(pack => !Index.HoldsTrees(pack));
+
         async ValueTask ReadAsync(string name, CancellationToken token)
         {
-            // A reader saves a request for each WAL backup since the last prune.
-            if (unreadable is not null && files[name] == AppendMarkers.FileBytes)
-            {
-                Index.Add(name, new IndexContents());
-                return;
-            }
-
             var file = new VaultFile(VaultFileKind.Index, name);
             try
             {
@@ -89,6 +87,24 @@ public sealed partial class VaultRepository
         await foreach (var entry in Backend.ListAsync(VaultFileKind.Index, cancellationToken))
             lengths[entry.File.Name] = entry.Length;
         return lengths;
+    }
+
+    /// <summary>Takes the files that are too short to list a pack out of a listing, to save their requests.</summary>
+    /// <param name="skipsEmpty">
+    /// Whether to go on without an empty file. A backup stores again what it listed, and a prune refuses to work if a
+    /// snapshot needs any of that. A check reports the file.
+    /// </param>
+    private void SkipFilesWithoutPacks(Dictionary<string, long> files, bool skipsEmpty)
+    {
+        foreach (var (name, length) in files)
+        {
+            if (length != AppendMarkers.FileBytes && !(length == 0 && skipsEmpty))
+                continue;
+            files.Remove(name);
+            Index.Add(name, new IndexContents());
+            if (length == 0)
+                SkippedIndexFiles.Add(name);
+        }
     }
 
     // Lookups are synchronous, so the rare one that meets a damaged table blocks.

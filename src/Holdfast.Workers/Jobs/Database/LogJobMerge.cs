@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Databases;
+using Holdfast.Vault.Appending;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Workers.Jobs;
@@ -47,8 +48,13 @@ internal static class LogJobMerge
                 MinimumParts = MinimumParts,
                 EnoughParts = EnoughParts,
             };
-            if ((await merge.RunAsync(token)).Removed is > 0 and var parts)
-                talk.Log(VaultPrune.DescribeMerge(parts));
+            if ((await merge.RunAsync(token)).Removed is not (> 0 and var parts))
+                return;
+            talk.Log(VaultPrune.DescribeMerge(parts));
+
+            // The merge has shown that the vault allows deletions.
+            if (await new IndexCompactor(opened.Repository, time).RunAsync(token) is > 0 and var files)
+                talk.Log($"Combined {Plural.Of(files, "small index file")}.");
         }
         catch (OperationCanceledException) when (token.IsCancellationRequested)
         {
