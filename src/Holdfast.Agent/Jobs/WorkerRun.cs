@@ -173,9 +173,10 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 await ClaimAsync(claim.Snapshot, abandoned);
                 break;
             case WorkerMessage.Party { Name: var name }:
-                var isOver = AttemptName.TryParse(name, out var other) && other.Cluster == desk.Feed.Current?.View.Settings?.Id && await desk.Jobs.IsOverAsync(other, abandoned);
-                if (isOver) Note($"removing a stale vault lock left by run {other!.Run} of job {other.Job}");
-                Answer(new WorkerAnswer(null, isOver, Party: name));
+                var cluster = desk.Feed.Current?.View.Settings?.Id;
+                var ended = await Leases.LockOwners.FindEndedAsync(name, cluster, desk.Jobs, desk.Time, abandoned);
+                if (ended is not null) Note($"removing a stale vault lock left by {ended}");
+                Answer(new WorkerAnswer(null, ended is not null, Party: name));
                 break;
             case WorkerMessage.VaultFound vault:
                 if (RecordVault is { } record) await record(vault.Id);

@@ -2,6 +2,7 @@ using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -61,6 +62,23 @@ internal sealed partial class LeaseFeature : IAgentFeature
             loops.Add("timing profile update", FollowProfileAsync);
     }
 
+    public void MapEndpoints(NodeRoutes routes)
+    {
+        routes.Map(AgentApi.GetLockGrant, _ => Grant());
+        routes.Map(AgentApi.GetLockOwner, async http =>
+        {
+            var (party, cluster) = (http.Request.Query["party"].ToString(), _node.Feed.Current?.View.Settings?.Id);
+            var ended = await LockOwners.FindEndedAsync(
+                party,
+                cluster,
+                new(_node.Registry),
+                _node.Time,
+                http.RequestAborted
+            );
+            return new LockOwnerState(ended is not null);
+        });
+    }
+
     public void OnLeashEvent(LeashEvent happened)
     {
         if (happened is LeashEvent.Expired expired)
@@ -75,6 +93,16 @@ internal sealed partial class LeaseFeature : IAgentFeature
                 $"All resources of incarnation {clean.Incarnation} were confirmed stopped {clean.Took.TotalMilliseconds:0} ms after its lease ended."
             );
         }
+    }
+
+    private LockGrant Grant()
+    {
+        var (standing, now) = (Keeper.Standing, _node.Clock.Now);
+        if (!standing.RunsAt(now) || _node.Feed.Current?.View.Settings is not { } cluster)
+            return new(null, 0);
+        var left = standing.ArmedUntil!.Value.ObservedSince(now);
+        var party = new LeaseName(cluster.Id, _node.Name, standing.Incarnation);
+        return new(party.ToString(), Math.Min(left.TotalSeconds, LeaseName.LongestGrant.TotalSeconds));
     }
 
     /// <summary>Uses the cluster's timing profile from the next renewal.</summary>

@@ -33,4 +33,13 @@ public static class AgentApi
 
     public static Contract<IReadOnlyList<SharedVolumeInfo>> ListSharedVolumes =>
         new(Group, "/volumes/shared", "Lists the shared volumes as this node sees them.");
+
+    public static Contract<LockGrant> GetLockGrant =>
+        new(Group, "/vault-locks/grant", "Tells a command how long this node's lease lets it delete in a vault.");
+
+    public static Contract<LockOwnerState> GetLockOwner =>
+        new(Group, "/vault-locks/owner", "Tells whether the owner of a vault lock has ended.")
+        {
+            Query = [("party", "The owner, as the lock names it.")],
+        };
 }

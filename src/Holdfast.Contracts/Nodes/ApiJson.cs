@@ -73,6 +73,8 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(DocumentRevision))]
 [JsonSerializable(typeof(ManagementSecret))]
 [JsonSerializable(typeof(IReadOnlyList<SharedVolumeInfo>))]
+[JsonSerializable(typeof(LockGrant))]
+[JsonSerializable(typeof(LockOwnerState))]
 [JsonSerializable(typeof(ReplicatedDiskList))]
 [JsonSerializable(typeof(DiskCreateRequest))]
 [JsonSerializable(typeof(DiskReplaceRequest))]

@@ -96,6 +96,21 @@ public sealed class JobRegistry(ClusterRegistry registry)
         }
     }
 
+    /// <summary>Whether a node's incarnation has ended; no, when the store cannot be asked.</summary>
+    public async Task<bool> IsOverAsync(Cluster.Leases.LeaseName name, CancellationToken token)
+    {
+        try
+        {
+            var key = RegistryKeys.Lease(name.Node);
+            var found = await registry.FindAsync(key, RegistryJson.Default.LeaseRecord, token);
+            return name.IsOver(found?.Value);
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or UnreadableRecordException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Remembers in which trace a run is; that it may be lost costs a trace and nothing else.</summary>
     public Task KeepTraceAsync(RoleName job, RunTrace trace, CancellationToken cancellationToken) =>
         registry.Store.CommitAsync(new([], [new(RegistryKeys.Trace(job), RegistryJson.Encode(trace, RegistryJson.Default.RunTrace))]), cancellationToken);

@@ -17,6 +17,8 @@ public static class VaultBackends
             VaultUrl.Rclone rclone => new RcloneBackend(rclone, options),
             _ => throw new InvalidOperationException($"no back end for {url}"),
         };
+        if (options.Lease is { } lease)
+            backend = new LeasedBackend(backend, lease);
         if (options.UploadBytesPerSecond is not null || options.DownloadBytesPerSecond is not null)
         {
             backend = new LimitedBackend(backend, options.UploadBytesPerSecond, options.DownloadBytesPerSecond, options.Time);

@@ -39,4 +39,7 @@ public sealed record VaultConnectOptions
 
     /// <summary>Gets whether a directory that goes away after it was opened is retried like a server.</summary>
     public bool WaitsForDirectory { get; init; }
+
+    /// <summary>Gets the lease that deletions depend on. It must be that of the vault's lock policy.</summary>
+    public Locks.NodeLease? Lease { get; init; }
 }

@@ -14,6 +14,9 @@ public sealed record LockPolicy
     /// <summary>Gets who takes the locks, if others can find out that it is gone.</summary>
     public LockParty? Party { get; init; }
 
+    /// <summary>Gets the lease that gives a command its party. The vault's back end must have the same one.</summary>
+    public NodeLease? Lease { get; init; }
+
     /// <summary>Gets how long one of the <see cref="ExclusiveTurns"/> goes on making changes.</summary>
     internal TimeSpan TurnLength { get; init; } = TimeSpan.FromSeconds(3);
 

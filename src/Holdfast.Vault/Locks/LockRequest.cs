@@ -9,8 +9,8 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SilentWait = TimeSpan.FromSeconds(2);
 
-    private readonly LockParty? _party = vault.Locking.Party;
     private readonly long _started = time.GetTimestamp();
+    private LockParty? _party = vault.Locking.Party;
     private bool _hasReported;
     private bool _hasReportedOverdue;
 
@@ -42,7 +42,7 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
 
                 var left = RequireTimeLeft(blockers);
                 if (kind == LockKind.Brief && schedule.ShouldHoldBack(blockers, Elapsed))
-                    waiting ??= await VaultLock.WriteAsync(vault, LockKind.Waiting, time, token);
+                    waiting ??= await VaultLock.WriteAsync(vault, LockKind.Waiting, _party, time, token);
                 else
                     await WithdrawAsync();
 
@@ -68,6 +68,8 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     public async Task<(VaultLock? Held, List<LockRecord> Blockers)> TryTakeAsync(CancellationToken token)
     {
         vault.Locking.RequireEnabled();
+        if (vault.Locking.Lease is { } lease)
+            _party ??= await lease.JoinAsync(token);
         var blockers = await FindBlockersAsync(own: null, token);
         if (blockers.Count > 0)
             return (null, blockers);
@@ -100,13 +102,13 @@ internal sealed class LockRequest(VaultRepository vault, LockKind kind, TimeProv
     {
         try
         {
-            return await VaultLock.WriteAsync(vault, kind, time, token);
+            return await VaultLock.WriteAsync(vault, kind, _party, time, token);
         }
         catch (HoldfastException error) when (error.Code == "vault.full" && kind != LockKind.Shared)
         {
             if (!vault.Backend.ReleaseReserve())
                 throw;
-            return await VaultLock.WriteAsync(vault, kind, time, token);
+            return await VaultLock.WriteAsync(vault, kind, _party, time, token);
         }
     }
 

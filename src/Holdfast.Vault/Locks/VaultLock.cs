@@ -183,13 +183,13 @@ public sealed class VaultLock : IAsyncDisposable
 
     /// <summary>Writes a lock without looking for others.</summary>
     internal static async Task<VaultLock> WriteAsync(
-        VaultRepository vault, LockKind kind, TimeProvider time, CancellationToken token)
+        VaultRepository vault, LockKind kind, LockParty? party, TimeProvider time, CancellationToken token)
     {
         // Before the lock is there: somebody may ask at once.
         using var asking = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         var asked = time.GetTimestamp();
         var record = LockOwner.Record(exclusive: false, time.GetUtcNow()).As(kind)
-            with { Party = vault.Locking.Party?.Name };
+            with { Party = party?.Name };
         return new(vault, time, record, await LockFiles.SaveAsync(vault, record, token), asked);
     }
 

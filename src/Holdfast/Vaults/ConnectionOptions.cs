@@ -5,6 +5,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Workers.Vaults;
 
@@ -38,10 +39,10 @@ internal sealed class ConnectionOptions
     /// <param name="run">The command.</param>
     /// <param name="vault">Where it is.</param>
     /// <param name="asItIs">Whether everything is asked of the vault itself: who looks whether it is whole must not look at copies.</param>
-    public IVaultBackend Open(Invocation run, SelectedVault vault, bool asItIs = false)
+    public IVaultBackend Open(Invocation run, SelectedVault vault, bool asItIs = false, NodeLease? lease = null)
     {
         var place = VaultUrl.Parse(vault.Location);
-        var backend = VaultBackends.Open(place, Read(run, vault));
+        var backend = VaultBackends.Open(place, Read(run, vault) with { Lease = lease });
         return VaultCache.Before(backend, place, asItIs ? null : CacheFolder(run), run.Surroundings.Time);
     }
 
@@ -73,12 +74,13 @@ internal sealed class ConnectionOptions
     {
         options = options with
         {
+            Locking = options.Locking with { Lease = AgentLeaseSource.Find(run) },
             IndexCache = asItIs ? null : VaultCache.IndexIn(CacheFolder(run)),
             KeyCache = run.Get(_noCache) ? null : KeyCaching.Of(run.Surroundings.Environment(KeyCaching.Variable)),
         };
         try
         {
-            var backend = Open(run, selected, asItIs);
+            var backend = Open(run, selected, asItIs, options.Locking.Lease);
             return await OpenedVault.PromptAndOpenAsync(backend, ask, options, run.Report.Warn, cancellationToken);
         }
         catch (HoldfastException wrong) when (wrong.Code == "vault.wrong-password"

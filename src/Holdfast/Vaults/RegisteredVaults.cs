@@ -67,9 +67,7 @@ internal static class RegisteredVaults
         }
     }
 
-    private static bool CanBeRegistered(Invocation run, string name) => EntityName.IsValid(name) && HasAgent(run);
-
-    private static bool HasAgent(Invocation run)
+    public static bool HasAgent(Invocation run)
     {
         try
         {
@@ -80,6 +78,8 @@ internal static class RegisteredVaults
             return false; // No socket can have that path.
         }
     }
+
+    private static bool CanBeRegistered(Invocation run, string name) => EntityName.IsValid(name) && HasAgent(run);
 
     private static async Task<Registration?> FindAsync(
         Invocation run,
