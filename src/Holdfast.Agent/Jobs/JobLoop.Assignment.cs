@@ -38,6 +38,7 @@ internal sealed partial class JobLoop
             ?.Figures[CheckJob.ReadUntilFigure],
         ExpectedVault = _resource.DataGuard?.ExpectVault(Job, resource),
         Claims = _desk.Feed.Current is { } latest ? RetentionScope.ClaimsFor(latest.View, Job, resource) : null,
+        SourceLogSaved = _desk.Feed.Current is { } feed ? RetentionScope.LogSavedFor(feed.View, resource) : null,
         Trace = Traces.Parent,
         BytesPerSecond = NodeSettingsRules.Bandwidth(resource.Text("bandwidth") is { } rate ? JobReading.BytesOf(rate) : null, OfNode.Bandwidth), ReadBytesPerSecond = OfNode.Bandwidth,
         VirtualMachines = AssignedVms.For(JobKinds.OptionsOf(Job.Value, resource), _desk.Feed.Current?.View, _resource.Node, _desk.Files),

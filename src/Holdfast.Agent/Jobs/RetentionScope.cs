@@ -16,15 +16,28 @@ namespace Holdfast.Agent.Jobs;
 /// <summary>Tells a worker or a helper what the cluster's jobs keep in a vault. Pure.</summary>
 internal static class RetentionScope
 {
-    /// <summary>Returns the claims that can affect a prune job or a base backup; null for any other job.</summary>
+    /// <summary>Returns the claims that can affect a prune job, a copy or a base backup; otherwise null.</summary>
     public static IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, RoleName name, ResourceSpec job) =>
         JobKinds.OptionsOf(name.Value, job) switch
         {
             PruneJob prune => Affecting(prune.Host, ClaimsIn(view, prune.Vault.Location)),
+            CopyJob { Host: { } host } copy => Affecting(host, ClaimsIn(view, copy.Vault.Location)),
             DatabaseJob { Settings.Type: not "log" } backup => ClaimsIn(view, backup.Vault.Location)
                 .FindAll(claim => claim.Host == backup.Name),
             _ => null,
         };
+
+    /// <summary>Returns the time up to which the source of a copy job has every commit, if that is known.</summary>
+    public static DateTimeOffset? LogSavedFor(ClusterView view, ResourceSpec job)
+    {
+        if (job.Text(CopyJob.LogJobKey) is not { } name || !EntityName.IsValid(name))
+            return null;
+        var source = new JobVault(job.Text("from-vault") ?? "", "").Digest();
+        return (view.Ledgers.GetValueOrDefault(new RoleName(name)).Value?.Runs ?? [])
+            .Where(run => run is { State: JobState.Completed, Started: not null })
+            .Where(run => run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == source)
+            .Max(run => (DateTimeOffset?)DatabaseJob.DataTimeOf(run.Started!.Value, run.Figures));
+    }
 
     /// <summary>Returns what a prune job would be told now.</summary>
     /// <param name="job">Null to stand for the prune jobs of all policies.</param>

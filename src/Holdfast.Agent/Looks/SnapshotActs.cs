@@ -28,6 +28,8 @@ internal static class SnapshotActs
             SnapshotAct.Tag => helpers.CallAsync(VaultChangeHelpers.TagSnapshot, change, secrets, null, cancellationToken),
             SnapshotAct.Forget => helpers.CallAsync(VaultChangeHelpers.ForgetSnapshot, change, secrets, null, cancellationToken),
             SnapshotAct.BringBack => helpers.CallAsync(VaultChangeHelpers.UndeleteSnapshot, change, secrets, null, cancellationToken),
+            SnapshotAct.AcceptChange =>
+                helpers.CallAsync(RetentionHelpers.AcceptChange, change, secrets, null, cancellationToken),
             SnapshotAct.Expire =>
                 helpers.CallAsync(RetentionHelpers.Expire, Expiry(), secrets, null, cancellationToken),
             _ => throw Invalid("act: is not a supported action."),

@@ -1,7 +1,7 @@
 namespace Holdfast.Contracts.Coverage;
 
 /// <param name="Kind">
-/// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed or verification-failed.
+/// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed, verification-failed or suspect-change.
 /// </param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
@@ -24,6 +24,7 @@ public sealed record CoverageGap(
     public const string NoOffNodeCopy = "no-off-node-copy";
     public const string CheckFailed = "check-failed";
     public const string VerificationFailed = "verification-failed";
+    public const string SuspectChange = "suspect-change";
 }
 
 public sealed record GapAcceptance(string Reason, string By, DateTimeOffset At);

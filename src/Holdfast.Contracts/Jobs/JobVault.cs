@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Cluster.Data;
 using Holdfast.Configuration;
 using static Holdfast.Configuration.Jobs.JobProperties;
 
@@ -19,6 +23,13 @@ public sealed record JobVault(string Location, string PasswordFile, string? KeyC
             "Temporarily cache the key derived from the password in the account's kernel keyring, so that the next run starts sooner: on (the default) or off."
         ),
     ];
+
+    /// <summary>Identifies the location by a number that fits into a run's figure.</summary>
+    public long Digest()
+    {
+        var location = DataRecords.WithoutLogin(Location).TrimEnd('/');
+        return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(location)));
+    }
 
     internal static JobVault Read(JobOptionsReader reader) =>
         new(

@@ -16,6 +16,9 @@ public enum SnapshotAct
 
     /// <summary>The ID is that of an unmanaged history, whose snapshots are forgotten.</summary>
     Expire,
+
+    /// <summary>The suspect change in its history is accepted.</summary>
+    AcceptChange,
 }
 
 /// <summary>

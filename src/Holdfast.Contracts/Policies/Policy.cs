@@ -39,6 +39,13 @@ public sealed record Policy
     /// <summary>Gets the vaults, by name. Each gets every thing, and the RPO is met when it is met in each. Fleet machines have their own vaults, which are copied to these.</summary>
     public ImmutableArray<string> Vaults { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the vaults that get copies of the backups in the first one. Needs record format 5.</summary>
+    public IReadOnlyList<PolicyCopyTarget>? Copies { get; init => field = value is { Count: > 0 } ? value : null; }
+
+    /// <summary>Gets the vaults of its backups, followed by those of its copies.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> AllVaults => Vaults.Concat(Copies?.Select(copy => copy?.Vault!) ?? []);
+
     /// <summary>Gets when backups run.</summary>
     public required PolicySchedule Schedule { get; init; }
 
@@ -65,4 +72,11 @@ public sealed record Policy
 
     /// <summary>Gets which channels hear of what concerns it; empty for those that the alert rules name.</summary>
     public ImmutableArray<string> AlertChannels { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    public PolicyCopyTarget? CopyTo(string vault) => Copies?.FirstOrDefault(copy => copy?.Vault == vault);
+
+    public PolicyRetention RetentionIn(string vault) => CopyTo(vault)?.Retention ?? Retention;
+
+    /// <summary>Returns the RPO that is stated for a vault.</summary>
+    public TimeSpan? RpoIn(string vault) => CopyTo(vault) is { } copy ? copy.Rpo : Rpo;
 }

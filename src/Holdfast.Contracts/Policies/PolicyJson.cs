@@ -23,5 +23,7 @@ namespace Holdfast.Contracts.Policies;
 [JsonSerializable(typeof(AdoptResult))]
 [JsonSerializable(typeof(ExpireRequest))]
 [JsonSerializable(typeof(ExpireResult))]
+[JsonSerializable(typeof(AcceptChangeRequest))]
+[JsonSerializable(typeof(AcceptChangeResult))]
 [JsonSerializable(typeof(RenamePolicyRequest))]
 public sealed partial class PolicyJson : JsonSerializerContext;

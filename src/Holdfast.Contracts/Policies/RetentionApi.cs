@@ -40,4 +40,16 @@ public static class RetentionApi
         {
             Query = [PolicyApi.DryRun],
         };
+
+    public static Contract<AcceptChangeRequest, AcceptChangeResult> AcceptChange =>
+        new(
+            Group,
+            "POST /vaults/{name}/accept-change",
+            Deletes,
+            [DestructiveActs.RetentionLower],
+            "Accepts a suspect change, so that retention no longer keeps the snapshots before it."
+        )
+        {
+            Query = [PolicyApi.DryRun],
+        };
 }

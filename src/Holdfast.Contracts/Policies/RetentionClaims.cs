@@ -43,7 +43,15 @@ public static class RetentionClaims
                     ? ClaimOf(job, prune.Host, backups.Remove(job.Role.Name.Value, out var backup) ? backup : null)
                     : new(null, prune.Host);
             var isStopped = job.Role.Desired != DesiredState.Online;
-            claims.Add(claim with { PruneJob = job.Role.Name.Value, Keep = prune.Keep, IsPaused = isStopped });
+            claims.Add(
+                claim with
+                {
+                    PruneJob = job.Role.Name.Value,
+                    Keep = prune.Keep,
+                    IsPaused = isStopped,
+                    KeepsAllLog = claim.HasLogs && prune.Keep.Count > 1 && job.Key(PolicyJobKeys.Digest) is null,
+                }
+            );
         }
 
         return [.. claims, .. backups.Values.Select(backup => ClaimOf(backup, backup.Host!, backup))];
@@ -53,7 +61,9 @@ public static class RetentionClaims
             {
                 PolicyName = job.Key(PolicyJobKeys.Policy)?.Text,
                 IsDatabase = ItemId.Parse(job.Item)?.Kind == ItemId.DatabaseKind,
-                HasLogs = logged.Contains((job.Policy, job.Item)),
+                HasLogs = backup?.Options is CopyJob copy
+                    ? copy.LogJob is not null
+                    : logged.Contains((job.Policy, job.Item)),
                 Adopted = (backup?.Key(PolicyJobKeys.Adopted)?.Entries?.AsEnumerable() ?? []).ToDictionary(
                     adoption => adoption.Key,
                     adoption => ParseTime(adoption.Value)
@@ -76,7 +86,7 @@ public static class RetentionClaims
 
         public string? Item => Key(PolicyJobKeys.Item)?.Text;
 
-        public string? Host => Options.SnapshotHost();
+        public string? Host => Options is CopyJob copy ? copy.Host : Options.SnapshotHost();
 
         public bool IsLog => Options is DatabaseJob { Settings.Type: "log" };
 

@@ -12,7 +12,11 @@ public sealed record RetentionQuery(
     string? Job = null,
     IReadOnlyList<string>? Policies = null,
     IReadOnlyList<RetentionClaim>? Claims = null
-);
+)
+{
+    /// <summary>Gets the snapshot whose suspect change would be accepted, instead of a change of policies.</summary>
+    public string? AcceptedSnapshot { get; init; }
+}
 
 /// <summary>What a change of policies, or the next run of a prune job, removes from one vault.</summary>
 /// <param name="RestorePoints">The number of restore points that expire because of it.</param>
@@ -112,3 +116,9 @@ public sealed record ExpireResult(string Message, UnmanagedHistory History, int 
 
 /// <param name="Name">The new name.</param>
 public sealed record RenamePolicyRequest(string Name);
+
+/// <param name="Snapshot">The ID of a snapshot from after the change, or its first digits.</param>
+public sealed record AcceptChangeRequest(string Snapshot);
+
+/// <param name="Retention">What the policies expire in this vault because of it.</param>
+public sealed record AcceptChangeResult(string Message, RetentionReport Retention);

@@ -14,7 +14,8 @@ internal sealed class RetentionOperations(
     PolicyDesk policies,
     PolicyJobService jobs,
     RetentionPreviews previews,
-    UnmanagedService unmanaged
+    UnmanagedService unmanaged,
+    SuspectChangeService suspects
 )
 {
     public IEnumerable<Operation> All() =>
@@ -32,6 +33,10 @@ internal sealed class RetentionOperations(
             RetentionApi.Expire.HandledBy(
                 (http, by, request) =>
                     unmanaged.ExpireAsync(NameIn(http), request, IsDryRun(http) ? null : by, http.RequestAborted)
+            ),
+            RetentionApi.AcceptChange.HandledBy(
+                (http, by, request) =>
+                    suspects.AcceptAsync(NameIn(http), request, IsDryRun(http) ? null : by, http.RequestAborted)
             ),
             PolicyApi.PreviewDeletion.HandledBy((http, _) => PreviewDeletionAsync(NameIn(http), http.RequestAborted)),
             PolicyApi.Delete.HandledBy((http, by) => DeleteAsync(NameIn(http), by, http.RequestAborted)),

@@ -90,7 +90,7 @@ internal sealed class DeclarationJudge(
     {
         var present = vaults.All.FirstOrDefault(vault => vault.Name == name);
         var (location, login) = VaultPlace.Split(put.Location ?? "");
-        if (!policies.All.Any(policy => policy.Vaults.Contains(name)) || present?.Location == location)
+        if (!policies.All.Any(policy => policy.AllVaults.Contains(name)) || present?.Location == location)
             return new(Configures, $"Save vault {name}");
 
         var impact = new Impact(Configures, $"Move vault {name} and its backups to {location}", VaultApi.Put.Acts);
@@ -121,15 +121,15 @@ internal sealed class DeclarationJudge(
     private Impact OfRetention(Policy policy) =>
         PolicyIdentities.FindStored(policy, policies.All) switch
         {
-            null when !policy.Retention.Keep.IsEmpty => new(
+            null when RetentionChange.RulesOf(policy).Any() => new(
                 Deletes,
                 $"Policy {policy.Name} will forget snapshots, keeping "
-                    + string.Join(", ", policy.Retention.Keep.Select(rule => $"{rule.Key} {rule.Value}")),
+                    + string.Join(", ", RetentionChange.RulesOf(policy).Select(rule => $"{rule.Key} {rule.Value}")),
                 RetentionLower,
                 SnapshotForget,
                 VaultPrune
             ),
-            { } present when RetentionChange.Lowers(present.Retention, policy.Retention) => new(
+            { } present when RetentionChange.Lowers(present, policy) => new(
                 Deletes,
                 $"Reduce the retention of policy {policy.Name}",
                 RetentionLower

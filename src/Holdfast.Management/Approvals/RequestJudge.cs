@@ -95,6 +95,8 @@ internal sealed class RequestJudge(
                 + $"under the retention of policy {request.Name("name")}";
         if (request.BodyFor(RetentionApi.Expire) is { } expire)
             return $"Forget the snapshots of history {expire.History} in vault {request.Name("name")}";
+        if (request.BodyFor(RetentionApi.AcceptChange) is { } change)
+            return $"Accept the suspect change in snapshot {change.Snapshot} of vault {request.Name("name")}";
         if (request.BodyFor(FleetApi.Restore) is { } files)
             return $"Restore {(files.Paths is [_, ..] paths ? string.Join(", ", paths) : "all files")} of snapshot "
                 + $"{files.Snapshot} to {files.Target} on fleet machine {request.Name("name")}, overwriting existing files";

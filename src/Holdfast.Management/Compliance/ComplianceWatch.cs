@@ -3,6 +3,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
@@ -116,11 +117,11 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             {
                 var own = jobsByItem[thing.JobKey];
                 List<VaultCopy> copies = [];
-                foreach (var vault in policy.Vaults)
+                foreach (var vault in policy.AllVaults)
                 {
                     PolicyJob? Made(string purpose) =>
                         own.FirstOrDefault(job => job.Purpose == purpose && job.Vault == vault);
-                    var copy = await CopyAsync(vault, Made("backup"), jobs, cancellationToken);
+                    var copy = await CopyAsync(vault, Made("backup") ?? Made("copy"), jobs, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
                     if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases
                         && await CopyAsync(vault, logs, jobs, cancellationToken)
@@ -171,7 +172,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         CancellationToken cancellationToken)
     {
         var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null })
-            .Select(run => new TakenSnapshot(DataTime.Of(run.Started!.Value, run.Figures), run.Ended!.Value,
+            .Select(run => new TakenSnapshot(DatabaseJob.DataTimeOf(run.Started!.Value, run.Figures), run.Ended!.Value,
                 Bytes(run.Figures), run.Status == RunStatus.Incomplete))
             .Where(run => run.Taken > DateTimeOffset.UnixEpoch).ToList();
         try

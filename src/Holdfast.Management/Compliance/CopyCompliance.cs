@@ -21,7 +21,9 @@ internal sealed record CopyCompliance(ComplianceState State, string Sentence, st
 
     public static CopyCompliance Of(ThingFacts facts, VaultCopy copy, DateTimeOffset now)
     {
-        var (rpo, where) = (facts.Policy.Rpo, $" in vault {copy.Vault}");
+        // A policy's RPO also binds its copies, with the time that copying takes.
+        var hasRpo = (facts.Policy.RpoIn(copy.Vault) ?? facts.Policy.Rpo) is not null;
+        var (rpo, where) = (hasRpo ? CopyVerdicts.RpoOf(facts, copy) : (TimeSpan?)null, $" in vault {copy.Vault}");
         var policy = facts.Policy.Name;
         var run = $"See 'holdfast policy history {policy}'; to back up now: 'holdfast policy run {policy}'.";
         if (facts.Policy.Suspended)

@@ -45,5 +45,5 @@ internal static class CopyVerdicts
 
     /// <summary>The stated RPO, or else the one that the schedule implies.</summary>
     public static TimeSpan RpoOf(ThingFacts facts, VaultCopy copy) =>
-        facts.Policy.Rpo ?? copy.Listing?.Rpo ?? TimeSpan.MaxValue;
+        facts.Policy.RpoIn(copy.Vault) ?? copy.Listing?.Rpo ?? TimeSpan.MaxValue;
 }

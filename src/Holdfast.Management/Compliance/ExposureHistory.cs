@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.History;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
 
@@ -18,7 +19,7 @@ internal sealed class ExposureHistory(RepositoryDatabase repository)
     public static IEnumerable<TakenSnapshot> SnapshotsOf(Page<OperationRow> page) =>
         from row in page.Items
         where row is { Started: not null, Ended: not null }
-        let taken = DataTime.Of(row.Started!.Value, row.Figures)
+        let taken = DatabaseJob.DataTimeOf(row.Started!.Value, row.Figures)
         where taken > DateTimeOffset.UnixEpoch
         select new TakenSnapshot(
             taken,

@@ -32,6 +32,11 @@ internal sealed class ClosingCommands(
             ? new($"holdfast database verify {Quote(failed.Content.Host)} --vault {Quote(vault)}")
         : new($"holdfast vm verify latest --host {Quote(failed.Content.Host)} --vault {Quote(vault)}");
 
+    public static Remedy AcceptChange(VaultState vault, string snapshot) =>
+        vault.RegisteredName is { } name
+            ? new($"holdfast vault accept-change {name} {snapshot[..Math.Min(8, snapshot.Length)]}")
+            : new($"holdfast vault set NAME location={Quote(vault.Name)} passwordFile=FILE && holdfast coverage");
+
     private Remedy BackUp(
         string gap,
         DataItem item,

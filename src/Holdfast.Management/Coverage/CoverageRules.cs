@@ -24,6 +24,7 @@ internal sealed class CoverageRules
     private readonly ILookup<string, VaultJobFacts> _checkJobs;
     private readonly ILookup<string, (string Finder, string Finding)> _damage;
     private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyJobs;
+    private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyCopies;
     private readonly ContentIndex<Source> _sources;
 
     private CoverageRules(CoverageInput input)
@@ -39,11 +40,13 @@ internal sealed class CoverageRules
         var backups = input.Jobs.Where(job => job.IsBackup).ToList();
         _backups = new([.. backups.Select(job => (job, job.Declared(input.Topology)))], backup => backup.Declared);
         _policyJobs = backups.ToLookup(job => (job.Policy, job.Thing));
-        _walJobs = input.Jobs.Where(job => job.IsWal).ToLookup(job => (job.Vault, job.Options.SnapshotHost()));
+        _walJobs = input.Jobs.Where(job => job.LogOf is not null).ToLookup(job => (job.Vault, job.LogOf));
         _testJobs = input
             .Jobs.Where(job => job.Options is ProofJob)
             .ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
-        _copyJobs = input.Jobs.Where(job => job.Options is CopyJob).ToLookup(job => job.Vault);
+        var copies = input.Jobs.Where(job => job.Options is CopyJob).ToLookup(job => job.Policy is not null);
+        _copyJobs = copies[false].ToLookup(job => job.Vault);
+        _policyCopies = copies[true].ToLookup(job => (job.Policy, job.Thing));
         _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
 
         // A full or read-only vault cannot record its damage, so the jobs' results count too.
@@ -123,7 +126,16 @@ internal sealed class CoverageRules
                 from damage in rules.DamageOf(vault).Take(1)
                 select (vault.Name, damage.Finding)
             ).ToDictionary(),
-            Notices = [.. SealingNotices.Of(input), .. ChangedFileNotices.Of(items, input.Series)],
+            Notices =
+            [
+                .. SealingNotices.Of(input),
+                .. ChangedFileNotices.Of(items, input.Series),
+                .. from vault in input.Vaults
+                where !rules._checkJobs[VaultState.Normalize(vault.Location)].Any(job => job.IsEnabled)
+                where items.Exists(item => item.Copies.Any(copy => copy.Vault == vault.Name))
+                select $"No job checks vault {vault.Name}, so damage to its snapshots would go undetected. "
+                    + "Name it in a policy, or add a check job.",
+            ],
         };
         return new(report, input.PolicyItems.SelectMany(one => rules.CopiesOf(one.Policy, one.Item)).ToDictionary());
     }
@@ -134,7 +146,7 @@ internal sealed class CoverageRules
         var item = thing.Class.DataOf(thing, _input.Topology);
         var all = SourcesOf(item);
         var jobs = _policyJobs[(policy.Name, thing.JobKey)].ToList();
-        foreach (var name in policy.Vaults)
+        foreach (var name in policy.AllVaults)
         {
             if (_input.Vaults.FirstOrDefault(vault => vault.HasName(name)) is not { } vault)
                 continue;
@@ -142,14 +154,15 @@ internal sealed class CoverageRules
             var point = sources
                 .Where(source => WhyUnusable(source, item) is null)
                 .Max(source => source.Usable is [var newest, ..] ? TimeOf(source, newest) : (DateTimeOffset?)null);
-            var rpo = policy.Rpo ?? ImpliedRpoOf(vault, point ?? _input.Now, jobs) ?? ImpliedRpo.Unscheduled;
+            var rpo = RpoOf([policy], vault, point ?? _input.Now, jobs) ?? ImpliedRpo.Unscheduled;
+            var writers = policy.CopyTo(name) is null ? jobs : [.. _policyCopies[(policy.Name, thing.JobKey)]];
             yield return (
                 (policy.Name, thing.Key, name),
                 new(vault.Problem is null, point, rpo)
                 {
                     Problem = point is null && sources.Count > 0 ? WhyNewestIsUnusable(item, sources) : null,
                     IsBypassed =
-                        jobs.Count > 0 && !jobs.Exists(job => job.Vault == VaultState.Normalize(vault.Location)),
+                        writers.Count > 0 && !writers.Exists(job => job.Vault == VaultState.Normalize(vault.Location)),
                     ListedRuns = vault.ListedRuns,
                 }
             );
@@ -179,7 +192,7 @@ internal sealed class CoverageRules
         }
 
         var policies = jobs.Select(job => job.Policy).OfType<string>().Distinct().ToList();
-        var rpo = _input.Policies.Where(policy => policies.Contains(policy.Name)).Min(policy => policy.Rpo);
+        var declared = _input.Policies.Where(policy => policies.Contains(policy.Name)).ToList();
         var result = new CoverageItem(item.Kind, item.Name)
         {
             Gaps = [],
@@ -187,21 +200,23 @@ internal sealed class CoverageRules
             Role = item.Role,
             Policies = policies,
             Jobs = [.. jobs.Select(job => job.Name)],
-            RpoSeconds = rpo?.TotalSeconds,
+            RpoSeconds = declared.Min(policy => policy.Rpo)?.TotalSeconds,
             LastVerification = tests.Select(one => one.Test.Result).MaxBy(proof => proof.At),
             Copies =
             [
                 .. from one in copies.OrderByDescending(one => one.Copy.Time).DistinctBy(one => one.Copy.Vault)
-                select CopyRules.WithRpo(one.Copy, rpo ?? ImpliedRpoOf(one.Vault, one.Copy.Time, jobs), _input.Now),
+                select CopyRules.WithRpo(one.Copy, RpoOf(declared, one.Vault, one.Copy.Time, jobs), _input.Now),
             ],
         };
         var acceptance = _input.Acceptances.FirstOrDefault(known => known.Item == item.Id);
         var working = jobs.FindAll(job => !_damage.Contains(job.Vault) && !CopiesLive(job, item, sources));
         working.AddRange(CopyJobsOf(result));
+        working.AddRange(result.Copies.Any(copy => !copy.Stale) ? PolicyCopiesOf(jobs) : []);
         var gaps = GapsOf(result, item, sources)
             .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
-            .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1));
+            .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1))
+            .Concat(SuspectChanges(sources, jobs).Take(1));
         return result with
         {
             Gaps =
@@ -222,20 +237,32 @@ internal sealed class CoverageRules
     }
 
     /// <summary>Each vault has its own: an hourly local backup does not make the nightly off-site one late.</summary>
-    private TimeSpan? ImpliedRpoOf(VaultState vault, DateTimeOffset point, List<VaultJobFacts> jobs)
+    private TimeSpan? RpoOf(List<Policy> policies, VaultState vault, DateTimeOffset point, List<VaultJobFacts> jobs)
     {
         var location = VaultState.Normalize(vault.Location);
-        if (After(point, jobs.FindAll(job => job.Vault == location)) is { } direct)
-            return direct;
+        var stated = policies.Min(policy => policy.Rpo);
+        var direct = jobs.FindAll(job => job.Vault == location);
+        var copies = policies.SelectMany(policy => policy.Copies ?? []).Where(copy => vault.HasName(copy.Vault));
+        var isCopy = direct.Count == 0 && copies.Any();
+        if ((isCopy ? copies.Min(copy => copy.Rpo) : stated ?? After(point, direct)) is { } own)
+            return own;
 
-        var backup = After(point, jobs) ?? ImpliedRpo.Unscheduled;
-        return backup + (After(point + backup, [.. _copyJobs[location]]) ?? TimeSpan.Zero);
+        var backup = stated ?? After(point, jobs) ?? ImpliedRpo.Unscheduled;
+        List<VaultJobFacts> copiers =
+        [
+            .. _copyJobs[location],
+            .. PolicyCopiesOf(jobs).Where(job => job.Vault == location),
+        ];
+        return backup + (After(point + backup, copiers) ?? TimeSpan.Zero);
 
         // A suspended schedule applies only if no other has taken over.
         TimeSpan? After(DateTimeOffset time, List<VaultJobFacts> all) =>
             ImpliedRpo.After(time, all.Where(job => job.IsEnabled).Select(job => job.Spec), _input.Calendars)
             ?? ImpliedRpo.After(time, all.Select(job => job.Spec), _input.Calendars);
     }
+
+    private IEnumerable<VaultJobFacts> PolicyCopiesOf(List<VaultJobFacts> backups) =>
+        backups.SelectMany(job => _policyCopies[(job.Policy, job.Thing)]);
 
     /// <summary>The jobs that would copy a recent restore point of the item to another vault.</summary>
     private IEnumerable<VaultJobFacts> CopyJobsOf(CoverageItem item) =>
@@ -272,6 +299,31 @@ internal sealed class CoverageRules
             $"Its test restore from vault {vault.Key} failed at {Words.Time(test.Result.At)}. "
                 + "Fix the cause, back up, and verify again.",
             ClosingCommands.Verify(item, vault.Key, test)
+        );
+
+    /// <summary>An acceptance reaches a copy by itself, so only the vaults of the item's backup jobs count.</summary>
+    private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> SuspectChanges(
+        List<Source> sources,
+        List<VaultJobFacts> jobs
+    ) =>
+        from job in sources.Exists(source => source.Series.Content.Facts.Suspicion is not null) ? jobs : []
+        let own = sources.Where(source =>
+            source.Series.Content.Host == job.Options.SnapshotHost()
+            && VaultState.Normalize(source.Vault.Location) == job.Vault
+        )
+        let newest = own.SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
+            .Where(one => !one.snapshot.IsInTrash)
+            .OrderByDescending(one => (one.snapshot.Time, one.source.Series.Content.Facts.Suspicion is null))
+            .FirstOrDefault()
+        let suspicion = newest.source?.Series.Content.Facts.Suspicion
+        where suspicion is not null
+        select (
+            CoverageGap.SuspectChange,
+            ControlCharacters.EscapeLine(
+                $"In vault {newest.source.Vault.Name}, {suspicion}. Retention keeps that snapshot until you accept "
+                    + "the change. Check the files first, and restore them if necessary."
+            ),
+            ClosingCommands.AcceptChange(newest.source.Vault, newest.snapshot.Id)
         );
 
     private IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem result, DataItem item, List<Source> sources)

@@ -83,6 +83,7 @@ internal static class CoverageSignals
             CoverageGap.RpoMissed => "has no restore point within its RPO",
             CoverageGap.VolumeMissing => "lacks a volume in its newest backup",
             CoverageGap.CheckFailed => "has backups in a damaged vault",
+            CoverageGap.SuspectChange => "has changed as if it had been encrypted",
             CoverageGap.VerificationFailed => "failed its test restore",
             _ => "has no recent copy off its node",
         };

@@ -246,7 +246,7 @@ internal sealed partial class CoverageWatch(
                 job with
                 {
                     Info = info,
-                    WalSaved = job.IsWal ? await WalSavedAsync(job, info) : null,
+                    WalSaved = job.LogOf is not null ? await WalSavedAsync(job, info) : null,
                     LastTest =
                         job.Options is ProofJob
                             ? await LastRunAsync(info, run => run.State is JobState.Completed or JobState.Failed)

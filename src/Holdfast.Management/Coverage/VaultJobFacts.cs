@@ -4,7 +4,6 @@ using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Management.Compliance;
 using Holdfast.Management.Repository.Rows;
 
 namespace Holdfast.Management.Coverage;
@@ -39,6 +38,12 @@ internal sealed record VaultJobFacts(
     public bool IsEnabled => Info?.Status != JobStatus.Disabled;
 
     public bool IsWal => Options is DatabaseJob { Settings.Type: "log" };
+
+    /// <summary>Gets the database whose log it saves or copies.</summary>
+    public string? LogOf =>
+        IsWal ? Options.SnapshotHost()
+        : Options is CopyJob { LogJob: not null } copy ? copy.Host
+        : null;
 
     public bool IsBackup => !IsWal && Options.SnapshotHost() is not null;
 
@@ -84,13 +89,11 @@ internal sealed record VaultJobFacts(
     /// </summary>
     public DateTimeOffset? SavedBy(RunInfo run) =>
         run is { State: JobState.Completed, Started: { } started } && !WroteElsewhere(run)
-            ? DataTime.Of(started, run.Figures)
+            ? DatabaseJob.DataTimeOf(started, run.Figures)
             : null;
 
     private bool WroteElsewhere(RunInfo run) =>
-        Options is DatabaseJob job
-        && run.Figures.TryGetValue(DatabaseJob.VaultFigure, out var digest)
-        && digest != job.VaultDigest();
+        run.Figures.TryGetValue(DatabaseJob.VaultFigure, out var digest) && digest != Options.Vault.Digest();
 
     private static string? FollowedBy(RoleSpec job) =>
         job.IsJobOnly() ? job.Affinity.FirstOrDefault(affinity => affinity.Required)?.Role.Value : job.Name.Value;

@@ -39,13 +39,21 @@ internal sealed class ClaimChanges
     public bool KeepsLess =>
         _before.Exists(old =>
             Query.Claims!.FirstOrDefault(next => (next.Policy, next.Host) == (old.Policy, old.Host)) is { } next
-                ? RetentionChange.Lowers(RulesOf(old), RulesOf(next)) || next.HasLogs != old.HasLogs
+                ? RetentionChange.Lowers(RulesOf(old), RulesOf(next))
+                    || (next.HasLogs, next.KeepsAllLog) != (old.HasLogs, old.KeepsAllLog)
                 : old.IsDatabase
         );
 
     /// <summary>Returns the roles as they are once a batch has been applied.</summary>
     public static IEnumerable<RoleSpec> After(PolicyBatch batch, IEnumerable<RoleSpec> roles) =>
-        After(roles, batch.Compiled.SelectMany(policy => policy.Jobs, (_, job) => job.Role), batch.Retiring);
+        After(
+            roles,
+            batch.Compiled.SelectMany(
+                policy => policy.Jobs,
+                (_, job) => batch.HasDigests ? JobDigest.Add(job.Role) : job.Role
+            ),
+            batch.Retiring
+        );
 
     public static IEnumerable<RoleSpec> After(
         IEnumerable<RoleSpec> roles,
@@ -58,6 +66,6 @@ internal sealed class ClaimChanges
 
     // A pause belongs to the prune job, and ends when another job replaces that.
     private static string Describe(RetentionClaim claim) =>
-        $"{claim.Policy} {claim.Host} {claim.PruneJob} {claim.IsPaused} {claim.HasLogs} {string.Join(' ', claim.Keep)} "
-        + string.Join(' ', claim.Adopted);
+        $"{claim.Policy} {claim.Host} {claim.PruneJob} {claim.IsPaused} {claim.HasLogs} {claim.KeepsAllLog} "
+        + $"{string.Join(' ', claim.Keep)} {string.Join(' ', claim.Adopted)}";
 }

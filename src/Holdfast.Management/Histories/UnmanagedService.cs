@@ -153,14 +153,14 @@ internal sealed class UnmanagedService(
     {
         var compiled = policies.Compile(policy);
         new PolicyBatch([policy], [new(compiled.Problems, [], "", [])], "").ThrowIfInvalid(named: true);
-        if (request.Vault is { } other && !policy.Vaults.Contains(other))
+        if (request.Vault is { } other && !policy.AllVaults.Contains(other))
         {
-            var hint = $"Its vaults are {string.Join(", ", policy.Vaults)}.";
+            var hint = $"Its vaults are {string.Join(", ", policy.AllVaults)}.";
             throw HistoryErrors.NotAdoptable($"Policy {policy.Name} does not back up to vault {other}.", hint);
         }
 
         List<UnmanagedHistory> all = [];
-        foreach (var vault in policy.Vaults.Where(vault => vault == (request.Vault ?? vault)))
+        foreach (var vault in policy.AllVaults.Where(vault => vault == (request.Vault ?? vault)))
             all.AddRange((await ListAsync(vault, token)).Histories);
 
         var matcher = new AdoptionMatcher(compiled, [.. previews.NodeNames]);

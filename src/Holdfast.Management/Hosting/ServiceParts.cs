@@ -161,7 +161,8 @@ internal sealed class ServiceParts : IAsyncDisposable
                 new PolicyRunner(agent, policies, policyJobs, format),
                 new PolicyProbe(agent, policies, vaults, _follower, time),
                 expiry).All(),
-            .. new RetentionOperations(policies, policyJobs, expiry, unmanaged).All(),
+            .. new RetentionOperations(policies, policyJobs, expiry, unmanaged, new(agent, policies, vaults, expiry))
+                .All(),
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository,
                 time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),

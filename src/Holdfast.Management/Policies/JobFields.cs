@@ -5,6 +5,24 @@ namespace Holdfast.Management.Policies;
 /// <summary>Which field of a policy a field of its jobs came from.</summary>
 internal static class JobFields
 {
+    /// <summary>The policy's field, which for the job of a copy may be one of that copy.</summary>
+    public static string Of(Policy policy, string vault, string purpose, string path)
+    {
+        var field = Of(purpose, path);
+        if (policy.CopyTo(vault) is not { } copy)
+            return field;
+        var own = field switch
+        {
+            "vaults" => "vault",
+            "schedule.when" => "schedule",
+            _ when field.StartsWith("retention.", StringComparison.Ordinal) && copy.Retention is not null => field,
+            _ when field.StartsWith("schedule.window", StringComparison.Ordinal) => "window",
+            "schedule.bandwidth" => "bandwidth",
+            _ => null,
+        };
+        return own is null ? field : $"copies[{policy.Copies!.ToList().IndexOf(copy)}].{own}";
+    }
+
     /// <summary>The policy's field.</summary>
     /// <param name="path">What the job's reader says: <c>roles.NAME.resources.job.schedule</c>, or a key of the document.</param>
     public static string Of(string purpose, string path)

@@ -156,5 +156,5 @@ internal sealed record JobReconciliation(
         && PolicyJobKeys.JobOf(present)!.List("paths").Except(job.Role.Resources[0].List("paths")).Any();
 
     private static bool IsMisdirected(PolicyJob job, RoleSpec present) =>
-        job.Purpose is "backup" or "log" && PolicyJobKeys.VaultOf(present) != PolicyJobKeys.VaultOf(job.Role);
+        job.Purpose is "backup" or "log" or "copy" && PolicyJobKeys.VaultOf(present) != PolicyJobKeys.VaultOf(job.Role);
 }

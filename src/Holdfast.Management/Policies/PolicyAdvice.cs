@@ -36,6 +36,21 @@ internal static class PolicyAdvice
         if (policy.Retention.Keep.IsEmpty) yield return new("retention.keep", "is not set, so every snapshot is kept until the vault is full.");
     }
 
+    /// <param name="vaults">The policy's vaults, with those of its copies.</param>
+    public static IEnumerable<PolicyProblem> OfCopies(
+        Policy policy, IReadOnlyList<PolicyVault> vaults, IEnumerable<ProtectedThing> items)
+    {
+        foreach (var (index, copy) in (policy.Copies ?? []).Index())
+        {
+            if (vaults.First(vault => vault.Name == copy.Vault).Location == vaults[0].Location)
+                yield return new($"copies[{index}].vault", $"has the location of {vaults[0].Name}, so it is no copy.");
+            if (items.Any(item => item.HasWal) && !PolicyJobWriter.KeepsLog(policy.RetentionIn(copy.Vault)))
+                yield return new(
+                    $"copies[{index}].retention.keep",
+                    $"has no 'within', so vault {copy.Vault} gets the base backups of databases without their log.");
+        }
+    }
+
     /// <summary>The longest time between two due runs; null when it cannot be told.</summary>
     private static TimeSpan? LongestPause(JobSpec job)
     {

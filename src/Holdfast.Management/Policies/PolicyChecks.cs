@@ -41,7 +41,7 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
     public JobText Complete(JobText job, PolicyVault vault, ProtectedThing? item)
     {
         var (when, read) = (policy.Verification.CheckWhen, policy.Verification.CheckRead);
-        var findsPlace = when is null && policy.Schedule.Required.IsEmpty;
+        var findsPlace = (when is null && policy.Schedule.Required.IsEmpty) || IsCopyInDirectory(vault);
         if (findsPlace && vault.Node is { } node)
             job.Add("possible-owners", [node]);
         else
@@ -81,6 +81,9 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
                     + "packs are present. To find corrupt data too, set a share such as 4%."
             );
     }
+
+    private bool IsCopyInDirectory(PolicyVault vault) =>
+        policy.CopyTo(vault.Name) is not null && !VaultPlace.IsOnServer(vault.Location);
 
     private static bool IsMetered(PolicyVault vault) => VaultPlace.IsMetered(vault.Location);
 

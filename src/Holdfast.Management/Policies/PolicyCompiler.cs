@@ -29,14 +29,15 @@ public static class PolicyCompiler
         kinds ??= ItemKindCatalog.Default;
         var problems = PolicyValidator.Validate(policy, kinds).ToList();
         var warnings = new List<PolicyProblem>();
-        foreach (var stranger in policy.Vaults.Where(name => !string.IsNullOrWhiteSpace(name) && vaults.All(vault => vault.Name != name)))
-            problems.Add(new("vaults", vaults.Count == 0
+        var named = policy.AllVaults.Where(name => !string.IsNullOrWhiteSpace(name)).ToList();
+        foreach (var stranger in named.Where(name => vaults.All(vault => vault.Name != name)))
+            problems.Add(new(policy.Vaults.Contains(stranger) ? "vaults" : "copies", vaults.Count == 0
                 ? $"include '{stranger}', but no vault is registered. See 'holdfast vault create --help'."
                 : $"must be registered: {NearestName.Sentence("vault", stranger, vaults.Select(one => one.Name))}"));
         if (problems.Count > 0) return new(policy.Name, [.. problems], [], [], []) { Id = policy.Identity };
         // An access node that has left the cluster must not make the policy invalid.
         var own = (
-            from name in policy.Vaults.Distinct()
+            from name in named.Distinct()
             let vault = vaults.First(vault => vault.Name == name)
             let hasNode = inventory.Nodes.Any(node => node.RunsJobs && node.Name == vault.Node)
             select hasNode ? vault : vault with { Node = null }).ToList();
@@ -60,14 +61,15 @@ public static class PolicyCompiler
         if (policy is { Consistency: "crash", User: not "root" } && Environment.IsPrivilegedProcess
             && things.Any(thing => thing.Class.ReadsFiles))
             warnings.Add(new("things", "include files, and consistency: crash needs a volume snapshot of them, which only root can take. Set user: root."));
-        warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => policy.Vaults.Contains(vault.Name)), inventory));
+        warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => named.Contains(vault.Name)), inventory));
+        warnings.AddRange(PolicyAdvice.OfCopies(policy, own, things));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in own)
         {
-            var drafts = new PolicyJobWriter(policy, vault, checks, histories ?? ItemHistories.Empty).Write(things);
-            foreach (var (purpose, thing, text) in drafts)
-                Add(new Draft(purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
+            var writer = new PolicyJobWriter(policy, vault, own[0], checks, histories ?? ItemHistories.Empty);
+            foreach (var (purpose, thing, text) in writer.Write(things))
+                Add(new Draft(policy, purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
         }
 
         if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values).Concat(checks.Warnings()));
@@ -76,7 +78,8 @@ public static class PolicyCompiler
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. all])
         {
             Id = policy.Identity,
-            Untold = untold, OtherVaults = [.. vaults.Where(vault => !policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location).Except(vaults.Where(vault => policy.Vaults.Contains(vault.Name)).Select(vault => vault.Location))],
+            Untold = untold,
+            OtherVaults = [.. vaults.Select(vault => vault.Location).Except(own.Select(vault => vault.Location))],
         };
     }
 
@@ -89,11 +92,20 @@ public static class PolicyCompiler
             one => ItemKindCatalog.Default.Of(one).StandIn(one)).DistinctBy(one => one.Key)];
         CheckKeepOfDatabases(policy, things, problems);
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
-        var vault = new PolicyVault(policy.Vaults[0], "/vault", "/password");
-        var writer = new PolicyJobWriter(policy, vault, new(policy, [vault], canHeal: true), ItemHistories.Empty);
-        foreach (var (purpose, thing, text) in writer.Write(things))
-            Add(new Draft(purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
-        problems.AddRange(jobs.Values.SelectMany(job => schema.CheckJob(job.Role).Select(problem => new PolicyProblem(JobFields.Of(job.Purpose, problem.Path), problem.Message))));
+        var first = new PolicyVault(policy.Vaults[0], "/vault", "/password");
+        var copies = (policy.Copies ?? []).Select(copy => new PolicyVault(copy.Vault, "/copy", "/password"));
+        foreach (var vault in copies.Prepend(first))
+        {
+            var checks = new PolicyChecks(policy, [vault], canHeal: true);
+            var writer = new PolicyJobWriter(policy, vault, first, checks, ItemHistories.Empty);
+            foreach (var (purpose, thing, text) in writer.Write(things))
+                Add(new Draft(policy, purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
+        }
+
+        problems.AddRange(
+            from job in jobs.Values
+            from problem in schema.CheckJob(job.Role)
+            select new PolicyProblem(JobFields.Of(policy, job.Vault, job.Purpose, problem.Path), problem.Message));
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
     }
 
@@ -102,9 +114,11 @@ public static class PolicyCompiler
         var (name, text) = (draft.Text.Name, draft.Text.ToString());
         var read = schema.Read(text, name, nodes);
         // That no job can run on the node that has a thing is told already, of the thing.
-        foreach (var problem in read.Problems.Where(problem => draft.Thing?.Node is null || !problem.Path.EndsWith(".possible-owners", StringComparison.Ordinal))) problems.Add(new(JobFields.Of(draft.Purpose, problem.Path), problem.Message));
+        foreach (var problem in read.Problems.Where(problem =>
+            draft.Thing?.Node is null || !problem.Path.EndsWith(".possible-owners", StringComparison.Ordinal)))
+            problems.Add(new(draft.FieldOf(problem.Path), problem.Message));
         if (!read.Problems.IsEmpty) return;
-        warnings.AddRange(read.Warnings.Select(warning => new PolicyProblem(JobFields.Of(draft.Purpose, warning.Path), warning.Message)));
+        warnings.AddRange(read.Warnings.Select(one => new PolicyProblem(draft.FieldOf(one.Path), one.Message)));
         if (!jobs.TryAdd(name, new PolicyJob(name, draft.Purpose, draft.Thing?.Key, draft.Vault, text, read.Roles.Single())))
             problems.Add(new("things", $"the job for {draft.Thing?.Key ?? draft.Vault} would have the duplicate name {name}; rename the policy.")); // One in four thousand million.
     }
@@ -115,7 +129,7 @@ public static class PolicyCompiler
     private static void CheckKeepOfDatabases(Policy policy, ImmutableArray<ProtectedThing> things, List<PolicyProblem> problems)
     {
         var keep = policy.Retention.Keep;
-        var hasWindow = KeepSpan.TryParse(keep.GetValueOrDefault("within") ?? "", out var window) && !window.IsZero;
+        var hasWindow = PolicyJobWriter.KeepsLog(policy.Retention);
         if (hasWindow || things.FirstOrDefault(thing => thing.HasWal) is not { } database) return;
         var log = EngineCapabilities.LogNameOf(database.Server?.Engine);
         foreach (var rule in keep.Keys.Where(rule => rule != "within"))
@@ -127,5 +141,8 @@ public static class PolicyCompiler
         }
     }
 
-    private sealed record Draft(string Purpose, ProtectedThing? Thing, string Vault, JobText Text);
+    private sealed record Draft(Policy Policy, string Purpose, ProtectedThing? Thing, string Vault, JobText Text)
+    {
+        public string FieldOf(string path) => JobFields.Of(Policy, Vault, Purpose, path);
+    }
 }

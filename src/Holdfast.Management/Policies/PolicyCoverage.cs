@@ -33,7 +33,7 @@ internal static class PolicyCoverage
         IEnumerable<ThingCompliance> items
     )
     {
-        foreach (var vault in policy.Vaults)
+        foreach (var vault in policy.AllVaults)
         {
             if (coverage.DamagedVaults?.GetValueOrDefault(vault) is { } finding)
                 yield return new(policy.Name, PolicyStatus.Failed, $"Vault {vault} failed its check: {finding}");

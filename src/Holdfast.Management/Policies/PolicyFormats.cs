@@ -29,6 +29,7 @@ internal static class PolicyFormats
                 policy.Rpo is { TotalMinutes: < 1 }
             ),
             ("id", PolicyJobKeys.SinceFormat, policy.Id is not null),
+            ("copies", PolicyJobKeys.SinceFormat, policy.Copies is not null),
             (
                 $"retention.keep.{keep.Keys.FirstOrDefault(rule => rule != "within")}",
                 PolicyJobKeys.SinceFormat,

@@ -4,7 +4,7 @@ namespace Holdfast.Management.Policies;
 
 /// <summary>One job that a policy came to.</summary>
 /// <param name="Name">Its name: the same whenever the same thing goes to the same vault.</param>
-/// <param name="Purpose">What it is to the policy: <c>backup</c>, <c>log</c>, <c>prune</c>, <c>check</c> or <c>proof</c>.</param>
+/// <param name="Purpose">What it is to the policy: backup, log, copy, prune, check or proof.</param>
 /// <param name="Thing">The <see cref="ProtectedThing.JobKey"/> of the thing; null for a check, which is of a vault.</param>
 /// <param name="Vault">The vault's name.</param>
 /// <param name="Declaration">The declaration (YAML), as <c>holdfast apply</c> takes it.</param>

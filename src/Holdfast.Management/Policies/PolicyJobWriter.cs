@@ -1,32 +1,65 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Policies;
 
 /// <summary>Writes the jobs of a policy for one of its vaults. Each item's kind adds its own keys. Pure.</summary>
-internal sealed class PolicyJobWriter(Policy policy, PolicyVault vault, PolicyChecks checks, ItemHistories histories)
+/// <param name="first">The policy's first vault, from which its copies are made.</param>
+internal sealed class PolicyJobWriter(
+    Policy policy,
+    PolicyVault vault,
+    PolicyVault first,
+    PolicyChecks checks,
+    ItemHistories histories
+)
 {
+    private readonly PolicyCopyTarget? _copy = policy.CopyTo(vault.Name);
+    private readonly PolicyRetention _retention = policy.RetentionIn(vault.Name);
+
+    /// <summary>Whether retention would keep a period of log. Counted rules keep single base backups.</summary>
+    public static bool KeepsLog(PolicyRetention retention) =>
+        retention.Keep.IsEmpty
+        || (KeepSpan.TryParse(retention.Keep.GetValueOrDefault("within") ?? "", out var window) && !window.IsZero);
+
     public IEnumerable<(string Purpose, ProtectedThing? Item, JobText Text)> Write(ImmutableArray<ProtectedThing> items)
     {
         foreach (var item in items.Select(item => item.Group ?? item).DistinctBy(item => item.Key))
         {
             var (kind, stem) = (item.Class, histories.StemOf(policy.Identity, item.Stem));
-            var name = PolicyNames.Of(policy.Identity, stem.Key, vault.Name, stem.Label, null);
-            var backup = kind.Backup(BeginAt(item, name, kind.JobKind), policy, item);
-            yield return ("backup", item, backup.Add(PolicyJobKeys.Adopted, AdoptionsOf(item)));
-
-            if (kind.Log(BeginAt(item, $"{name}-log", kind.JobKind), policy, item, vault) is { } log)
-                yield return ("log", item, log);
-            if (!policy.Retention.Keep.IsEmpty)
-                yield return ("prune", item, Prune(item, name + PolicyJobKeys.PruneSuffix, kind.HostOf(item, name)));
-            if (policy.Verification.ProofWhen is not null)
+            var backup = PolicyNames.Of(
+                policy.Identity,
+                stem.Key,
+                (_copy is null ? vault : first).Name,
+                stem.Label,
+                null
+            );
+            var (name, host) = (backup, kind.HostOf(item, backup));
+            if (_copy is null)
+            {
+                var job = kind.Backup(BeginAt(item, name, kind.JobKind), policy, item);
+                yield return ("backup", item, job.Add(PolicyJobKeys.Adopted, AdoptionsOf(item)));
+                if (kind.Log(BeginAt(item, $"{name}-log", kind.JobKind), policy, item, vault) is { } log)
+                    yield return ("log", item, log);
+            }
+            else
+            {
+                name = PolicyNames.Of(policy.Identity, stem.Key, vault.Name, $"{stem.Label} copy", null);
+                var logJob = item.HasWal && KeepsLog(_retention) ? $"{backup}-log" : null;
                 yield return (
-                    "proof",
+                    "copy",
                     item,
-                    Verify(item, name + PolicyJobKeys.VerificationSuffix, kind.HostOf(item, name))
+                    Copy(item, name, _copy).Add("from-host", host).Add(CopyJob.LogJobKey, logJob)
                 );
+            }
+
+            if (!_retention.Keep.IsEmpty)
+                yield return ("prune", item, Prune(item, name + PolicyJobKeys.PruneSuffix, host));
+            if (policy.Verification.ProofWhen is not null)
+                yield return ("proof", item, Verify(item, name + PolicyJobKeys.VerificationSuffix, host));
         }
 
         var check = PolicyNames.Of(policy.Identity, "check", vault.Name, vault.Name, "check");
@@ -39,22 +72,37 @@ internal sealed class PolicyJobWriter(Policy policy, PolicyVault vault, PolicyCh
             .AdoptionsOf(policy.Identity, item.Key, vault.Name)
             .ToDictionary(adoption => adoption.History, adoption => RetentionClaims.FormatTime(adoption.Until));
 
+    private JobText Copy(ProtectedThing item, string name, PolicyCopyTarget copy)
+    {
+        var minutes = Math.Clamp(Math.Floor((copy.Rpo ?? policy.Rpo)?.TotalMinutes / 3 ?? 60), 1, 60);
+
+        // A directory is where the item's backups are written.
+        var job = VaultPlace.IsOnServer(first.Location)
+            ? BeginAtVault(item, name, "copy")
+            : BeginAt(item, name, "copy");
+        return job.Add("schedule", copy.Schedule ?? $"every {Durations.Format(TimeSpan.FromMinutes(minutes))}")
+            .Add("zone", policy.Schedule.Zone)
+            .Add("window", copy.Window)
+            .Add("bandwidth", copy.Bandwidth)
+            .Add("from-vault", first.Location)
+            .Add("from-password-file", first.PasswordFile)
+            .Add(PolicyJobKeys.Adopted, AdoptionsOf(item));
+    }
+
     private JobText Prune(ProtectedThing item, string name, string host)
     {
         var (minute, hour) = (PolicyNames.Spread(name, 60), 1 + PolicyNames.Spread(name + "h", 4));
         var sunday = string.Create(CultureInfo.InvariantCulture, $"{minute} {hour} * * 0");
-        return Begin(item, name, "prune")
-            .AddPlace(null, policy.Schedule)
-            .Add("schedule", policy.Retention.When ?? sunday)
+        return BeginAtVault(item, name, "prune")
+            .Add("schedule", _retention.When ?? sunday)
             .Add("zone", policy.Schedule.Zone)
             .Add("host", host)
-            .Add("keep", policy.Retention.Keep)
-            .Add("delay", policy.Retention.Delay);
+            .Add("keep", _retention.Keep)
+            .Add("delay", _retention.Delay);
     }
 
     private JobText Verify(ProtectedThing item, string name, string host) =>
-        Begin(item, name, "proof")
-            .AddPlace(null, policy.Schedule)
+        BeginAtVault(item, name, "proof")
             .Add("schedule", policy.Verification.ProofWhen)
             .Add("zone", policy.Schedule.Zone)
             .Add("host", host)
@@ -62,6 +110,12 @@ internal sealed class PolicyJobWriter(Policy policy, PolicyVault vault, PolicyCh
             .Add("sample", policy.Verification.Sample)
             .Add("programs", item.Server?.Programs)
             .Add(PolicyBoot.Keys(item.Class.CanBoot ? policy.Verification : new()));
+
+    // A policy's required nodes must reach its first vaults, but a directory for copies may be on any node.
+    private JobText BeginAtVault(ProtectedThing item, string name, string run) =>
+        _copy is null || VaultPlace.IsOnServer(vault.Location) ? Begin(item, name, run).AddPlace(null, policy.Schedule)
+        : vault.Node is { } node ? Begin(item, name, run).Add("possible-owners", [node])
+        : BeginAt(item, name, run);
 
     private JobText BeginAt(ProtectedThing item, string name, string run) =>
         Begin(item, name, run).AddPlace(item, policy.Schedule);

@@ -44,7 +44,7 @@ internal sealed partial class PolicyKeeper(
     public bool IsUsed(string vault) => policies.All.Any(policy => HasJobsFor(policy, vault));
 
     private static bool HasJobsFor(Policy policy, string vault) =>
-        !policy.Things.IsEmpty && policy.Vaults.Contains(vault);
+        !policy.Things.IsEmpty && policy.AllVaults.Contains(vault);
 
     /// <returns>One sentence for each policy whose jobs still differ from it.</returns>
     private async Task<List<string>> ReconcileAsync(Func<Policy, bool> isChosen, CancellationToken token)

@@ -97,12 +97,12 @@ public static class PolicyText
         root.Add(documentedKeys ? "items" : "things",
             policy.Things.Select(thing => WriteThing(thing, kinds.Of(thing), documentedKeys)));
         root.Add(FleetItemText.Key, (policy.Fleet ?? []).Select(FleetItemText.Write));
-        root.Add("vaults", policy.Vaults);
+        root.Add("vaults", policy.Vaults).Add("copies", (policy.Copies ?? []).Select(PolicyCopyText.Write));
         var schedule = new YamlBuilder().Add("when", policy.Schedule.When);
         foreach (var (key, value) in policy.Schedule.Rules) schedule.Add(key, value);
         root.Add("schedule", schedule.Add("preferred", policy.Schedule.Preferred).Add("required", policy.Schedule.Required));
         root.Add("consistency", policy.Consistency);
-        root.Add("retention", new YamlBuilder().Add("keep", policy.Retention.Keep).Add("when", policy.Retention.When).Add("delay", policy.Retention.Delay));
+        root.Add("retention", WriteRetention(policy.Retention));
         var verification = policy.Verification;
         var checks = new YamlBuilder().Add("check", verification.CheckWhen).Add("read", verification.CheckRead).Add(documentedKeys ? "verify" : "proof", verification.ProofWhen).Add("scratch", verification.Scratch)
             .Add("sample", verification.Sample).Add("max-age", Span(verification.MaxAge));
@@ -111,6 +111,9 @@ public static class PolicyText
         root.Add("rpo", Span(policy.Rpo)).Add("rto", Span(policy.Rto)).Add("alert-channels", policy.AlertChannels).Add("revision", policy.Revision);
         return root.ToString();
     }
+
+    internal static YamlBuilder WriteRetention(PolicyRetention retention) =>
+        new YamlBuilder().Add("keep", retention.Keep).Add("when", retention.When).Add("delay", retention.Delay);
 
     private static YamlBuilder WriteThing(PolicyThing thing, ItemKind kind, bool documentedKeys)
     {
@@ -139,6 +142,7 @@ public static class PolicyText
             Description = fields.TakeText("description"), User = fields.TakeText("user"),
             Suspended = fields.TakeBoolean("suspended", false), Consistency = fields.TakeText("consistency"),
             Things = ReadThings(fields, kinds, reading), Fleet = FleetItemText.Read(fields, reading),
+            Copies = PolicyCopyText.Read(fields, reading),
             Vaults = Texts(fields, "vaults"), Schedule = ReadSchedule(fields, root, reading),
             Retention = Within(fields, "retention", reading) is { } retention ? ReadRetention(retention, reading) : new(),
             Verification = Within(fields, "verification", reading) is { } verification ? ReadVerification(verification) : new(),
@@ -175,7 +179,7 @@ public static class PolicyText
         return rules.ToImmutable();
     }
 
-    private static PolicyRetention ReadRetention(YamlFields fields, YamlReading reading)
+    internal static PolicyRetention ReadRetention(YamlFields fields, YamlReading reading)
     {
         var retention = new PolicyRetention { Keep = Texts(Within(fields, "keep", reading), reading), When = fields.TakeText("when"), Delay = fields.TakeText("delay") };
         fields.RefuseRest("retention");
@@ -271,8 +275,8 @@ public static class PolicyText
     private static ImmutableSortedDictionary<string, string> Texts(YamlFields? fields, YamlReading reading) =>
         (fields?.TakeRest() ?? []).ToImmutableSortedDictionary(entry => entry.Key, entry => reading.Text(entry.Value, fields!.PathOf(entry.Key)) ?? "", StringComparer.Ordinal);
 
-    private static TimeSpan? TakeSpan(YamlFields fields, string key) =>
+    internal static TimeSpan? TakeSpan(YamlFields fields, string key) =>
         fields.TakeParsed<TimeSpan?>(key, null, text => Durations.TryParse(text, out var span) ? (span, null) : (null, Durations.Complaint(text)));
 
-    private static string? Span(TimeSpan? span) => span is { } given ? Durations.Format(given) : null;
+    internal static string? Span(TimeSpan? span) => span is { } given ? Durations.Format(given) : null;
 }

@@ -47,6 +47,7 @@ public static partial class PolicyValidator
 
         if (policy.Consistency is { } level && !BackupSettings.ConsistencyLevels.Contains(level)) Wrong("consistency", $"is '{level}'; it must be live, crash or application.");
         CheckRetention(policy.Retention, Wrong);
+        CheckCopies(policy, Wrong);
         CheckVerification(policy.Verification, Wrong);
         PolicyBoot.Validate(policy, used, Wrong);
         FleetItemValidator.Validate(policy, kinds, Wrong);
@@ -95,6 +96,28 @@ public static partial class PolicyValidator
         if (!retention.Keep.IsEmpty && retention.Keep.All(rule => rule.Value is "0" or "" || (rule.Value is not null && KeepSpan.TryParse(rule.Value, out var span) && span.IsZero))) wrong("retention.keep", "would keep no snapshots; omit it to keep all.");
         if (retention.Keep.IsEmpty && retention.When is not null) wrong("retention.when", "requires a keep rule; without one, all snapshots are kept.");
         if (retention.Delay is { } delay && !Durations.TryParse(delay, out _)) wrong("retention.delay", Durations.Complaint(delay));
+    }
+
+    private static void CheckCopies(Policy policy, Action<string, string> wrong)
+    {
+        if (policy is { Copies: not null, Fleet: not null })
+            wrong("copies", "cannot be combined with fleet items, which are copied to every entry of 'vaults'.");
+        foreach (var (index, copy) in (policy.Copies ?? []).Index())
+        {
+            void Wrong(string key, string message) => wrong($"copies[{index}].{key}", message);
+            if (string.IsNullOrWhiteSpace(copy?.Vault))
+            {
+                Wrong("vault", "is required.");
+                continue;
+            }
+
+            if (policy.AllVaults.Count(vault => vault == copy.Vault) > 1)
+                Wrong("vault", $"is {copy.Vault}, which the policy already uses. List each vault once.");
+            if (copy.Retention is { } retention)
+                CheckRetention(retention, Wrong);
+            CheckTexts(copy.Window, "window", Wrong);
+            CheckSpan(copy.Rpo, "rpo", TimeSpan.FromMinutes(3), Wrong);
+        }
     }
 
     private static void CheckVerification(PolicyVerification verification, Action<string, string> wrong)

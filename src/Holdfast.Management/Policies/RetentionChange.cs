@@ -12,6 +12,15 @@ public static partial class RetentionChange
     /// <summary>Whether something that is kept now could be let go. What cannot be compared counts as less: <c>2m</c> and <c>30d</c> are spans in other units.</summary>
     public static bool Lowers(PolicyRetention before, PolicyRetention after) => KeepsLess(before, after) || (before.Delay is { } delay && IsLess(delay, after.Delay));
 
+    /// <summary>Whether a policy would keep less in any of its vaults.</summary>
+    public static bool Lowers(Policy before, Policy after) =>
+        Lowers(before.Retention, after.Retention)
+        || after.AllVaults.Any(vault => Lowers(before.RetentionIn(vault), after.RetentionIn(vault)));
+
+    /// <summary>The keep rules of a policy and of its copies.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> RulesOf(Policy policy) =>
+        policy.Retention.Keep.Union(policy.AllVaults.SelectMany(vault => policy.RetentionIn(vault).Keep));
+
     // No rule at all keeps everything; one rule more keeps more.
     private static bool KeepsLess(PolicyRetention before, PolicyRetention after) =>
         !after.Keep.IsEmpty && (before.Keep.IsEmpty || before.Keep.Any(rule => IsLess(rule.Value, after.Keep.GetValueOrDefault(rule.Key))));

@@ -36,6 +36,13 @@ internal sealed class YamlBuilder
         return this;
     }
 
+    /// <summary>For a map that means something else when it is empty than when it is left out.</summary>
+    public YamlBuilder AddEvenIfEmpty(string key, YamlBuilder? inner)
+    {
+        if (inner is not null) _fields.Add(key, inner._fields);
+        return this;
+    }
+
     public YamlBuilder Add(string key, IEnumerable<YamlBuilder> items)
     {
         var list = new YamlSequenceNode(items.Select(item => item._fields));

@@ -37,6 +37,11 @@ public sealed record RestorePoint(string Id, DateTimeOffset Time, string Host)
     /// <summary>Gets whether it needs data that the vault has lost, or has failed a test restore.</summary>
     public bool IsDamaged { get; init; }
 
+    public Suspicion? Suspicion { get; init; }
+
+    /// <summary>Gets the <see cref="Suspicion.Since"/> of the latest change that had been accepted.</summary>
+    public DateTimeOffset? AcceptedChange { get; init; }
+
     public bool IsSound => !LacksData && !IsDamaged;
 
     /// <summary>Gets whether it is a base backup by a job of a release that did not record owners.</summary>

@@ -49,6 +49,13 @@ public static class KeepPlanner
         var reasons = matches.ConvertAll(match => match.ToList());
         KeepAmong(point => !point.LacksData, "last complete snapshot", "among complete ones");
         KeepAmong(point => point.IsSound, "last undamaged snapshot", "among undamaged ones");
+        var accepted = points.Max(point => point.AcceptedChange);
+        KeepAmong(
+            point => point.IsSound && point.Suspicion?.IsOpen(accepted) != true,
+            "last snapshot before a suspect change",
+            "among those before a suspect change"
+        );
+
         // Also per source: with one file that is never readable, or one source that is gone, no point is complete.
         foreach (var source in points.SelectMany(point => point.MissedSources).Distinct())
         {

@@ -32,6 +32,12 @@ public sealed record RetentionClaim(string? Policy, string? Host)
     public bool HasLogs { get; init; }
 
     /// <summary>
+    /// Gets whether every base backup that it keeps also keeps its later log. That holds for counted rules that were
+    /// written into the prune job of an earlier release, until someone confirms the policy.
+    /// </summary>
+    public bool KeepsAllLog { get; init; }
+
+    /// <summary>
     /// Gets the IDs of the histories that it has adopted, each with the time of its last adopted point.
     /// </summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Adopted

@@ -187,7 +187,7 @@ public sealed class RetentionPlanner
         return (archiving.Count > 0 ? archiving : covering).SelectMany(claim =>
         {
             var rules = claim.IsPaused ? new() : claim.ReadRules(_zone);
-            if (!claim.HasLogs || rules.Within.IsZero)
+            if (!claim.HasLogs || claim.KeepsAllLog || rules.Within.IsZero)
                 return IdsIn(Apply(rules, GroupsOf(claim).Concat(PathGroups.Exactly(bases))), keep: true);
 
             // Any base backup leads into the window, whoever made it. One with former paths has no window of its own.

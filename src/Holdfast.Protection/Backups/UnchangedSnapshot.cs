@@ -14,6 +14,7 @@ public static class UnchangedSnapshot
         && parent.DeleteAfter() is null
         && !parent.Facts.IsIncomplete
         && !snapshot.Facts.IsIncomplete
+        && parent.Facts.AcceptedChange == snapshot.Facts.AcceptedChange
         && (parent.IsHeld() || !snapshot.IsHeld())
         && !SkippedBy(snapshot).Except(SkippedBy(parent)).Any();
 

@@ -5,6 +5,7 @@ using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
+using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -86,6 +87,8 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
             },
         };
         snapshot = SourceAudit.Mark(snapshot, result, findings);
+        var judges = request.DetectsSuspectChange && vault.Compresses;
+        snapshot = SuspectSnapshots.Mark(snapshot, parents.Earlier, judges, request.AcceptsChange);
         if (request.SkipIfUnchanged && parents.Latest is { } parent && UnchangedSnapshot.CanBeOmitted(snapshot, parent))
         {
             await held.EnsureHeldAsync(token);

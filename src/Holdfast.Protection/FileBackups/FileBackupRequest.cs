@@ -43,6 +43,12 @@ public sealed record FileBackupRequest
     /// <summary>Gets whether a source without data is intended.</summary>
     public bool AllowEmpty { get; init; }
 
+    /// <summary>Gets whether to look for a suspect change. The caller must offer a way to accept one.</summary>
+    public bool DetectsSuspectChange { get; init; }
+
+    /// <summary>Gets whether the user accepts every change up to this backup.</summary>
+    public bool AcceptsChange { get; init; }
+
     public bool DryRun { get; init; }
 
     /// <summary>Gets a stream to save as the file <see cref="StreamName"/>, instead of the sources.</summary>

@@ -31,7 +31,11 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
         {
             if (there[snapshot.LastingId].FirstOrDefault(copy => CopiedSnapshot.IsCopy(snapshot, copy)) is { } before)
             {
-                yield return new(snapshot, before, WasThere: true, 0, 0);
+                // The copy may have lost data that the source still has.
+                var isIntact = await target.CanReuseAllAsync(before.Tree, cancellationToken);
+                var healed = isIntact ? null : await TryCopyBlobsAsync(snapshot, number, cancellationToken);
+                if (healed is not null) await target.FlushAsync(cancellationToken);
+                yield return new(snapshot, before, WasThere: true, healed?.Blobs ?? 0, healed?.Bytes ?? 0);
                 continue;
             }
 
@@ -61,8 +65,9 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
 
     private async Task<(long Blobs, long Bytes)> CopyBlobsAsync(BlobId root, int number, CancellationToken cancellationToken)
     {
-        var wanted = (await TreeWalker.FindUsedAsync(source, [root], _copiedTrees, cancellationToken))
-            .Where(blob => !target.CanReuse(blob.Kind, blob.Id));
+        var used = await TreeWalker.FindUsedAsync(source, [root], _copiedTrees, cancellationToken);
+        await target.ConfirmAsync(used, cancellationToken);
+        var wanted = used.Where(blob => !target.CanReuse(blob.Kind, blob.Id));
         Dictionary<BlobId, List<PackedBlob>> packs = [];
         foreach (var blob in wanted)
         {

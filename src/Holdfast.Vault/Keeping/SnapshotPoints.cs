@@ -21,6 +21,8 @@ public static class SnapshotPoints
             LacksData = SnapshotSelector.LacksData(snapshot),
             MissedSources = snapshot.Facts.MissedSources,
             IsDamaged = snapshot.IsDamaged,
+            Suspicion = snapshot.Facts.Suspicion,
+            AcceptedChange = snapshot.Facts.AcceptedChange,
         };
 
     /// <summary>Returns the file systems of a role's disks, or that of a device in an image.</summary>

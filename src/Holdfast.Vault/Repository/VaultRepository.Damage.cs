@@ -32,6 +32,15 @@ public sealed partial class VaultRepository
     public void ConfirmPacks(Action<string>? warn, TimeProvider time, bool onlyAfterDamage = false) =>
         (_sink.Confirmation ??= new(this, warn, time)).IsActive |= !onlyAfterDamage;
 
+    /// <summary>Marks the packs of these blobs that are gone as lost, if packs are being confirmed.</summary>
+    internal async Task ConfirmAsync(IEnumerable<BlobHandle> blobs, CancellationToken token)
+    {
+        if (_sink.Confirmation is not { IsActive: true } confirmation)
+            return;
+        foreach (var blob in blobs)
+            await confirmation.ConfirmAsync(blob.Kind, blob.Id, token);
+    }
+
     /// <summary>Reads exactly these copies from the storage, and throws if one is damaged.</summary>
     internal Task VerifyBlobsAsync(BlobId pack, IReadOnlyList<PackedBlob> blobs, CancellationToken token)
     {

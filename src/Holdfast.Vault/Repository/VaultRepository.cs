@@ -37,7 +37,8 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         CacheDirectory = options.IndexCache?.CacheDirectory;
         _zstd = new(options.Compression);
         var compresses = config.Version >= 2;
-        _blobs = new(key, _zstd, compresses && options.Compression != CompressionMode.Off, compresses);
+        Compresses = compresses && options.Compression != CompressionMode.Off;
+        _blobs = new(key, _zstd, Compresses, compresses);
         _unpacked = new(key, _zstd, config.Version);
         _packs = new(backend, key, _blobs, ReadLimits);
         _sink = new(backend, key, _blobs, Index, new(SavePacksAsync, options.IndexInterval, options.Time), options.Uploads ?? backend.WritesAtOnce);
@@ -45,6 +46,9 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
 
     /// <summary>Gets its config.</summary>
     public VaultConfig Config { get; }
+
+    /// <summary>Gets whether new blobs are compressed.</summary>
+    public bool Compresses { get; }
 
     /// <summary>Gets where its files are.</summary>
     public IVaultBackend Backend { get; }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Model.Points;
 
 namespace Holdfast.Vault.Snapshots;
 
@@ -63,6 +64,12 @@ public sealed record SnapshotFacts
 
     /// <summary>Gets the time before which, as of this base backup, retention may leave gaps in the log.</summary>
     public DateTimeOffset? LogWindowStart { get; init; }
+
+    /// <summary>Gets the suspect change that it follows, if nobody had accepted that.</summary>
+    public Suspicion? Suspicion { get; init; }
+
+    /// <summary>Gets the <see cref="Suspicion.Since"/> of the latest change that had been accepted.</summary>
+    public DateTimeOffset? AcceptedChange { get; init; }
 
     /// <summary>Gets whether a recovery saved it before erasing a disk. Such a snapshot is only used when named by ID.</summary>
     public bool IsSafetyCopy { get; init; }
@@ -131,7 +138,8 @@ public sealed record SnapshotFacts
         long? delta = null;
         long? used = null;
         string? node = null, cluster = null, recoveryKey = null, owner = null, source = null;
-        DateTimeOffset? window = null;
+        DateTimeOffset? window = null, accepted = null;
+        Suspicion? suspicion = null;
         List<string> former = [];
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
@@ -154,6 +162,10 @@ public sealed record SnapshotFacts
                 case "former" when value.Length > 0: former.Add(value); break;
                 case "source" when value.Length > 0: source = value; break;
                 case "log-window" when TryTime(value, out var start): window = start; break;
+                case "suspect" when value.Split(' ') is [var text, var lastGood] && TryTime(text, out var since):
+                    suspicion = new(since, lastGood);
+                    break;
+                case "accepted" when TryTime(value, out var change): accepted = change; break;
                 case "recovery-key" when value.Length > 0: recoveryKey = value; break;
                 case "safety-copy" when value == "yes": safetyCopy = true; break;
                 case "incomplete" when value == "yes": incomplete = true; break;
@@ -186,6 +198,7 @@ public sealed record SnapshotFacts
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
             FileSystems = fileSystems, ChangedFiles = changed,
             Owner = owner, FormerHistories = former, Source = source, LogWindowStart = window,
+            Suspicion = suspicion, AcceptedChange = accepted,
         };
     }
 
@@ -199,6 +212,8 @@ public sealed record SnapshotFacts
         foreach (var history in FormerHistories) yield return Fact("former", history);
         if (Source is { } directory) yield return Fact("source", directory);
         if (LogWindowStart is { } start) yield return Fact("log-window", $"{start:O}");
+        if (Suspicion is { } suspicion) yield return Fact("suspect", $"{suspicion.Since:O} {suspicion.LastGood}");
+        if (AcceptedChange is { } accepted) yield return Fact("accepted", $"{accepted:O}");
         if (RecoveryKey is { } key) yield return Fact("recovery-key", key);
         if (IsSafetyCopy) yield return Fact("safety-copy", "yes");
         if (IsIncomplete) yield return Fact("incomplete", "yes");

@@ -78,5 +78,10 @@ internal static class BackupLines
             info(NameText.ForPeople(database.Describe()));
         foreach (var finding in outcome.Findings)
             warn($"{finding}.");
+        if (outcome.Snapshot.Facts.Suspicion is { } suspicion)
+            warn(
+                $"The backup is suspect: {suspicion}. Holdfast's retention keeps that snapshot. If the change is "
+                    + "intended, back up with --accept-change, or for a job run 'holdfast vault accept-change'."
+            );
     }
 }

@@ -29,6 +29,12 @@ internal static class RestoreChecks
             warn(
                 $"Snapshot {snapshot.ShortId} was repaired: files whose data was lost are missing or corrupt. Use an older snapshot or a copy of the vault for them."
             );
+        if (snapshot.Facts.Suspicion is { } suspicion)
+            warn(
+                NameText.ForPeople(
+                    $"Snapshot {snapshot.ShortId} is suspect: {suspicion}. Restore that one for the earlier files."
+                )
+            );
         if (!snapshot.Facts.IsIncomplete)
             return;
 

@@ -18,6 +18,12 @@ internal sealed class SnapshotCopy(
     TimeProvider time
 )
 {
+    /// <summary>Gets whether to warn that later backups to the target would not share data with the copies.</summary>
+    public bool WarnsOfChunker { get; init; } = true;
+
+    /// <summary>Gets whether to confirm that the target has each pack that a new copy depends on.</summary>
+    public bool ConfirmsPacks { get; init; }
+
     public static async Task<SeedPlan> PlanSeedAsync(
         VaultRepository source,
         SeedOptions seed,
@@ -92,6 +98,8 @@ internal sealed class SnapshotCopy(
 
         await source.LoadIndexAsync(cancellationToken);
         await target.LoadIndexAsync(cancellationToken);
+        if (ConfirmsPacks)
+            target.ConfirmPacks(report.Warn, time);
         var merged = await new MergedLogs(target, report.Warn).FindCopiesAsync(snapshots, cancellationToken);
         foreach (var part in snapshots.Where(snapshot => merged.ContainsKey(snapshot.Id)))
             onSnapshot(new(part, merged[part.Id], WasThere: true, 0, 0));
@@ -99,7 +107,7 @@ internal sealed class SnapshotCopy(
         var meter = new CopyMeter(snapshots.Count, time);
         List<HoldfastException> damaged = [];
         var copier = new Copier(source, target, meter) { OnDamaged = Skip };
-        if (!copier.ShareCuts)
+        if (WarnsOfChunker && !copier.ShareCuts)
             report.Warn(
                 "The vaults use different chunker parameters, so copies will not deduplicate against new backups. To avoid this, create the vault with: holdfast vault init --copy-chunker-params-from"
             );

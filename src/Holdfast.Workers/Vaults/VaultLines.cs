@@ -50,6 +50,7 @@ internal static class VaultLines
             Cluster = snapshot.Facts.Cluster,
             Owner = snapshot.Facts.Owner,
             Source = snapshot.Facts.Source,
+            Suspicion = snapshot.Facts.Suspicion,
             RecoveryKey = snapshot.Facts.RecoveryKey,
             SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,

@@ -70,7 +70,7 @@ internal static class JobPreviews
         [
             $"Would delete policy {name} and its jobs.",
             .. DryRun.List("It would no longer protect", items.Select(item => item.Name)),
-            .. DryRun.List("Its snapshots would stay in", policy.Vaults),
+            .. DryRun.List("Its snapshots would stay in", [.. policy.AllVaults]),
             .. await ExpiringWithoutAsync(agent, name, stop),
         ];
     }

@@ -11,7 +11,7 @@ internal static class VaultPreviews
     public static async Task<string[]> RemoveAsync(NodeApiClient agent, string name, CancellationToken stop)
     {
         var vault = await RequireSavedSheetAsync(agent, name, stop);
-        var policies = (await agent.CallAsync(PolicyApi.List, stop)).Where(policy => policy.Vaults.Contains(name));
+        var policies = (await agent.CallAsync(PolicyApi.List, stop)).Where(one => one.AllVaults.Contains(name));
         return
         [
             $"Would unregister vault {name} and delete its stored credentials. Its data would stay in {vault.Location}.",

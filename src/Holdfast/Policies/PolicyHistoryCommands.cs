@@ -147,6 +147,34 @@ internal static class PolicyHistoryCommands
             );
     }
 
+    public static Verb AcceptChange()
+    {
+        var vault = new Argument<string>("VAULT") { Description = "The registered vault that the backup went to." };
+        var snapshot = new Argument<string>("SNAPSHOT") { Description = "The ID of a suspect snapshot." };
+        var yes = Confirmation.Option();
+        const string Summary = "Accept a suspect change. Retention then no longer keeps the snapshots before it.";
+        const string Example = "holdfast vault accept-change office 4f2a9c1e --dry-run";
+        return new Verb("accept-change", Summary, Example) { vault, snapshot, yes }
+            .Destructive()
+            .Does(
+                async (run, stop) =>
+                {
+                    var call = RetentionApi.AcceptChange.At(run.Get(vault));
+                    var request = new AcceptChangeRequest(run.Get(snapshot));
+                    var plan = await run.Agent.CallAsync(call.With("dryRun", true), request, stop);
+                    if (run.IsDryRun)
+                    {
+                        DryRun.Show(run, plan.Message);
+                        return;
+                    }
+
+                    Ask(run, yes, [plan.Message], "Accept the change?");
+                    var result = await run.Agent.CallAsync(call, request, stop);
+                    run.Report.Result(result, _ => run.Report.Line("The change is accepted."));
+                }
+            );
+    }
+
     private static Option<string?> Vault(string description) =>
         new("--vault") { Description = description, HelpName = "NAME" };
 

@@ -28,7 +28,8 @@ internal static class PolicyTables
         {
             var status = statuses.FirstOrDefault(known => known.Policy == policy.Name)?.Status ?? (policy.Suspended ? PolicyStatus.Suspended : PolicyStatus.Unknown);
             table.Row(
-                policy.Name, Phrases.Word(status), policy.Schedule.When, string.Join(", ", policy.Vaults), policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
+                policy.Name, Phrases.Word(status), policy.Schedule.When, string.Join(", ", policy.AllVaults),
+                policy.Rpo is { } rpo ? Durations.Format(rpo) : Phrases.Nothing,
                 string.Join(", ",
                     policy.Things.Select(thing => $"{ItemKindCatalog.Default.Of(thing).DocumentedWord} {thing.Name}")
                     .Concat((policy.Fleet ?? []).Select(item => $"fleet {item.Machines ?? $"label {item.Label}"}"))));

@@ -37,6 +37,7 @@ internal static class SnapshotTable
         if (snapshot.Facts.IsMachine) words.Add(snapshot.Facts.LiveVolumes.Count > 0 ? "(machine, read live)" : "(machine)");
         if (snapshot.Facts.IsSafetyCopy) words.Add("(safety copy)");
         if (snapshot.Facts.IsIncomplete) words.Add("(incomplete)");
+        if (snapshot.Facts.Suspicion is not null) words.Add("(suspect)");
         if (snapshot.IsHeld()) words.Add("(held)");
         if (snapshot.HasTag(ReservedTags.Repaired)) words.Add("(repaired)");
         if (snapshot.DeleteAfter() is { } time) words.Add(time == DateTimeOffset.MaxValue ? "(trash)" : $"(trash until {time.UtcDateTime:yyyy-MM-dd})");

@@ -41,6 +41,10 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _standardInput = new("--stdin") { Description = "Back up standard input as one file." };
     private readonly Option<bool> _fromCommand = new("--stdin-from-command") { Description = "Run the command given after -- and back up its output as one file. If it fails, no snapshot is saved." };
     private readonly Option<bool> _allowEmpty = new("--allow-empty") { Description = "Accept a source that is empty, fully excluded or only a symlink, and empty input." };
+    private readonly Option<bool> _acceptChange = new("--accept-change")
+    {
+        Description = "Accept a change that looks like encryption. Retention then no longer keeps the state before it.",
+    };
     private readonly Option<string?> _minSize = Arguments.Text(
         "--min-size", "Treat standard input or command output below this size as incomplete (k, M, G, T).", "SIZE");
     private readonly Option<string> _standardInputName = new("--stdin-filename") { Description = "The file name for standard input or command output.", HelpName = "NAME", DefaultValueFactory = _ => "stdin" };
@@ -67,6 +71,7 @@ internal sealed class TreeBackupOptions
         foreach (var option in _lists.All) command.Add(option);
         foreach (var option in (Option[])[_excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _image, .. _format.All, _backingFiles, _volume, _freeze, _standardInput,
             _fromCommand, _standardInputName, _minSize,
+            _acceptChange,
             _allowEmpty, _tags, _host, _time, _parent, _force, _withAccessTime, _ignoreInode, _ignoreChangeTime,
             _dryRun, _skipIfUnchanged, _noScan, _readers, _before, _after]) command.Add(option);
     }
@@ -83,7 +88,7 @@ internal sealed class TreeBackupOptions
     {
         if (run.Get(_paths).Length > 0) throw new UsageException("paths-and-image", "Paths and --image cannot be combined.", "Run two separate backups.");
         foreach (var option in (Option[])[.. _lists.All, _excludes, _excludesIgnoringCase, _excludeFiles, _excludeFilesIgnoringCase, _ifPresent, _caches, _largerThan, _oneFileSystem, _machine, _standardInput,
-            _fromCommand, _standardInputName, _minSize, _allowEmpty,
+            _fromCommand, _standardInputName, _minSize, _allowEmpty, _acceptChange,
             _withAccessTime, _ignoreInode, _ignoreChangeTime, _dryRun, _skipIfUnchanged, _noScan, _readers])
         {
             if (run.Has(option)) throw new UsageException("image-option", $"{option.Name} cannot be used with --image.", $"Remove the option.");
@@ -158,6 +163,8 @@ internal sealed class TreeBackupOptions
             DryRun = run.Get(_dryRun),
             SkipIfUnchanged = run.Get(_skipIfUnchanged),
             AllowEmpty = run.Get(_allowEmpty),
+            DetectsSuspectChange = true,
+            AcceptsChange = run.Get(_acceptChange),
             Stream = command is not null ? new CommandOutputStream(command, cancellationToken) : isStream ? run.Surroundings.OpenInput() : null,
             MinimumStreamBytes = run.Get(_minSize) is { } minimum ? SizeText.Parse(minimum) : null,
             StreamName = run.Get(_standardInputName),

@@ -24,6 +24,7 @@ internal static class VaultCommands
         PruneCommand.Create(),
         CopyCommand.Create(),
         SeedCommand.Create(),
+        Policies.PolicyHistoryCommands.AcceptChange(),
         RepairCommands.Create(),
         UnlockCommand.Create(),
         PinCommands.List(),

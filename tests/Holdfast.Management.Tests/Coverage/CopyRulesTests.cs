@@ -87,10 +87,10 @@ public sealed class CopyRulesTests
     {
         var data = Now.AddHours(-5);
         Dictionary<string, long> figures = [];
-        Assert.Equal(Now, DataTime.Of(Now, figures));
+        Assert.Equal(Now, DatabaseJob.DataTimeOf(Now, figures));
 
         figures[DatabaseJob.SecuredUntilFigure] = data.ToUnixTimeMilliseconds();
-        Assert.Equal(data, DataTime.Of(Now, figures));
+        Assert.Equal(data, DatabaseJob.DataTimeOf(Now, figures));
     }
 
     [Fact]

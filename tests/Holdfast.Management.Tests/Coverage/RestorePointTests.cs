@@ -344,6 +344,16 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void A_vault_that_counts_as_protection_shows_that_it_has_no_check()
+    {
+        _world.Snapshot();
+        Assert.StartsWith("No job checks vault far", Assert.Single(_world.Evaluate().Notices));
+
+        _world.Job("check", "shop", Far, "run=check");
+        Assert.Empty(_world.Evaluate().Notices);
+    }
+
+    [Fact]
     public void Wal_backups_extend_only_a_base_backup_in_the_same_vault()
     {
         _world.Resource("orders", "database", "postgresql");

@@ -9,6 +9,8 @@ public sealed class SealingNoticeTests
     private static readonly string[] Manifest = [SnapshotMatcher.ManifestPath("lab", "1")];
     private readonly CoverageWorld _world = new();
 
+    public SealingNoticeTests() => _world.Job("check", "shop", CoverageWorld.Far, "run=check");
+
     [Fact]
     public void Unsealed_manifests_and_machine_backups_of_this_cluster_are_a_notice_and_no_gap()
     {

@@ -22,6 +22,8 @@ internal sealed class Catalog(World world)
         var vault = world.Locations[source.Location];
         var unlisted = new VaultState(source.Location, source.RegisteredName) { Aliases = source.Aliases };
         var isKnown = _listings.TryGetValue(source.Location, out var last);
+        if (isKnown)
+            last.State = last.State with { RegisteredName = source.RegisteredName, Aliases = source.Aliases };
         if (vault.AwayUntil > world.Now)
         {
             _listings.Remove(source.Location);

@@ -92,7 +92,7 @@ internal sealed class JobRunner(Site site)
             Policy = job.Policy,
         };
         source.Spooled = source.Segment;
-        figures[DatabaseJob.VaultFigure] = ((DatabaseJob)job.Options).VaultDigest();
+        figures[DatabaseJob.VaultFigure] = job.Options.Vault.Digest();
         site.Writer.Save(vault, log, source.Name, site.Prunes.Assign(_view, job));
         var entries = vault.Files.Where(file => file.IsLive).Select(file => file.Entry).OfType<DatabaseSnapshot>();
         if (new LogBackupResult(null, [], null).With([.. entries], damage: null).SecuredUntil is { } until)

@@ -184,7 +184,7 @@ internal sealed class Monitoring(Site site)
         from run in runs
         where run.State == JobState.Completed
         select new TakenSnapshot(
-            DataTime.Of(run.Started!.Value, run.Figures),
+            DatabaseJob.DataTimeOf(run.Started!.Value, run.Figures),
             run.Ended!.Value,
             null,
             run.Status == RunStatus.Incomplete

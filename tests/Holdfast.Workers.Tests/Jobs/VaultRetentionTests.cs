@@ -215,6 +215,44 @@ public sealed class VaultRetentionTests
         Assert.Equal("history.needed", error.Code);
     }
 
+    [Fact]
+    public void A_copy_takes_the_log_of_its_window_and_no_backup_of_another_policy()
+    {
+        Snapshot[] source =
+        [
+            Base(1, "gold"),
+            Log(2),
+            Base(3, "gold"),
+            Log(4),
+            Base(5, "other"),
+            Base(8, "gold"),
+            Log(9),
+        ];
+        var claim = OfDatabase("gold", "within=4d") with { HasLogs = true };
+
+        var plan = PlanCopy(claim, source, []);
+
+        Assert.Equal("base-3 log-4 base-8 log-9", string.Join(' ', plan.Wanted.Select(snapshot => snapshot.Id)));
+        Assert.Empty(PlanCopy(claim with { IsPaused = true }, source, [.. plan.Wanted]).Wanted);
+        Assert.Equal(TimeOf(20), plan.SecuredUntil(logSaved: TimeOf(20)));
+    }
+
+    [Fact]
+    public void A_copied_log_without_a_base_backup_secures_nothing() =>
+        Assert.Null(PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Log(2)], []).SecuredUntil(TimeOf(3)));
+
+    private static CopyPlan PlanCopy(RetentionClaim claim, Snapshot[] source, Snapshot[] target)
+    {
+        var context = ContextOf([claim]);
+        context = context with
+        {
+            Job = "gold",
+            Properties = context.Properties.Add("policy", PropertyValue.Of("gold")),
+        };
+        var job = new Contracts.Jobs.CopyJob(new("/far", ""), new("/near", ""), []) { Host = Database };
+        return CopyPlan.Of(job, context, source, target, context.Due, TimeZoneInfo.Utc);
+    }
+
     /// <summary>Runs the prune job of the first claim.</summary>
     private static string Forgotten(Snapshot[] all, params RetentionClaim[] claims)
     {

@@ -42,6 +42,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets what the cluster's jobs keep of the snapshots that this job prunes or adds to.</summary>
     public IReadOnlyList<Model.Retention.RetentionClaim>? Claims { get; init; }
 
+    /// <summary>Gets the time up to which a copy job's source has every commit of the job's database.</summary>
+    public DateTimeOffset? SourceLogSaved { get; init; }
+
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 

@@ -43,6 +43,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the first few files that kept changing while they were read; null for none.</summary>
     public IReadOnlyList<string>? ChangedFiles { get; init; }
 
+    /// <summary>Gets the suspect change that it follows; null for none.</summary>
+    public Model.Points.Suspicion? Suspicion { get; init; }
+
     /// <summary>Gets the policy or job that made it, as policy/ID or job/NAME; null if that is not recorded.</summary>
     public string? Owner { get; init; }
 

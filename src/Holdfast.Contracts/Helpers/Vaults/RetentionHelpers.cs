@@ -10,6 +10,9 @@ public static class RetentionHelpers
         new("preview-retention", WorkerJson.Default);
 
     public static HelperCall<ExpiryRequest, ExpiryCount> Expire => new("expire-history", WorkerJson.Default);
+
+    public static HelperCall<SnapshotChangeRequest, SnapshotChange[]> AcceptChange =>
+        new("accept-change", VaultChangeHelperJson.Default);
 }
 
 /// <param name="Context">What a prune job would be told now, so that the preview and the job decide alike.</param>

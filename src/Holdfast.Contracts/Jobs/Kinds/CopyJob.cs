@@ -9,6 +9,11 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
     : VaultJob(Vault),
         IWritableJob
 {
+    public const string LogJobKey = "log-job";
+
+    /// <summary>The figure of a policy's copy job with the number of gaps that expired before it copied them.</summary>
+    public const string MissedFigure = "missed";
+
     public static JobKind<CopyJob> Kind { get; } =
         new(
             "copy",
@@ -17,6 +22,8 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
                 Text("from-vault", "The vault to copy from. Snapshots that were already copied are skipped."),
                 Text("from-password-file", "Absolute path of the source vault's password file, or sealed:ID."),
                 SharedKeys.Snapshots,
+                Text("from-host", "The host of the item that a policy copies. Set automatically."),
+                Text(LogJobKey, "The job whose log a policy copies with the item. Set automatically."),
                 Text(
                     "seed",
                     "Copy the snapshots that an off-site vault needs to start with, and fail if they are incomplete: on or off (the default)."
@@ -35,6 +42,12 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
         {
             SinceFormat = 2,
         };
+
+    /// <summary>Gets the host of the item's snapshots, if it is a policy's job.</summary>
+    public string? Host { get; init; }
+
+    /// <summary>Gets the job that saves the item's log; null if no log is copied.</summary>
+    public string? LogJob { get; init; }
 
     public override IEnumerable<JobVault> Vaults() => [Vault, Source];
 
@@ -67,7 +80,13 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
         }
 
         reader.RefuseAny("needs seed: on.", "seed-nodes", "seed-volumes");
-        return new(vault, source, reader.Selection("snapshots"));
+        if (!reader.Has("policy"))
+            reader.RefuseAny("applies only to the jobs of a policy's copies.", "from-host", LogJobKey);
+        return new(vault, source, reader.Selection("snapshots"))
+        {
+            Host = reader.Text("from-host"),
+            LogJob = reader.Text(LogJobKey),
+        };
     }
 }
 

@@ -1,7 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
-using Holdfast.Cluster.Data;
 using Holdfast.Contracts.Databases;
 using static Holdfast.Configuration.Jobs.JobProperties;
 
@@ -54,7 +50,7 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a WAL run with the database's system identifier.</summary>
     public const string SystemFigure = "walSystem";
 
-    /// <summary>The figure of a WAL run with the <see cref="VaultDigest"/> of the location that it wrote to.</summary>
+    /// <summary>The figure of a WAL run with the <see cref="JobVault.Digest"/> of its vault.</summary>
     public const string VaultFigure = "walVault";
 
     public static JobKind<DatabaseJob> Kind { get; } =
@@ -111,12 +107,14 @@ public sealed record DatabaseJob(
     // A database's chain belongs to its name, wherever it runs.
     public override string SnapshotHost() => Name;
 
-    /// <summary>Identifies the vault's location by a number that fits into a figure.</summary>
-    public long VaultDigest()
-    {
-        var location = DataRecords.WithoutLogin(Vault.Location).TrimEnd('/');
-        return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(location)));
-    }
+    /// <summary>
+    /// The time of the data that a completed run has saved: its start, unless it has <see cref="SecuredUntilFigure"/>.
+    /// A run that knows of no saved data reports the Unix epoch, which is older than any base backup.
+    /// </summary>
+    public static DateTimeOffset DataTimeOf(DateTimeOffset started, IReadOnlyDictionary<string, long> figures) =>
+        figures.TryGetValue(SecuredUntilFigure, out var until)
+            ? DateTimeOffset.FromUnixTimeMilliseconds(until)
+            : started;
 
     private static DatabaseJob Read(JobOptionsReader reader)
     {

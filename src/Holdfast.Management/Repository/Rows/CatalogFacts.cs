@@ -62,6 +62,10 @@ public sealed record CatalogFacts
     /// <inheritdoc cref="SnapshotLine.ChangedFiles"/>
     public IReadOnlyList<string>? ChangedFiles { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.Suspicion"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Model.Points.Suspicion? Suspicion { get; init; }
+
     /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
     public static CatalogFacts? Of(SnapshotLine line) =>
         line.Consistency is null
@@ -84,6 +88,7 @@ public sealed record CatalogFacts
                 Devices = line.Devices,
                 FileSystems = line.FileSystems,
                 ChangedFiles = line.ChangedFiles,
+                Suspicion = line.Suspicion,
             };
 
     /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>

@@ -87,6 +87,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 HasParentPerPath = true,
                 Force = FullBackups.IsDue(job.Settings, assignment.Due, full, talk.Log),
                 AllowEmpty = job.AllowEmpty,
+                DetectsSuspectChange = job.SqlServer is null,
                 Machine = machine is null ? null : machine with { Source = source },
                 VolumeSnapshots = new(assignment.Job, attempt, assignment.MethodsFor(source, talk), talk.Log)
                 {
@@ -141,7 +142,8 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
     }
 
     private static string NotesOn(MachineDescription? machine, Snapshot snapshot) =>
-        (snapshot.Facts.ChangedFiles is [_, ..] changed ? $"; {ChangedFilesText.Of(changed)}" : "")
+        (snapshot.Facts.Suspicion is { } suspicion ? $"; it is suspect: {suspicion}" : "")
+        + (snapshot.Facts.ChangedFiles is [_, ..] changed ? $"; {ChangedFilesText.Of(changed)}" : "")
         + (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
         + (machine?.RecoveryKey is { } key ? $"; node keys sealed to recovery key {key}" : "")
         + (machine?.LayoutProblem is { } problem ? $"; no bare-metal recovery: {problem}" : "");

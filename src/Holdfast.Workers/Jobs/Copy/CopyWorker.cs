@@ -18,6 +18,9 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
         CancellationToken stop
     )
     {
+        if (job.Host is not null)
+            return await new PolicyCopyRun(job, assignment, talk, time).RunAsync(stop);
+
         var report = new WorkerReport(talk, time);
         await using var source = await WorkerVault.OpenAsync(job.Source, assignment, VaultUse.Read, talk, time, stop);
         return await source.WhileLockedAsync(async () =>
@@ -31,7 +34,10 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
                 time,
                 source.Working
             );
-            var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time);
+            var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time)
+            {
+                ConfirmsPacks = true,
+            };
             var inTarget = 0;
             var (copied, damage) = await target.WhileLockedAsync(() => copy.RunAsync(snapshots, Note, target.Working));
             var result = report.Completed(

@@ -45,7 +45,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
         if (job.Settings.Type != "log" || !result.Completed)
             return result;
         if (wal is { HasListed: true })
-            await LogJobMerge.RunAsync(job, assignment, talk, time, stop);
+            await LogJobMerge.RunAsync(job.Vault, job.Name, assignment, talk, time, stop);
         return WithSecuredTime(job, result, wal);
 
         Task<WorkerMessage.Result> SaveAsync(WorkerVault opened, IReadOnlyList<Snapshot> all, BackupHooks hooks) =>
@@ -74,7 +74,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     {
         var figures = (ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty).Add(
             DatabaseJob.VaultFigure,
-            job.VaultDigest()
+            job.Vault.Digest()
         );
         if (wal is { Warning: null })
             return ended with { Figures = figures };

@@ -22,7 +22,8 @@ internal static class LogJobMerge
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
     public static async Task RunAsync(
-        DatabaseJob job,
+        JobVault vault,
+        string database,
         WorkerAssignment assignment,
         WorkerTalk talk,
         TimeProvider time,
@@ -34,17 +35,10 @@ internal static class LogJobMerge
         var token = either.Token;
         try
         {
-            await using var opened = await WorkerVault.OpenAsync(
-                job.Vault,
-                assignment,
-                VaultUse.None,
-                talk,
-                time,
-                token
-            );
+            await using var opened = await WorkerVault.OpenAsync(vault, assignment, VaultUse.None, talk, time, token);
             var merge = new LogMerge(opened.Repository, Warn, time)
             {
-                Database = job.Name,
+                Database = database,
                 MinimumParts = MinimumParts,
                 EnoughParts = EnoughParts,
             };

@@ -2,7 +2,9 @@ using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
+using Holdfast.Protection.Backups;
 using Holdfast.Vault.Keeping;
+using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -12,7 +14,11 @@ namespace Holdfast.Workers.Jobs;
 internal static class RetentionCalls
 {
     public static HelperHandler[] Handlers() =>
-        [RetentionHelpers.Preview.HandledBy(PreviewAsync), RetentionHelpers.Expire.HandledBy(ExpireAsync)];
+        [
+            RetentionHelpers.Preview.HandledBy(PreviewAsync),
+            RetentionHelpers.Expire.HandledBy(ExpireAsync),
+            RetentionHelpers.AcceptChange.HandledBy(AcceptAsync),
+        ];
 
     private static async Task<RetentionReport> PreviewAsync(
         RetentionPreviewRequest request,
@@ -24,7 +30,12 @@ internal static class RetentionCalls
         if (request.Query.Job is null)
         {
             var all = await SnapshotInventory.ReadAsync(vault.Repository, stop);
-            return RetentionReports.OfChange(Read(all, request.Context, helper), request.Query);
+            var present = Read(all, request.Context, helper);
+            if (request.Query.AcceptedSnapshot is not { } id)
+                return RetentionReports.OfChange(present, request.Query);
+            var accepted = SuspectSnapshots.Accept(id, all.Readable) with { Id = "new" };
+            all = all with { Readable = [.. all.Readable.Append(accepted).OrderBy(one => one.Time)] };
+            return RetentionReports.OfAcceptance(present, Read(all, request.Context, helper), accepted.Hostname);
         }
 
         var job = RetentionReports.JobOf(request.Context);
@@ -49,6 +60,19 @@ internal static class RetentionCalls
 
         ForgetPlan Decide(SnapshotInventory all) =>
             Read(all, request.Context, helper).PlanExpiry(request.History, request.Until, request.Delay);
+    }
+
+    private static async Task<SnapshotChange[]> AcceptAsync(
+        SnapshotChangeRequest request,
+        HelperContext helper,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(helper).OpenAsync(request.Vault, stop);
+        await using var held = await VaultLock.ShareAsync(vault.Repository, helper.Time, stop);
+        var accepted = SuspectSnapshots.Accept(request.Snapshot, await vault.SnapshotsAsync(stop));
+        var saved = await new SnapshotRecorder().WriteAsync(vault.Repository, held, accepted, stop);
+        return [new("accepted", request.Snapshot, saved.Id)];
     }
 
     private static VaultRetention Read(SnapshotInventory all, WorkerAssignment context, HelperContext helper) =>

@@ -51,6 +51,18 @@ internal static class RetentionReports
             };
     }
 
+    /// <summary>Compares what all prune jobs remove with the acceptance of a suspect change, and without it.</summary>
+    public static RetentionReport OfAcceptance(VaultRetention before, VaultRetention after, string host)
+    {
+        var (due, expired) = (before.FindExpired(before.Claims), after.FindExpired(after.Claims));
+        return Report(
+            after.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)),
+            kept: after.Points.Where(point => point.Host == host && !expired.Contains(point.Id)),
+            alreadyDue: 0,
+            unmanaged: []
+        );
+    }
+
     private static RetentionReport Report(
         IEnumerable<RestorePoint> expiring,
         IEnumerable<RestorePoint> kept,

@@ -24,6 +24,7 @@ import { ScheduleInput } from '../parts/ScheduleInput';
 import { useCluster } from '../parts/useCluster';
 import { optionsInWords, withDefaultName, withDefaults } from './policyDefaults';
 import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
+import { PolicyCopyFields } from './PolicyCopyFields';
 import { DatabaseServerFields, PolicyItemName } from './PolicyItemName';
 import { PolicyRetentionFields } from './PolicyRetentionFields';
 
@@ -177,6 +178,9 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
         </SimpleGrid>
       </Fieldset>
       <PolicyRetentionFields policy={policy} problemOf={wrong} onChange={set} />
+      {vaults.length > 1 && !policy.fleet?.length && (
+        <PolicyCopyFields policy={policy} vaults={vaults} problemOf={wrong} onChange={(next) => set('copies', next)} />
+      )}
       <Fieldset legend="Objectives and verification">
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}

@@ -22,6 +22,7 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
   if (item.kind === 'fleet-machine')
     return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
   if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
+  if (gap.kind === 'suspect-change') return <Code>{gap.command}</Code>;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;
   const retry = retryLabels[gap.kind];

@@ -1,0 +1,89 @@
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
+using Holdfast.Model.Retention;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Snapshots;
+
+namespace Holdfast.Workers.Jobs;
+
+/// <summary>What one run of a policy's copy job does (ADR 165). Pure.</summary>
+/// <param name="Wanted">The source's snapshots to copy.</param>
+/// <param name="Present">The item's snapshots that the target has.</param>
+/// <param name="AfterGaps">The source's snapshots whose predecessors expired before they were copied.</param>
+internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, List<Snapshot> AfterGaps)
+{
+    /// <summary>Chooses what the target's retention would keep, so that nothing is fetched only to expire.</summary>
+    /// <param name="source">All snapshots of the source, the oldest first.</param>
+    /// <param name="target">The same of the target.</param>
+    public static CopyPlan Of(
+        CopyJob job,
+        WorkerAssignment context,
+        IReadOnlyList<Snapshot> source,
+        IReadOnlyList<Snapshot> target,
+        DateTimeOffset now,
+        TimeZoneInfo zone
+    )
+    {
+        // A paused prune job would otherwise bring back what it has removed.
+        var claims = (context.Claims ?? [])
+            .Select(claim => IsOwn(claim) ? claim with { IsPaused = false } : claim)
+            .ToList();
+        var own = claims.Find(IsOwn)
+            ?? throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "copy.no-retention",
+                $"Job {context.Job} cannot tell what its vault keeps.",
+                "See 'holdfast policy status'."
+            );
+
+        var (offered, present) = (OfItem(source), OfItem(target));
+        var copied = target.Select(snapshot => snapshot.LastingId).ToHashSet();
+        var missing = offered.FindAll(snapshot => !copied.Contains(snapshot.LastingId));
+        if (missing.Count == 0)
+            return new([], present, []);
+        var both = new VaultRetention([.. target.Concat(missing).OrderBy(one => one.Time)], context, now, zone);
+        var expired = both.FindExpired(claims);
+
+        copied.UnionWith(source.SelectMany(snapshot => (string[])[snapshot.Id, snapshot.LastingId]));
+        var newest = present.Max(snapshot => (DateTimeOffset?)snapshot.Time);
+        return new(
+            missing.FindAll(snapshot => !expired.Contains(snapshot.Id)),
+            present,
+            missing.FindAll(one => one.Time > newest && one.Parent is { } parent && !copied.Contains($"{parent}"))
+        );
+
+        bool IsOwn(RetentionClaim claim) =>
+            claim.Policy == PolicyJobKeys.PolicyIdOf(context.Properties)
+            && claim.Host == job.Host
+            && (claim.PruneJob is null || claim.PruneJob == context.Job + PolicyJobKeys.PruneSuffix);
+
+        List<Snapshot> OfItem(IReadOnlyList<Snapshot> all)
+        {
+            var vault = new VaultRetention(all, context, now, zone);
+            return
+            [
+                .. from point in vault.Points
+                where own.Covers(point) || (own.HasLogs && point.Type == PointType.Log && point.Host == job.Host)
+                select vault[point],
+            ];
+        }
+    }
+
+    /// <summary>Returns the time of the newest data that the target has once the plan is carried out.</summary>
+    /// <param name="logSaved">Up to when the source had every commit. An idle database saves no log snapshots.</param>
+    public DateTimeOffset? SecuredUntil(DateTimeOffset? logSaved)
+    {
+        var all = Present.Concat(Wanted).Where(snapshot => !SnapshotSelector.LacksData(snapshot)).ToList();
+        var databases = DatabaseCatalog.Of(all);
+        if (databases.Count == 0)
+            return all.Max(snapshot => (DateTimeOffset?)snapshot.Time);
+
+        // A log restores nothing without a base backup of the same database.
+        var restorable = databases.Where(entry => entry.IsBase).Select(entry => entry.Facts.Id).ToHashSet();
+        var usable = databases.Where(entry => restorable.Contains(entry.Facts.Id)).ToList();
+        var newest = usable.Max(entry => (DateTimeOffset?)(entry.DataTime ?? entry.Snapshot.Time));
+        return usable.Contains(databases.MaxBy(entry => entry.Snapshot.Time)!) && logSaved > newest ? logSaved : newest;
+    }
+}

@@ -1,0 +1,153 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Holdfast.Management.Tests.Service;
+
+namespace Holdfast.Management.Tests.Policies;
+
+/// <summary>A policy with a copy, on real vaults and with the commands of the guide.</summary>
+[Tier(Tier.Integration), Area(Area.Management), Slow]
+public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService>, IAsyncLifetime
+{
+    private readonly string _name = $"p{Guid.NewGuid():n}"[..9];
+    private KnownVault _first = null!;
+    private KnownVault _far = null!;
+
+    private string Data => Path.Join(_first.Folder, "data");
+
+    public async Task InitializeAsync()
+    {
+        _first = await KnownVault.CreateAsync(dev, _name);
+        _far = await KnownVault.CreateAsync(dev, $"{_name}-far");
+        Directory.CreateDirectory(Data);
+        for (var number = 0; number < 30; number++)
+            await File.WriteAllLinesAsync(
+                Path.Join(Data, $"{number}.txt"),
+                Enumerable.Range(number, 3000).Select(line => $"{line}")
+            );
+        await dev.RunAsync(
+            0,
+            ["apply", "-f", "-", "--yes"],
+            $$"""
+            kind: Policy
+            name: {{_name}}
+            user: {{Environment.UserName}}
+            items: [{ directory: {{Data}} }]
+            vaults: [{{_first.Name}}]
+            copies: [{ vault: {{_far.Name}}, schedule: 0 3 29 2 *, rpo: 2d, retention: { keep: { last: 2 } } }]
+            schedule: 0 2 29 2 *
+            retention: { keep: { last: 3 } }
+            rpo: 26h
+            """
+        );
+    }
+
+    public async Task DisposeAsync()
+    {
+        await dev.RunAsync(0, ["policy", "delete", _name, "--yes"]);
+        await _first.DisposeAsync();
+        await _far.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_copy_gets_what_its_retention_keeps_and_is_healed_from_the_first_vault()
+    {
+        await BackUpAsync(3);
+        await RunJobAsync("copy", _far);
+        Assert.Equal((await TimesAsync(_first))[1..], await TimesAsync(_far));
+        await Wait.AssertAsync(async () =>
+            Assert.Single((await dev.Admin.GetAsync($"items?policy={_name}&state=met")).EnumerateArray())
+        );
+
+        await BackUpAsync(1);
+        await RunJobAsync("copy", _far);
+        await RunJobAsync("prune", _far);
+        await RunJobAsync("copy", _far);
+        var kept = (await TimesAsync(_first))[2..];
+        Assert.Equal(kept, await TimesAsync(_far));
+
+        foreach (var pack in Directory.GetFiles(Path.Join(_far.Location, "data"), "*", SearchOption.AllDirectories))
+            File.Delete(pack);
+        await RunJobAsync("check", _far);
+        await _far.RunAsync("check", "--read-data");
+
+        await _first.RunAsync("forget", "latest", "--yes");
+        await RunJobAsync("copy", _far);
+        Assert.Equal(kept, await TimesAsync(_far));
+    }
+
+    [Fact]
+    public async Task A_backup_that_expired_before_it_was_copied_is_reported()
+    {
+        await BackUpAsync(1);
+        await RunJobAsync("copy", _far);
+        await BackUpAsync(4);
+        await RunJobAsync("prune", _first);
+
+        Assert.Contains("expired in the first vault before they were copied", await RunJobAsync("copy", _far));
+    }
+
+    [Fact]
+    public async Task The_backups_before_an_encryption_stay_in_both_vaults_until_the_change_is_accepted()
+    {
+        await BackUpAsync(2);
+        var good = await TimesAsync(_first);
+        foreach (var file in Directory.GetFiles(Data))
+            await File.WriteAllBytesAsync(file, RandomNumberGenerator.GetBytes(14_000));
+        await BackUpAsync(3);
+        await PruneAndCopyAsync();
+
+        Assert.Equal(good, (await TimesAsync(_first))[..2]);
+        Assert.Equal(good, (await TimesAsync(_far))[..2]);
+        var command = Assert.Single(await SuspectGapsAsync()).GetProperty("command").GetString()!.Split(' ')[1..];
+        Assert.Contains("3 restore points", await dev.RunAsync(0, [.. command, "--dry-run"]));
+        Assert.Single(await SuspectGapsAsync());
+
+        await dev.RunAsync(0, [.. command, "--yes"]);
+        Assert.Empty(await SuspectGapsAsync());
+        await BackUpAsync(1);
+        await PruneAndCopyAsync();
+
+        Assert.Empty(await SuspectGapsAsync());
+        Assert.Empty(good.Intersect([.. await TimesAsync(_first), .. await TimesAsync(_far)]));
+    }
+
+    private static async Task<string[]> TimesAsync(KnownVault vault)
+    {
+        var listed = JsonElement.Parse(await vault.RunAsync("snapshots", "--json"));
+        return [.. listed.EnumerateArray().Select(snapshot => snapshot.GetProperty("time").GetString()!)];
+    }
+
+    private async Task BackUpAsync(int times)
+    {
+        for (var run = 0; run < times; run++)
+            await dev.RunAsync(0, ["policy", "run", _name, "--wait"]);
+    }
+
+    private async Task PruneAndCopyAsync()
+    {
+        await RunJobAsync("prune", _first);
+        await RunJobAsync("copy", _far);
+        await RunJobAsync("prune", _far);
+    }
+
+    private async Task<string> RunJobAsync(string kind, KnownVault vault)
+    {
+        var job = (await dev.Admin.GetAsync("jobs"))
+            .EnumerateArray()
+            .Where(job => job.GetProperty("kind").GetString() == kind && job.TryGetProperty("displayName", out _))
+            .Single(job =>
+                job.GetProperty("displayName").GetString()!.Contains(vault.Location, StringComparison.Ordinal)
+            );
+        var name = job.GetProperty("name").GetString()!;
+        await dev.RunAsync(0, ["job", "run", name, "--wait", "--yes"]);
+        return await dev.RunAsync(0, ["job", "show", name]);
+    }
+
+    private async Task<JsonElement[]> SuspectGapsAsync() =>
+        [
+            .. from item in (await dev.Admin.GetAsync("coverage")).GetProperty("items").EnumerateArray()
+            from gap in item.GetProperty("gaps").EnumerateArray()
+            where gap.GetProperty("kind").GetString() == "suspect-change"
+            select gap,
+        ];
+}
