@@ -128,6 +128,7 @@ internal static class ConfigurationReference
             | `items` (or `things`) | A list of [protected items](#protected-item). | required without `fleet` |
             | `fleet` | A list of [fleet items](#fleet-item). Needs record format 3. | none |
             | `vaults` | Registered vaults. Each receives every item, and copies from fleet machines. | required with `items` |
+            | `copies` | A list of [copies](#copy). Needs record format 5, and excludes `fleet`. | none |
             | `schedule` | A job schedule, or a map: `when`, `preferred`, `required` and a job's scheduling keys. | required |
             | `user` | The account that the jobs run as. | `nobody` |
             | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
@@ -156,6 +157,18 @@ internal static class ConfigurationReference
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
             | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`. [MariaDB and MySQL](mariadb-and-mysql.md#settings) also take `socket`, `binary-log`, `option-file`, `password-secret` and `clone-directory`. | none |
+
+            ### Copy
+
+            A [copy](../guides/off-site-copies.md) gets its snapshots from the first entry of `vaults`.
+
+            {Header}
+            | `vault` | A registered vault. | required |
+            | `schedule` | A job schedule. | three times in each RPO, and at least hourly |
+            | `window` | When copying may run, as in a job. | any time |
+            | `bandwidth` | The upload limit per second for each item. | none |
+            | `retention` | As in the policy. An empty map keeps everything. | the policy's |
+            | `rpo` | The maximum age of the newest copy, from `3m`. | the policy's, plus what `schedule` implies |
 
             ### Fleet item
 

@@ -11,7 +11,7 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.Protection.Tests.Backups;
 
 [Tier(Tier.Quick), Area(Area.Backup)]
-public sealed class SuspectChangeTests : IAsyncLifetime
+public sealed class SuspectChangeTests : IAsyncLifetime, IDisposable
 {
     private const int Files = 30;
 
@@ -29,11 +29,9 @@ public sealed class SuspectChangeTests : IAsyncLifetime
         Directory.CreateDirectory(Data);
     }
 
-    public async Task DisposeAsync()
-    {
-        await _vault.DisposeAsync();
-        _scratch.Dispose();
-    }
+    public Task DisposeAsync() => _vault.DisposeAsync().AsTask();
+
+    public void Dispose() => _scratch.Dispose();
 
     [Theory]
     [InlineData("text", "", false)]

@@ -13,12 +13,14 @@ using Holdfast.Vault.Tests.Vaults;
 namespace Holdfast.Vault.Tests.Indexes;
 
 [Tier(Tier.Quick), Area(Area.Backup)]
-public sealed class IndexUpkeepTests
+public sealed class IndexUpkeepTests : IAsyncDisposable
 {
     private const int Runs = 20;
 
     private readonly StillClock _clock = new(Some.Noon);
     private readonly MemoryBackend _storage = new();
+
+    public ValueTask DisposeAsync() => _storage.DisposeAsync();
 
     [Fact]
     public async Task After_a_compaction_the_index_of_many_runs_loads_with_few_requests()

@@ -10,13 +10,15 @@ using Microsoft.Extensions.Time.Testing;
 namespace Holdfast.Vault.Tests.Locks;
 
 [Tier(Tier.Quick), Area(Area.Backup)]
-public sealed class NodeLeaseTests
+public sealed class NodeLeaseTests : IAsyncDisposable
 {
     private static readonly TimeSpan Grant = TimeSpan.FromSeconds(3);
 
     private readonly StillClock _clock = new(Some.Noon);
     private readonly MemoryBackend _storage = new();
     private readonly Agent _agent = new() { Party = "cluster/a/1" };
+
+    public ValueTask DisposeAsync() => _storage.DisposeAsync();
 
     [Fact]
     public async Task A_command_stops_deleting_when_its_lease_has_ended_although_the_vault_answers()
@@ -46,7 +48,7 @@ public sealed class NodeLeaseTests
             token =>
             {
                 begun.SetResult();
-                return Task.Delay(Timeout.Infinite, token);
+                return Task.Delay(Timeout.InfiniteTimeSpan, clock, token);
             },
             default
         );

@@ -241,6 +241,15 @@ public sealed class VaultRetentionTests
     public void A_copied_log_without_a_base_backup_secures_nothing() =>
         Assert.Null(PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Log(2)], []).SecuredUntil(TimeOf(3)));
 
+    [Fact]
+    public void A_first_vault_that_a_rebuild_has_put_at_the_copy_keeps_what_the_copy_keeps()
+    {
+        Snapshot[] all = [Files(1), Files(40), Files(41), Files(42)];
+        var copy = OfFiles("gold", "monthly=12") with { PruneJob = "gold-copy-prune" };
+
+        Assert.Equal("files-40 files-41", Forgotten(all, OfFiles("gold", "last=1"), copy));
+    }
+
     private static CopyPlan PlanCopy(RetentionClaim claim, Snapshot[] source, Snapshot[] target)
     {
         var context = ContextOf([claim]);
