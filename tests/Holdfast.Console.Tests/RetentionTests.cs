@@ -136,6 +136,48 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
 
     [ConsoleFact]
     [Slow]
+    public async Task A_suspect_change_is_accepted_from_its_gap()
+    {
+        await WriteAndBackUpAsync(number => System.Text.Encoding.ASCII.GetBytes($"{number}".PadRight(20_000)));
+        await WriteAndBackUpAsync(_ => System.Security.Cryptography.RandomNumberGenerator.GetBytes(20_000));
+
+        await _window.GoAsync("/coverage", "Coverage");
+        await _window.PressAsync("Accept the change…");
+        await Expect(Dialog).ToContainTextAsync("The next prune of vault office will remove");
+        await ConfirmAsync("retention-accept-change", "Accept");
+
+        await Expect(_window.Page.GetByText("Accept the change…")).ToBeHiddenAsync();
+        Assert.Empty(_window.Faults);
+
+        async Task WriteAndBackUpAsync(Func<int, byte[]> content)
+        {
+            for (var number = 0; number < 30; number++)
+                await File.WriteAllBytesAsync($"{_vault.Folder}/data/{number}", content(number));
+            await RunAsync("backup");
+        }
+    }
+
+    [ConsoleFact]
+    [Slow]
+    public async Task A_copy_is_added_in_the_form()
+    {
+        await using var other = await KnownVault.CreateAsync(_service, "other");
+        await _window.GoAsync("/policies/daily", "daily");
+
+        await _window.Control(AriaRole.Textbox, "Copy to").ClickAsync();
+        await _window.Page.GetByRole(AriaRole.Option, new() { Name = "other" }).ClickAsync();
+        await _window.Page.Keyboard.PressAsync("Escape");
+        await _window.CheckLayoutAsync("policy-copies");
+        await _window.PressAsync("Apply");
+        await _window.HeadingAsync("Policies");
+
+        await RunAsync("copy");
+        Assert.Equal(3, (await other.ListAsync()).Count);
+        Assert.Empty(_window.Faults);
+    }
+
+    [ConsoleFact]
+    [Slow]
     public async Task The_alert_of_a_deleted_job_is_shown_as_deleted()
     {
         await _service.Admin.ApplyAsync(

@@ -174,7 +174,7 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
                 break;
             case WorkerMessage.Party { Name: var name }:
                 var cluster = desk.Feed.Current?.View.Settings?.Id;
-                var ended = await Leases.LockOwners.FindEndedAsync(name, cluster, desk.Jobs, desk.Time, abandoned);
+                var ended = await LockOwners.FindEndedAsync(name, cluster, desk.Jobs, desk.Time, abandoned);
                 if (ended is not null) Note($"removing a stale vault lock left by {ended}");
                 Answer(new WorkerAnswer(null, ended is not null, Party: name));
                 break;

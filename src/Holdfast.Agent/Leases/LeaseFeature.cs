@@ -1,5 +1,6 @@
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Leases;
 using Holdfast.Contracts.Nodes;

@@ -25,6 +25,12 @@ public sealed record CoverageGap(
     public const string CheckFailed = "check-failed";
     public const string VerificationFailed = "verification-failed";
     public const string SuspectChange = "suspect-change";
+
+    /// <summary>Gets the snapshot whose change the command accepts, if any.</summary>
+    public SuspectSnapshot? Suspect { get; init; }
 }
+
+/// <param name="Vault">The registered name of its vault.</param>
+public sealed record SuspectSnapshot(string Vault, string Id);
 
 public sealed record GapAcceptance(string Reason, string By, DateTimeOffset At);

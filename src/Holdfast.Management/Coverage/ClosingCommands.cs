@@ -35,6 +35,9 @@ internal sealed class ClosingCommands(
     public static Remedy AcceptChange(VaultState vault, string snapshot) =>
         vault.RegisteredName is { } name
             ? new($"holdfast vault accept-change {name} {snapshot[..Math.Min(8, snapshot.Length)]}")
+            {
+                Suspect = new(name, snapshot),
+            }
             : new($"holdfast vault set NAME location={Quote(vault.Name)} passwordFile=FILE && holdfast coverage");
 
     private Remedy BackUp(
@@ -93,5 +96,8 @@ internal sealed class ClosingCommands(
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>A command, with the job or vault that the console needs to do the same.</summary>
-    internal sealed record Remedy(string Command, string? Job = null, string? Vault = null, bool NeedsRoot = false);
+    internal sealed record Remedy(string Command, string? Job = null, string? Vault = null, bool NeedsRoot = false)
+    {
+        public SuspectSnapshot? Suspect { get; init; }
+    }
 }

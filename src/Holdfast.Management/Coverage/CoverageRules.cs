@@ -231,7 +231,10 @@ internal sealed class CoverageRules
                     remedy.Job,
                     remedy.Vault,
                     remedy.NeedsRoot
-                ),
+                )
+                {
+                    Suspect = remedy.Suspect,
+                },
             ],
         };
     }

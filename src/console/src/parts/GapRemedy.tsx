@@ -7,6 +7,7 @@ import { useChange } from '../api/hooks';
 import type { CoverageItem } from '../api/management';
 import { Act } from './Act';
 import { ConfirmDialog } from './ConfirmDialog';
+import { AcceptChange } from './retention/AcceptChange';
 import { go, Link } from './router';
 import { tell } from './toasts';
 import { told } from './told';
@@ -22,6 +23,7 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
   if (item.kind === 'fleet-machine')
     return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
   if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
+  if (gap.suspect) return <AcceptChange item={item.id} snapshot={gap.suspect} />;
   if (gap.kind === 'suspect-change') return <Code>{gap.command}</Code>;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;

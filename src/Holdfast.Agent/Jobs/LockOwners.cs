@@ -2,7 +2,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Leases;
 using Holdfast.Store.Registry;
 
-namespace Holdfast.Agent.Leases;
+namespace Holdfast.Agent.Jobs;
 
 /// <summary>Decides whether the owner of a vault lock can no longer delete, so that its lock may be removed.</summary>
 internal static class LockOwners
