@@ -164,7 +164,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
         await using var other = await KnownVault.CreateAsync(_service, "other");
         await _window.GoAsync("/policies/daily", "daily");
 
-        await _window.Control(AriaRole.Textbox, "Copy to").ClickAsync();
+        await _window.Control(AriaRole.Textbox, "Copy to").PressAsync("ArrowDown");
         await _window.Page.GetByRole(AriaRole.Option, new() { Name = "other" }).ClickAsync();
         await _window.Page.Keyboard.PressAsync("Escape");
         await _window.CheckLayoutAsync("policy-copies");
