@@ -250,12 +250,17 @@ internal sealed class CoverageRules
         if ((isCopy ? copies.Min(copy => copy.Rpo) : stated ?? After(point, direct)) is { } own)
             return own;
 
-        var backup = stated ?? After(point, jobs) ?? ImpliedRpo.Unscheduled;
         List<VaultJobFacts> copiers =
         [
             .. _copyJobs[location],
             .. PolicyCopiesOf(jobs).Where(job => job.Vault == location),
         ];
+
+        // Without the log, a database's copy is only as recent as its base backups.
+        var lacksLog =
+            jobs.Exists(job => _walJobs.Contains((job.Vault, job.Options.SnapshotHost())))
+            && copiers.TrueForAll(job => job.LogOf is null);
+        var backup = (lacksLog ? null : stated) ?? After(point, jobs) ?? ImpliedRpo.Unscheduled;
         return backup + (After(point + backup, copiers) ?? TimeSpan.Zero);
 
         // A suspended schedule applies only if no other has taken over.

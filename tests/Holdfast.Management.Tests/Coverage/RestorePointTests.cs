@@ -353,6 +353,30 @@ public sealed class RestorePointTests
         Assert.Empty(_world.Evaluate().Notices);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_copy_of_a_database_is_held_to_the_rpo_of_its_log_only_if_it_gets_the_log(bool copiesLog)
+    {
+        string[] own = ["policy=gold", "thing=database:orders"];
+        _world.Resource("orders", "database", "postgresql");
+        _world.Policy("gold", TimeSpan.FromMinutes(15));
+        _world.Policies[0] = _world.Policies[0] with { Copies = [new() { Vault = "far" }] };
+        _world.Job("base", "orders", "/near", ["run=database", "role=orders", "schedule=every 24h", .. own]);
+        _world.Job("wal", "orders", "/near", ["run=database", "role=orders", "type=log", .. own]);
+        string[] copy = ["run=copy", "from-vault=/near", "from-password-file=/key", "from-host=orders", .. own];
+        _world.Job(
+            "copy",
+            "orders",
+            Far,
+            ["schedule=every 1h", .. copy, .. copiesLog ? ["log-job=wal"] : Array.Empty<string>()]
+        );
+        _world.Snapshot(new() { DatabaseBackup = "full" }, ["/pg"], hoursAgo: 20, host: "orders");
+
+        Assert.Equal(copiesLog, Assert.Single(_world["database:orders"].Copies).Stale);
+
+        _world.Runs = job => job with { WalSaved = Now.AddMinutes(-30) };
+        Assert.Empty(_world.GapsOf("database:orders"));
+    }
+
     [Fact]
     public void Wal_backups_extend_only_a_base_backup_in_the_same_vault()
     {
