@@ -90,8 +90,12 @@ internal sealed class Site
         foreach (var vault in World.Registered.Values)
         {
             var added = Prunes.Rehearse(Cluster.View, vault);
-            if (added.Count > 0)
-                added.ExceptWith(Prunes.Rehearse(before, vault, wasRelease, withMisdirected: true));
+            var due = added.Count == 0 ? [] : Prunes.Rehearse(before, vault, wasRelease, withMisdirected: true);
+
+            // Once a log has expired, the next round removes the base backup that only led into it.
+            if (!wasRelease && due.Count > 0 && !due.IsSupersetOf(added))
+                due = Prunes.Rehearse(before, vault, withMisdirected: true, removed: due);
+            added.ExceptWith(due);
             var preview = previews.Find(report => report.Vault == vault.Name);
             RetentionChecks.CheckPreview(
                 vault,

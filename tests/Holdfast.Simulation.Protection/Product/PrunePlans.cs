@@ -43,14 +43,16 @@ internal sealed class PrunePlans(World world, Mistake mistake)
 
     /// <summary>Returns the IDs of what would be gone if a vault's prune jobs ran now, one after the other.</summary>
     /// <param name="withMisdirected">Whether the jobs that still have a former location of the vault run too.</param>
+    /// <param name="removed">What an earlier round has removed.</param>
     public HashSet<string> Rehearse(
         ClusterView view,
         MemoryVault vault,
         bool asRelease = false,
-        bool withMisdirected = false
+        bool withMisdirected = false,
+        IEnumerable<string>? removed = null
     )
     {
-        HashSet<string> gone = [];
+        HashSet<string> gone = [.. removed ?? []];
         HashSet<string> goneIfFirst = [];
         foreach (var job in view.Roles.Values.Select(role => new Job(role.Value)))
         {
