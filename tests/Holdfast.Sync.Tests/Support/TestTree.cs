@@ -1,4 +1,7 @@
 using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Linux.Files;
+using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Sessions;
@@ -38,9 +41,20 @@ internal sealed class TestTree(string name, string root, string cache)
             }
         );
 
-    public void Write(string path, string text) => File.WriteAllText(Prepare(path), text);
+    public void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
-    public void Write(string path, byte[] bytes) => File.WriteAllBytes(Prepare(path), bytes);
+    /// <summary>
+    /// Returns once the file is closed. A process that another test starts meanwhile inherits the descriptor until its
+    /// exec, and the sync leaves a file alone while it is open for writing.
+    /// </summary>
+    public void Write(string path, byte[] bytes)
+    {
+        var file = Prepare(path);
+        var wasOpen = HasWriters(file);
+        File.WriteAllBytes(file, bytes);
+        if (!wasOpen)
+            SpinWait.SpinUntil(() => !HasWriters(file), TimeSpan.FromSeconds(10));
+    }
 
     /// <summary>Writes incompressible bytes that depend only on the seed.</summary>
     public void WriteRandom(string path, int length, int seed)
@@ -106,5 +120,18 @@ internal sealed class TestTree(string name, string root, string cache)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(this[path])!);
         return this[path];
+    }
+
+    private static bool HasWriters(string file)
+    {
+        try
+        {
+            using var probe = Descriptor.OpenToRead(LinuxPath.Of(file), directory: false);
+            return FileLease.HasWriters(probe.Number);
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
     }
 }
