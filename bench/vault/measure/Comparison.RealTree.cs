@@ -39,6 +39,12 @@ internal sealed partial class Comparison
             MeasureSteps($"REST {milliseconds} ms: ", realTree, clients, empty.Url);
         }
 
+        if (parts.Contains("copy"))
+        {
+            using var server = new RestServer(program, vaults, TimeSpan.FromMilliseconds(RoundTrips[0].Milliseconds));
+            MeasureCopies(tools.ConvertAll(tool => tool with { Url = server.UrlOf(tool.Name) }), empty.Url);
+        }
+
         if (parts.Contains("files"))
         {
             var few = Math.Max(1, (int)(FewFiles * scale));
@@ -76,6 +82,35 @@ internal sealed partial class Comparison
                 Clean(tool);
             }
         }
+    }
+
+    /// <summary>Both programs copy from one local vault: the tree, and then the tree with a few more files.</summary>
+    private void MeasureCopies(List<Tool> tools, string emptyVault)
+    {
+        var (source, added) = (Path.Combine(folder, "source-vault"), Path.Combine(folder, "added"));
+        var writer = tools.OfType<Ours>().Single() with { Vault = source, Url = source };
+        DataSets.MakeSmallFiles(added, 1000);
+        Execute("cp", "-a", emptyVault, source);
+        Cost.Of(writer.Backup(realTree), writer.Environment);
+        var first = Path.Combine(folder, "first-vault");
+        Execute("cp", "-al", source, first);
+        Cost.Of([.. writer.Backup(realTree), added], writer.Environment);
+        for (var run = 1; run <= runs; run++)
+        {
+            foreach (var tool in tools)
+            {
+                Execute("cp", "-a", emptyVault, tool.Vault);
+                ReadIntoPageCache(source);
+                Step("REST 30 ms: first copy", tool, tool.Copy(first));
+                Step("REST 30 ms: copy of one new snapshot", tool, tool.Copy(source));
+                Cost.Of((tools[0] with { Url = tool.Vault }).Check, tools[0].Environment);
+                Clean(tool);
+            }
+        }
+
+        Clean(writer);
+        Remove(first);
+        Console.WriteLine($"Comparing a backup with 1,000 earlier ones takes {SuspectCost.Milliseconds():0.0} ms.");
     }
 
     private void PrintHeadline(List<string> steps, string emptyVault)

@@ -13,7 +13,7 @@ internal sealed partial class Comparison(string root, string folder, string rest
     /// <summary>Runs the named parts, except <c>aged</c>.</summary>
     public void Run(IReadOnlyCollection<string> parts)
     {
-        if (parts.Any(part => part is "local" or "rest" or "distant" or "files")) MeasureRealTree(parts);
+        if (parts.Any(part => part is "local" or "rest" or "distant" or "copy" or "files")) MeasureRealTree(parts);
         if (parts.Contains("tree")) MeasureTree();
         if (parts.Contains("image")) MeasureImage();
         if (parts.Contains("growth")) MeasureGrowth();

@@ -16,4 +16,6 @@ if (parts.Contains("aged"))
     await AgedMeasurement.RunAsync(holdfast, restic, folder, int.Parse(runs), double.Parse(scale));
 }
 
+if (parts.Contains("logs"))
+    await LogWeek.RunAsync(Path.Join(root, "dist/holdfast"), folder);
 return 0;

@@ -21,6 +21,9 @@ internal abstract record Tool(string Name, string Vault, string PasswordFile)
 
     public abstract string[] Check { get; }
 
+    /// <summary>Copies the snapshots of another vault with the same password.</summary>
+    public virtual string[] Copy(string from) => throw new NotSupportedException($"{Name} cannot copy.");
+
     public long Length => new DirectoryInfo(Vault).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
 }
 
@@ -35,6 +38,9 @@ internal sealed record Restic(string Program, string Vault, string PasswordFile)
     public override string[] Restore(string target) => ["sh", "-c", "\"$@\" && exec sync -f \"$0\"", target, .. Common, "restore", "latest", "--target", target];
 
     public override string[] Check => [.. Common, "check", "--read-data"];
+
+    public override string[] Copy(string from) =>
+        [.. Common, "copy", "--from-repo", from, "--from-password-file", PasswordFile];
 }
 
 internal sealed record Borg(string Vault, string PasswordFile) : Tool("borg", Vault, PasswordFile)
@@ -65,4 +71,7 @@ internal sealed record Ours(string Program, string Vault, string PasswordFile) :
     public override string[] Restore(string target) => [Program, "restore", .. Common, "--target", target, "latest"];
 
     public override string[] Check => [Program, "vault", "check", .. Common, "--read-data"];
+
+    public override string[] Copy(string from) =>
+        [Program, "vault", "copy", .. Common, "--from-vault", from, "--from-password-file", PasswordFile];
 }

@@ -23,6 +23,10 @@ public sealed record CheckReport(IReadOnlyList<VaultProblem> Problems, int Snaps
     /// <summary>Gets the snapshots that cannot be fully restored, newest first.</summary>
     public IReadOnlyList<SnapshotLoss> Losses { get; init; } = [];
 
+    /// <summary>Gets the snapshots that could be read, the oldest first.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public IReadOnlyList<Snapshots.Snapshot> Listed { get; init; } = [];
+
     /// <summary>Gets what was on record when the check began.</summary>
     internal DamageRecords Known { get; init; } = DamageRecords.None;
 

@@ -13,7 +13,7 @@ namespace Holdfast.Vault.Checking;
 public sealed partial class Checker(VaultRepository vault, TimeProvider time, IProgress<CheckProgress>? progress = null)
 {
     private const int SaveHistoryEvery = 64;
-    private const int DownloadsAhead = 3;
+    private const int DownloadsAhead = 8;
     private const int BlobsBetweenCollections = 16 * 1024;
 
     private readonly ConcurrentQueue<VaultProblem> _problems = [];
@@ -40,7 +40,7 @@ public sealed partial class Checker(VaultRepository vault, TimeProvider time, IP
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
         CheckReport figures = new([], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
-        return await AssessAsync(figures, snapshots, cancellationToken);
+        return await AssessAsync(figures with { Listed = snapshots }, snapshots, cancellationToken);
     }
 
     private async Task<(int Packs, long Bytes, int Trusted)> CheckTreesAndDataAsync(

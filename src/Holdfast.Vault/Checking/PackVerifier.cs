@@ -11,8 +11,8 @@ internal static class PackVerifier
 {
     private const int NearPieceBytes = 1024 * 1024;
 
-    // Three requests for a pack of the usual size.
-    private const int FarPieceBytes = 6 * 1024 * 1024;
+    // What a connection commonly has in flight, so that a piece takes one round trip.
+    private const int FarPieceBytes = 4 * 1024 * 1024;
 
     // More pieces at once would need more memory, and would all finish together and leave the processors idle.
     private static readonly SemaphoreSlim Processors = new(Environment.ProcessorCount);
@@ -43,6 +43,9 @@ internal static class PackVerifier
         IReadOnlyList<VaultProblem> ofHeader = [];
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var most = vault.Backend.IsNear ? NearPieceBytes : FarPieceBytes;
+
+        // Beside the pieces, so that its round trips add no time.
+        var header = most < length ? vault.ReadPackHeaderAsync(pack, length, cancellationToken) : null;
         try
         {
             var next = 0;
@@ -80,11 +83,15 @@ internal static class PackVerifier
 
             lost.AddRange(blobs.AsSpan(next));
             foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "it extends past the end of the pack"));
-            if (most < length) ofHeader = await CompareHeaderAsync(pack, blobs, vault.ReadPackHeaderAsync(pack, length, cancellationToken));
+            if (header is not null) ofHeader = await CompareHeaderAsync(pack, blobs, header);
         }
         catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
         {
             return [Problems.PackUnreadable(pack, error)];
+        }
+        finally
+        {
+            await (header ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return new BlobId(hash.GetHashAndReset()) == pack ? [.. ofHeader, .. damaged] : [Problems.PackDamaged(pack, "its SHA-256 checksum does not match its name"), .. ofHeader, .. damaged];

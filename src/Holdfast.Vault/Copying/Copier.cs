@@ -13,7 +13,12 @@ namespace Holdfast.Vault.Copying;
 /// <remarks>Can stop anywhere: a snapshot is written when everything it needs is there, and what was copied before is not copied again.</remarks>
 public sealed class Copier(VaultRepository source, VaultRepository target, IProgress<CopyProgress>? progress = null)
 {
-    private const int PacksReadAtOnce = 2;
+    private const int NearPacksAtOnce = 2;
+    private const int FarPacksAtOnce = 5;
+
+    // Small snapshots, such as logs, share their packs and their index file.
+    private const int MaxBatchSnapshots = 100;
+    private const long MaxBatchBytes = 64 << 20;
 
     private readonly HashSet<BlobId> _copiedTrees = [];
 
@@ -27,23 +32,30 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
     public async IAsyncEnumerable<CopyOutcome> CopyAsync(IEnumerable<Snapshot> snapshots, VaultLock targetLock, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var there = (await SnapshotFiles.ListAsync(target, (_, _) => { }, cancellationToken)).ToLookup(snapshot => snapshot.LastingId);
-        foreach (var (number, snapshot) in snapshots.OrderBy(snapshot => snapshot.Time).Index())
+        var ordered = snapshots.OrderBy(snapshot => snapshot.Time).ToList();
+        for (var next = 0; next < ordered.Count;)
         {
-            if (there[snapshot.LastingId].FirstOrDefault(copy => CopiedSnapshot.IsCopy(snapshot, copy)) is { } before)
+            List<(Snapshot Source, Snapshot? Before, long Blobs, long Bytes)> batch = [];
+            while (next < ordered.Count && batch.Count < MaxBatchSnapshots
+                && batch.Sum(one => one.Bytes) < MaxBatchBytes)
             {
-                // The copy may have lost data that the source still has.
-                var isIntact = await target.CanReuseAllAsync(before.Tree, cancellationToken);
-                var healed = isIntact ? null : await TryCopyBlobsAsync(snapshot, number, cancellationToken);
-                if (healed is not null) await target.FlushAsync(cancellationToken);
-                yield return new(snapshot, before, WasThere: true, healed?.Blobs ?? 0, healed?.Bytes ?? 0);
-                continue;
+                var (number, snapshot) = (next, ordered[next++]);
+                var before = there[snapshot.LastingId].FirstOrDefault(copy => CopiedSnapshot.IsCopy(snapshot, copy));
+
+                // A copy may have lost data that the source still has.
+                var isIntact = before is not null && await target.CanReuseAllAsync(before.Tree, cancellationToken);
+                var copied = isIntact ? null : await TryCopyBlobsAsync(snapshot, number, cancellationToken);
+                if (before is not null || copied is not null)
+                    batch.Add((snapshot, before, copied?.Blobs ?? 0, copied?.Bytes ?? 0));
             }
 
-            if (await TryCopyBlobsAsync(snapshot, number, cancellationToken) is not var (blobs, bytes)) continue;
             await target.FlushAsync(cancellationToken);
-            await targetLock.EnsureHeldAsync(cancellationToken);
-            var saved = await CopiedSnapshot.SaveAsync(target, snapshot, cancellationToken);
-            yield return new(snapshot, saved, WasThere: false, blobs, bytes);
+            foreach (var (snapshot, before, blobs, bytes) in batch)
+            {
+                if (before is null) await targetLock.EnsureHeldAsync(cancellationToken);
+                var copy = before ?? await CopiedSnapshot.SaveAsync(target, snapshot, cancellationToken);
+                yield return new(snapshot, copy, WasThere: before is not null, blobs, bytes);
+            }
         }
     }
 
@@ -79,15 +91,21 @@ public sealed class Copier(VaultRepository source, VaultRepository target, IProg
         long blobs = 0, bytes = 0, done = 0;
         var total = packs.Values.Sum(list => list.Sum(blob => (long)blob.Length));
         progress?.Report(new(number, 0, total));
-        await Parallel.ForEachAsync(packs, new ParallelOptions { MaxDegreeOfParallelism = PacksReadAtOnce, CancellationToken = cancellationToken }, async (pack, token) =>
-            await source.ReadPackAsync(pack.Key, pack.Value, async (blob, content) =>
-            {
-                var saved = await target.SaveAsync(blob.Kind, content, token);
-                Interlocked.Add(ref bytes, saved.AddedBytes);
-                Interlocked.Increment(ref blobs);
-                progress?.Report(new(number, Interlocked.Add(ref done, blob.Length), total));
-            }, token));
+        ParallelOptions parallel = new()
+        {
+            MaxDegreeOfParallelism = source.Backend.IsNear ? NearPacksAtOnce : FarPacksAtOnce,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForEachAsync(packs, parallel, async (pack, token) =>
+            await target.CopyFromAsync(source, pack.Key, pack.Value, Count, token));
         return (blobs, bytes);
+
+        void Count(PackedBlob blob, SavedBlob saved)
+        {
+            Interlocked.Add(ref bytes, saved.AddedBytes);
+            if (saved.IsNew) Interlocked.Increment(ref blobs);
+            progress?.Report(new(number, Interlocked.Add(ref done, blob.Length), total));
+        }
     }
 
     private HoldfastException Missing(BlobHandle blob) =>

@@ -24,6 +24,19 @@ internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, boo
         return new(buffer, length + Sealer.Overhead, compressed == 0 ? 0 : content.Length);
     }
 
+    /// <summary>Seals content that is compressed already.</summary>
+    public SealedBlob SealCompressed(ReadOnlySpan<byte> compressed, int contentLength)
+    {
+        var length = compressed.Length + Sealer.Overhead;
+        var buffer = BlobMemory.Rent(length);
+        key.Seal(compressed, buffer.AsSpan(0, length));
+        return new(buffer, length, contentLength);
+    }
+
+    /// <summary>The compressed content in a box that was opened; empty if the blob is not compressed.</summary>
+    public static ReadOnlyMemory<byte> CompressedIn(in PackedBlob blob, Memory<byte> box) =>
+        blob.IsCompressed ? box[Sealer.NonceBytes..^Sealer.TagBytes] : default;
+
     /// <summary>Memory for the content of a box: lent for one that is compressed, and to be returned; else the box's own.</summary>
     public static Memory<byte> RoomFor(in PackedBlob blob, Memory<byte> box, out byte[]? lent)
     {

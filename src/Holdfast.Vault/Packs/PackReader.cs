@@ -62,7 +62,15 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
     }
 
     /// <summary>Reads blobs of one pack with few requests, in the order of the pack.</summary>
-    public async Task ReadAsync(BlobId pack, IReadOnlyList<PackedBlob> blobs, Func<PackedBlob, ReadOnlyMemory<byte>, ValueTask> receive, Func<PackedBlob, HoldfastException, ValueTask<byte[]>> damaged, CancellationToken cancellationToken)
+    public Task ReadAsync(
+        BlobId pack, IReadOnlyList<PackedBlob> blobs, Func<PackedBlob, ReadOnlyMemory<byte>, ValueTask> receive,
+        Func<PackedBlob, HoldfastException, ValueTask<byte[]>> damaged, CancellationToken cancellationToken) =>
+        ReadStoredAsync(pack, blobs, (blob, content, _) => receive(blob, content), damaged, cancellationToken);
+
+    /// <summary>As <see cref="ReadAsync"/>, and also gives the compressed form of each blob that has one.</summary>
+    public async Task ReadStoredAsync(
+        BlobId pack, IReadOnlyList<PackedBlob> blobs, StoredBlobReceiver receive,
+        Func<PackedBlob, HoldfastException, ValueTask<byte[]>> damaged, CancellationToken cancellationToken)
     {
         var sorted = blobs.ToArray();
         Array.Sort(sorted, static (a, b) => a.Offset.CompareTo(b.Offset));
@@ -71,7 +79,7 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
             if (limits?.RefusalOf(sorted[first]) is { } refusal)
             {
                 var blob = sorted[first++];
-                await receive(blob, await damaged(blob, VaultErrors.BlobDamaged(backend, blob, refusal)));
+                await receive(blob, await damaged(blob, VaultErrors.BlobDamaged(backend, blob, refusal)), default);
                 continue;
             }
 
@@ -90,7 +98,9 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
         }
     }
 
-    private async Task ReadRangeAsync(BlobId pack, ReadOnlyMemory<PackedBlob> blobs, uint start, int length, Func<PackedBlob, ReadOnlyMemory<byte>, ValueTask> receive, Func<PackedBlob, HoldfastException, ValueTask<byte[]>> damaged, CancellationToken cancellationToken)
+    private async Task ReadRangeAsync(
+        BlobId pack, ReadOnlyMemory<PackedBlob> blobs, uint start, int length, StoredBlobReceiver receive,
+        Func<PackedBlob, HoldfastException, ValueTask<byte[]>> damaged, CancellationToken cancellationToken)
     {
         var range = BlobMemory.Rent(length);
         try
@@ -105,7 +115,10 @@ internal sealed class PackReader(IVaultBackend backend, MasterKey key, BlobCodec
                 try
                 {
                     var wrong = codec.Open(blob, box.Span, content.Span);
-                    await receive(blob, wrong is null ? content : await damaged(blob, VaultErrors.BlobDamaged(backend, blob, wrong)));
+                    var copy = wrong is null
+                        ? null
+                        : await damaged(blob, VaultErrors.BlobDamaged(backend, blob, wrong));
+                    await receive(blob, copy ?? content, copy is null ? BlobCodec.CompressedIn(blob, box) : default);
                 }
                 finally
                 {

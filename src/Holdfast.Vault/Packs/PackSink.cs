@@ -50,8 +50,10 @@ internal sealed class PackSink : IAsyncDisposable
 
     /// <summary>Stores a blob that the caller has hashed.</summary>
     /// <param name="isLog">Whether to compress it with the parameters for a database's log.</param>
+    /// <param name="compressed">The content, if the caller has it compressed.</param>
     public async ValueTask<SavedBlob> SaveAsync(
-        BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
+        BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken,
+        ReadOnlyMemory<byte> compressed = default)
     {
         _failure?.Throw();
         if (Confirmation is { IsActive: true } packs) await packs.ConfirmAsync(kind, id, cancellationToken);
@@ -65,13 +67,13 @@ internal sealed class PackSink : IAsyncDisposable
         {
             // A small blob takes less time to seal than to wait for a turn, and little memory.
             if (content.Length < SmallBlobBytes)
-                return new(id, IsNew: true, await SealAsync(kind, id, content, isLog, cancellationToken));
+                return new(id, IsNew: true, await AppendOwnAsync(kind, id, Seal(), cancellationToken));
 
             // No more at once than there are processors: each takes memory for a compressed blob, and more would be no faster.
             await _sealing.WaitAsync(cancellationToken);
             try
             {
-                return new(id, IsNew: true, await SealAsync(kind, id, content, isLog, cancellationToken));
+                return new(id, IsNew: true, await AppendOwnAsync(kind, id, Seal(), cancellationToken));
             }
             finally
             {
@@ -83,12 +85,16 @@ internal sealed class PackSink : IAsyncDisposable
             _reservations.Abandon(kind, id);
             throw;
         }
+
+        SealedBlob Seal() =>
+            compressed.IsEmpty
+                ? _codec.Seal(kind, content.Span, isLog)
+                : _codec.SealCompressed(compressed.Span, content.Length);
     }
 
-    private async ValueTask<int> SealAsync(
-        BlobKind kind, BlobId id, ReadOnlyMemory<byte> content, bool isLog, CancellationToken cancellationToken)
+    private async ValueTask<int> AppendOwnAsync(
+        BlobKind kind, BlobId id, SealedBlob blob, CancellationToken cancellationToken)
     {
-        var blob = _codec.Seal(kind, content.Span, isLog);
         try
         {
             await AppendAsync(kind, id, blob, cancellationToken);

@@ -22,6 +22,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     private readonly UnpackedCodec _unpacked;
     private readonly PackReader _packs;
     private readonly PackSink _sink;
+    private readonly bool _compressesByDefault;
 
     private VaultRepository(IVaultBackend backend, VaultConfig config, MasterKey key, string keyName, VaultOptions options)
     {
@@ -38,6 +39,7 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
         _zstd = new(options.Compression);
         var compresses = config.Version >= 2;
         Compresses = compresses && options.Compression != CompressionMode.Off;
+        _compressesByDefault = compresses && options.Compression == CompressionMode.Auto;
         _blobs = new(key, _zstd, Compresses, compresses);
         _unpacked = new(key, _zstd, config.Version);
         _packs = new(backend, key, _blobs, ReadLimits);
