@@ -136,6 +136,25 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
 
     [ConsoleFact]
     [Slow]
+    public async Task The_loss_of_a_snapshot_is_accepted_from_its_gap()
+    {
+        await RunAsync("backup");
+        await _window.GoAsync("/coverage", "Coverage");
+        await Expect(_window.Page.GetByText($"{_vault.Folder}/data").First).ToBeVisibleAsync();
+        var newest = (await _vault.ListAsync())[0].GetProperty("id").GetString();
+        File.Delete(Path.Join(_vault.Location, "snapshots", newest));
+
+        await _window.LoadAsync("/coverage");
+        await _window.PressAsync("Accept the loss…");
+        await Expect(Dialog).ToContainTextAsync($"Snapshot {newest![..8]}");
+        await ConfirmAsync("retention-accept-loss", "Accept");
+
+        await Expect(_window.Page.GetByText("Accept the loss…")).ToBeHiddenAsync();
+        Assert.Empty(_window.Faults);
+    }
+
+    [ConsoleFact]
+    [Slow]
     public async Task A_suspect_change_is_accepted_from_its_gap()
     {
         await WriteAndBackUpAsync(number => System.Text.Encoding.ASCII.GetBytes($"{number}".PadRight(20_000)));

@@ -14,11 +14,10 @@ public sealed class CampaignTests
 
         Assert.True(result.Failure is null, result.ToString());
         Assert.DoesNotContain(0, (long[])[result.Counts.Expired, result.Counts.Previewed, result.Counts.ClosedAlerts]);
-        if (Tier.IsLong)
-            Assert.Equal(
-                StepKind.All.Select(kind => kind.Name).Order(StringComparer.Ordinal),
-                result.Counts.Steps.Keys
-            );
+        if (!Tier.IsLong)
+            return;
+        Assert.DoesNotContain(0, (long[])[result.Counts.Copied, result.Counts.Missing, result.Counts.CopiedBack]);
+        Assert.Equal(StepKind.All.Select(kind => kind.Name).Order(StringComparer.Ordinal), result.Counts.Steps.Keys);
     }
 
     [Theory]

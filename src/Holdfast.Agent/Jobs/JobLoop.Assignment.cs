@@ -12,6 +12,7 @@ using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Tracing;
 
 namespace Holdfast.Agent.Jobs;
@@ -47,6 +48,18 @@ internal sealed partial class JobLoop
         Disks = _desk.Feed.Current is { } state ? await DisksOfJob.FindAsync(state.View, RoleNow ?? _resource.Role, resource, _resource.Node, _abandoned.Token) : [],
         Properties = _desk.Feed.Current is { } known ? DatabaseJobs.PropertiesOn(known.View, resource, _resource.Node) : resource.Properties,
     });
+
+    /// <summary>Adds what the vaults of a prune job or a copy should hold.</summary>
+    private async Task<WorkerAssignment> WithExpectedPointsAsync(WorkerAssignment assignment, ResourceSpec resource)
+    {
+        var options = JobKinds.OptionsOf(Job.Value, resource);
+        List<byte[]?> lists = [];
+        foreach (var name in PresenceScope.VaultsOf(options).Select(ExpectedPointsDocument.NameOf))
+            lists.Add(ExpectedPointsDocument.DataOf(await _desk.Jobs.FindDocumentAsync(name, _abandoned.Token)));
+        return _desk.Feed.Current is { } state
+            ? PresenceScope.AddTo(assignment, options, state.View, lists, _desk.Time.GetUtcNow())
+            : assignment;
+    }
 
     /// <summary>Adds the disks that the leash mounted, if a file backup reads those of exactly one role.</summary>
     private WorkerAssignment WithFreezable(ResourceSpec resource, WorkerAssignment assignment) =>
@@ -94,6 +107,8 @@ internal sealed partial class JobLoop
             // It most likely has them, and must not be left alone for this.
         }
 
-        return await AssignmentOfAsync(resource, ledger, row, attempt, await _desk.Jobs.FindCheckpointAsync(Job, row.Id, _abandoned.Token), logins);
+        var checkpoint = await _desk.Jobs.FindCheckpointAsync(Job, row.Id, _abandoned.Token);
+        var assignment = await AssignmentOfAsync(resource, ledger, row, attempt, checkpoint, logins);
+        return await WithExpectedPointsAsync(assignment, resource);
     }
 }

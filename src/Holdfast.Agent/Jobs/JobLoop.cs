@@ -225,6 +225,7 @@ internal sealed partial class JobLoop
             {
                 Cache = UsesCache(resource) ? _desk.Files.Cache(account) : null,
             };
+            assignment = await WithExpectedPointsAsync(assignment, resource);
             if (_resource.DataGuard is { } guard && assignment.ExpectedVault is { } expected)
                 worker.RecordVault = id => guard.RecordVaultAsync(Job, resource, expected, id, _abandoned.Token);
             if (await StartUnlessLeavingAsync(worker, assignment, RequestOf(job, attempt, runAs), account) is { } leaving)

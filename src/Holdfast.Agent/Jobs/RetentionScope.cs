@@ -32,11 +32,10 @@ internal static class RetentionScope
     {
         if (job.Text(CopyJob.LogJobKey) is not { } name || !EntityName.IsValid(name))
             return null;
-        var source = new JobVault(job.Text("from-vault") ?? "", "").Digest();
-        return (view.Ledgers.GetValueOrDefault(new RoleName(name)).Value?.Runs ?? [])
-            .Where(run => run is { State: JobState.Completed, Started: not null })
-            .Where(run => run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == source)
-            .Max(run => (DateTimeOffset?)DatabaseJob.DataTimeOf(run.Started!.Value, run.Figures));
+        var source = new JobVault(job.Text("from-vault") ?? "", "");
+        return (view.Ledgers.GetValueOrDefault(new RoleName(name)).Value?.Runs ?? []).Max(run =>
+            DatabaseJob.SavedBy(run.State, run.Started, run.Figures, source)
+        );
     }
 
     /// <summary>Returns what a prune job would be told now.</summary>
@@ -70,7 +69,7 @@ internal static class RetentionScope
             ? claims
             : claims.FindAll(claim => claim.Host == host || claim.Adopted.Count > 0);
 
-    private static List<RetentionClaim> ClaimsIn(ClusterView view, string vault)
+    public static List<RetentionClaim> ClaimsIn(ClusterView view, string vault)
     {
         var location = DataRecords.WithoutLogin(vault);
         var aliases = JobVaultRules.AliasesOf(view, location).Append(location).Select(Normalize).ToHashSet();

@@ -54,6 +54,7 @@ internal sealed class NodeLook(
             LookKind.RestorePreview => PreviewRestoreAsync(Vault, Given(look.Target, "target")),
             LookKind.WorkPreview when look.Work is { } work => PreviewWorkAsync(new(Vault, work)),
             LookKind.Retention => PreviewRetentionAsync(look.Retention ?? new()),
+            LookKind.Presence => ComparePointsAsync(view(), time.GetUtcNow()),
             LookKind.RecoveryScenarios => CallAsync(PlanningHelpers.ListScenarios, new(helpers.RunDirectory)),
             LookKind.UnfinishedRecoveries => ListUnfinishedAsync(),
             LookKind.RecoveryPlan when look.Recovery is { Scenario: null or "" } => throw Invalid(
@@ -127,6 +128,16 @@ internal sealed class NodeLook(
             RetentionHelpers.Preview,
             new(Vault, RetentionScope.ContextOf(view(), Vault.Location, query.Job, time.GetUtcNow()), query)
         );
+
+    private Task<byte[]> ComparePointsAsync(ClusterView cluster, DateTimeOffset now)
+    {
+        var context = RetentionScope.ContextOf(cluster, Vault.Location, job: null, now) with
+        {
+            Claims = null,
+            Presence = PresenceScope.ContextOf(cluster, Vault.Location, look.Expected, now),
+        };
+        return CallAsync(RetentionHelpers.ComparePoints, new(Vault, context));
+    }
 
     private Task<byte[]> PreviewWorkAsync(WorkPreviewRequest request) =>
         request.Work.Kind switch

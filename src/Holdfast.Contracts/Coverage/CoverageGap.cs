@@ -1,7 +1,8 @@
 namespace Holdfast.Contracts.Coverage;
 
 /// <param name="Kind">
-/// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed, verification-failed or suspect-change.
+/// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed, verification-failed, suspect-change,
+/// point-missing or log-gap.
 /// </param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
@@ -25,9 +26,14 @@ public sealed record CoverageGap(
     public const string CheckFailed = "check-failed";
     public const string VerificationFailed = "verification-failed";
     public const string SuspectChange = "suspect-change";
+    public const string PointMissing = "point-missing";
+    public const string LogGap = "log-gap";
 
     /// <summary>Gets the snapshot whose change the command accepts, if any.</summary>
     public SuspectSnapshot? Suspect { get; init; }
+
+    /// <summary>Gets the registered vault that lacks restore points or log, if any.</summary>
+    public string? MissingIn { get; init; }
 }
 
 /// <param name="Vault">The registered name of its vault.</param>

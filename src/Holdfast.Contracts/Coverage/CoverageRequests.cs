@@ -10,7 +10,7 @@ public sealed record WithdrawAcceptanceRequest(string Item);
 /// <param name="Vault">A registered vault.</param>
 public sealed record ProtectItemRequest(string Item, string Vault);
 
-/// <param name="Jobs">The policy's backup jobs. They have not been started.</param>
+/// <param name="Jobs">The policy's backup jobs, and then its copy jobs. They have not been started.</param>
 public sealed record ProtectItemResult(
     string Message,
     string Policy,

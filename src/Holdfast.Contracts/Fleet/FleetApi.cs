@@ -72,6 +72,15 @@ public static class FleetApi
             "Deletes a snapshot of a fleet machine, and schedules a prune."
         );
 
+    public static Contract<Done> AcceptChange =>
+        new(
+            Data,
+            "POST /fleet/machines/{name}/accept-change",
+            Deletes,
+            [RetentionLower],
+            "Accepts a machine's suspect changes, so that retention no longer keeps the snapshots before them."
+        );
+
     public static Contract<FleetFileList> ListFiles =>
         new(Data, "/fleet/machines/{name}/snapshots/{id}/files", "Lists a directory of a snapshot.", Inspects)
         {

@@ -40,5 +40,15 @@ public sealed record FleetJob(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? CheckRead = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? MinBytes = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-        IReadOnlyDictionary<string, string>? SqlServer = null
+        IReadOnlyDictionary<string, string>? SqlServer = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        IReadOnlyList<FleetCopyRules>? CopyRules = null
+);
+
+/// <summary>An off-site vault that a policy lists under <c>copies</c>. Any other gets every snapshot.</summary>
+/// <param name="Schedule">The job keys schedule, window, zone and bandwidth.</param>
+public sealed record FleetCopyRules(
+    string Location,
+    PolicyRetention Retention,
+    IReadOnlyDictionary<string, PropertyValue> Schedule
 );

@@ -93,7 +93,12 @@ public sealed record FleetJobStatus(
     FleetRun? LastRun,
     string? Obstacle = null,
     IReadOnlyList<FleetCopyStatus>? Copies = null
-);
+)
+{
+    /// <summary>Gets the suspect change that its backups follow, until someone accepts it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Model.Points.Suspicion? Suspicion { get; init; }
+}
 
 /// <summary>One off-site vault of a machine's job.</summary>
 /// <param name="LastBackup">When the newest completed backup that it has of the job started.</param>
@@ -137,6 +142,11 @@ public sealed record FleetMachineDetail(
     FleetVaultStatus? Vault = null,
     IReadOnlyList<FleetActivity>? Activities = null,
     IReadOnlyList<string>? Notes = null
-);
+)
+{
+    /// <summary>Gets how many snapshots on the server expire if the suspect changes are accepted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? KeptBySuspicion { get; init; }
+}
 
 public sealed record FleetLog(string Text);

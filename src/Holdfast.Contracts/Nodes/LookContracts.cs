@@ -61,6 +61,9 @@ public enum LookKind
 
     /// <summary>What retention would remove from a vault, and the snapshots that it does not manage.</summary>
     Retention,
+
+    /// <summary>Which of the expected restore points a vault still has.</summary>
+    Presence,
 }
 
 /// <summary>
@@ -111,6 +114,10 @@ public sealed record LookRequest(
     /// <summary>Gets the change or the prune job whose effect on the snapshots is wanted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Policies.RetentionQuery? Retention { get; init; }
+
+    /// <summary>Gets the encoded list of the restore points that the vault had at the last comparison.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public byte[]? Expected { get; init; }
 
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -25,5 +25,8 @@ namespace Holdfast.Contracts.Policies;
 [JsonSerializable(typeof(ExpireResult))]
 [JsonSerializable(typeof(AcceptChangeRequest))]
 [JsonSerializable(typeof(AcceptChangeResult))]
+[JsonSerializable(typeof(MissingReport))]
+[JsonSerializable(typeof(AcceptLossRequest))]
+[JsonSerializable(typeof(AcceptLossResult))]
 [JsonSerializable(typeof(RenamePolicyRequest))]
 public sealed partial class PolicyJson : JsonSerializerContext;

@@ -52,4 +52,19 @@ public static class RetentionApi
         {
             Query = [PolicyApi.DryRun],
         };
+
+    public static Contract<MissingReport> ListMissing =>
+        new(Group, "/vaults/{name}/missing", "Lists the restore points that were removed outside Holdfast.", Inspects);
+
+    public static Contract<AcceptLossRequest, AcceptLossResult> AcceptLoss =>
+        new(
+            Group,
+            "POST /vaults/{name}/accept-loss",
+            Deletes,
+            [DestructiveActs.SnapshotForget],
+            "Gives up missing restore points, so that a prune frees their data and no job copies them back."
+        )
+        {
+            Query = [PolicyApi.DryRun],
+        };
 }

@@ -73,6 +73,7 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
             _browser.ListFilesAsync(MachineOf(http), Part(http, "id"), PathOf(http), http.RequestAborted)
         );
         MapAsync(FleetApi.Forget, ForgetAsync);
+        Map(FleetApi.AcceptChange, http => AcceptChange(MachineOf(http)));
         MapRaw(FleetApi.Download, DownloadAsync);
         Map(FleetApi.DescribeRestore, (http, request) =>
             PlanRestore(MachineOf(http), request, isManual: true).Commands
@@ -122,6 +123,14 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         machine.Update(record => record with { Settings = settings });
         machine.Vault.UploadError = null;
         return new($"The settings of machine {machine.Name} were saved.");
+    }
+
+    private static Done AcceptChange(Machine machine)
+    {
+        if (!SuspectArrivals.IsOpen(machine.Record))
+            return new($"Machine {machine.Name} has no suspect change.");
+        machine.Update(SuspectArrivals.Accepted);
+        return new($"The change on machine {machine.Name} is accepted. Its next prune applies the usual rules.");
     }
 
     private Machine MachineOf(HttpContext http) => fleet.Machines.Get(Part(http, "name"));

@@ -2,6 +2,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
+using Holdfast.Fleet.Maintenance;
 using Holdfast.Model.Verdicts;
 
 namespace Holdfast.Fleet.Admin;
@@ -48,7 +49,15 @@ internal sealed class StatusReport(FleetServices fleet)
                 [.. runs.Prepend(Running(machine)).OfType<FleetRun>()],
                 Activities: [.. fleet.Activities.List(machine)],
                 Notes: [.. notes]
-            );
+            )
+            {
+                KeptBySuspicion = SuspectArrivals.IsOpen(machine.Record)
+                    ? VaultPruning
+                        .Expired(fleet, machine, SuspectArrivals.Accepted(machine.Record))
+                        .Except(VaultPruning.Expired(fleet, machine))
+                        .Count()
+                    : null,
+            };
         }
     }
 
@@ -92,6 +101,10 @@ internal sealed class StatusReport(FleetServices fleet)
                 : record.IsRevoked ? null
                 : Failure(RunService.ProgressOf(record, job.Name).LastRun)
             ),
+            .. from job in jobs
+            let suspicion = RunService.ProgressOf(record, job.Name).Suspicion
+            where suspicion is not null
+            select $"{job.Name}: {suspicion}. Retention keeps that snapshot until you accept the change.",
             Failure(failedRestore),
             record.Enrolled is null && record.Token?.Expires <= now ? "The enrollment token has expired." : null,
             .. vaultErrors,
@@ -146,7 +159,10 @@ internal sealed class StatusReport(FleetServices fleet)
                     copy.Copy?.Error ?? copy.Check?.Error
                 ),
             ]
-        );
+        )
+        {
+            Suspicion = progress.Suspicion,
+        };
     }
 
     private FleetMachineState StateOf(Machine machine, DateTimeOffset now)

@@ -52,6 +52,14 @@ internal sealed class JobCatalog
 
     public IReadOnlyList<ScheduledJob> For(Machine machine) => Array.FindAll(_jobs, job => job.AppliesTo(machine));
 
+    /// <summary>Returns the rules of each job of a machine that copies to a vault; null for one without.</summary>
+    public List<OffsiteRules?> RulesAt(Machine machine, JobVault vault) =>
+        [
+            .. For(machine)
+                .Where(job => job.CopiesTo(vault))
+                .Select(job => job.Offsite.GetValueOrDefault(vault.Location)),
+        ];
+
     public void Replace(FleetJobList list)
     {
         var jobs = Validate(list);

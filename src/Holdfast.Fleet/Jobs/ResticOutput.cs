@@ -4,6 +4,7 @@ using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
+using Holdfast.Model.Points;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Fleet.Jobs;
@@ -83,6 +84,19 @@ internal static class ResticOutput
             ? new(FleetRunState.Completed, "The backup completed.", snapshot, bytes)
             : new(FleetRunState.Incomplete, Explain("The backup is incomplete.", output), snapshot, bytes);
     }
+
+    /// <summary>Null unless the summary has them all. restic reports the compressed size since 0.17.</summary>
+    public static BackupFigures? ReadFigures(string output, DateTimeOffset time) =>
+        Last(output, "summary") is { } summary
+        && Number(summary, "total_files_processed") is { } files
+        && Number(summary, "total_bytes_processed") is { } bytes
+        && Number(summary, "files_unmodified") is { } unmodified
+        && Number(summary, "files_changed") is { } changed
+        && Number(summary, "data_blobs") is { } blobs
+        && Number(summary, "data_added") is { } added
+        && Number(summary, "data_added_packed") is { } packed
+            ? new(time, files, bytes, unmodified, blobs, added, packed, IsFull: unmodified == 0 && changed == 0)
+            : null;
 
     /// <summary>Judges a completed dump by its size.</summary>
     public static RunOutcome JudgeDump(RunOutcome outcome, long? minimum, long? previous)

@@ -113,8 +113,14 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
 
             if (outcome.Snapshot is { } id)
             {
+                var figures = run.Kind is "files" or "machine" ? ResticOutput.ReadFigures(output, run.Started) : null;
+                var others = machine.ReadArrivals().RemoveAll(arrival => arrival.Id == id);
+                if (figures is not null)
+                    machine.Update(record => SuspectArrivals.Judge(record, run.Job!, figures, others));
                 machine.UpdateArrivals(arrivals =>
-                    arrivals.ConvertAll(arrival => arrival.Id == id ? arrival with { State = outcome.State } : arrival)
+                    arrivals.ConvertAll(one =>
+                        one.Id == id ? one with { State = outcome.State, Figures = figures } : one
+                    )
                 );
             }
 

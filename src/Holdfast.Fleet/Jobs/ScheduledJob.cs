@@ -6,6 +6,7 @@ using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Protocol;
 using Holdfast.Model.Retention;
@@ -35,6 +36,9 @@ internal sealed record ScheduledJob(
 
     public string Name => Job.Name;
 
+    /// <summary>Gets the off-site vaults that have rules of their own, by location.</summary>
+    public IReadOnlyDictionary<string, OffsiteRules> Offsite { get; init; } = new Dictionary<string, OffsiteRules>();
+
     /// <exception cref="HoldfastException"><c>fleet.invalid</c>.</exception>
     public static ScheduledJob Read(FleetJob job)
     {
@@ -55,9 +59,6 @@ internal sealed record ScheduledJob(
             };
             if (problem is not null)
                 throw FleetErrors.Invalid(problem);
-            var delay = TimeSpan.Zero;
-            if (job.Retention.Delay is { } text && !Durations.TryParse(text, out delay))
-                throw FleetErrors.Invalid($"retention.delay: {Durations.Complaint(text)}");
             foreach (var copy in job.Copies ?? [])
                 VaultUrl.Parse(copy.Location);
 
@@ -67,10 +68,15 @@ internal sealed record ScheduledJob(
                 ReadSpec(job.Schedule),
                 ReadSchedule(job.Retention.When ?? Weekly, zone),
                 ReadSchedule(job.CheckSchedule ?? Daily, zone),
-                job.Retention.Keep.IsEmpty ? new() : KeepText.Read(job.Retention.Keep),
-                delay,
+                KeepOf(job.Retention),
+                DelayOf(job.Retention),
                 LinesOf(job)
-            );
+            )
+            {
+                Offsite = (job.CopyRules ?? [])
+                    .DistinctBy(copy => copy.Location)
+                    .ToDictionary(copy => copy.Location, ReadRules),
+            };
         }
         catch (HoldfastException error)
         {
@@ -80,9 +86,35 @@ internal sealed record ScheduledJob(
 
     public bool CopiesTo(JobVault vault) => Job.Copies?.Any(copy => copy.Location == vault.Location) == true;
 
+    /// <summary>Returns the job with the retention that applies in an off-site vault.</summary>
+    public ScheduledJob In(JobVault vault) =>
+        Offsite.GetValueOrDefault(vault.Location) is { } own ? this with { Keep = own.Keep, Delay = own.Delay } : this;
+
     public bool AppliesTo(Machine machine) =>
         (Job.Machines is null || FileSystemName.MatchesSimpleExpression(Job.Machines, machine.Name, ignoreCase: false))
         && (Job.Label is null || machine.Record.Settings.Labels?.Contains(Job.Label) == true);
+
+    private static KeepRules KeepOf(PolicyRetention retention) =>
+        retention.Keep.IsEmpty ? new() : KeepText.Read(retention.Keep);
+
+    private static TimeSpan DelayOf(PolicyRetention retention) =>
+        retention.Delay is not { } text ? TimeSpan.Zero
+        : Durations.TryParse(text, out var delay) ? delay
+        : throw FleetErrors.Invalid($"retention.delay: {Durations.Complaint(text)}");
+
+    private static OffsiteRules ReadRules(FleetCopyRules copy)
+    {
+        var keys = copy.Schedule.ToDictionary();
+        var hasSchedule = !keys.TryAdd("schedule", PropertyValue.Of(Daily));
+        var timing = ReadSpec(keys);
+        return new(
+            KeepOf(copy.Retention),
+            DelayOf(copy.Retention),
+            hasSchedule ? timing : null,
+            timing.Hours,
+            keys.GetValueOrDefault("bandwidth")?.Text is { } rate ? JobReading.BytesOf(rate) : null
+        );
+    }
 
     private static JobSpec ReadSchedule(string schedule, PropertyValue? zone)
     {

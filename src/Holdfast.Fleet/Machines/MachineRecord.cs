@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Fleet.Clones;
+using Holdfast.Model.Points;
 
 namespace Holdfast.Fleet.Machines;
 
@@ -73,12 +74,14 @@ internal sealed record OpenRun(
 
 /// <param name="Handled">The time up to which scheduled runs have been started.</param>
 /// <param name="Failures">How many runs in a row have failed or were interrupted.</param>
+/// <param name="Suspicion">The change that nobody has accepted yet, with the arrival before it.</param>
 internal sealed record JobProgress(
     DateTimeOffset? Handled = null,
     bool IsRequested = false,
     int Failures = 0,
     FleetRun? LastRun = null,
-    DateTimeOffset? LastBackup = null
+    DateTimeOffset? LastBackup = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Suspicion? Suspicion = null
 );
 
 /// <param name="IsPruning">Set during a prune or repair, so that the lock of a crashed server is removed.</param>
@@ -161,6 +164,7 @@ internal sealed record TaskResult(DateTimeOffset Time, string? Error);
 /// <param name="IsRecovered">Whether its record was lost. Its time and job are unknown, so it never expires.</param>
 /// <param name="Original">Its ID on arrival, if it has since come back from an off-site vault.</param>
 /// <param name="IsDamaged">Whether the last check found that it cannot be restored in full.</param>
+/// <param name="Figures">What the machine reported of a file backup.</param>
 internal sealed record Arrival(
     string Id,
     DateTimeOffset Time,
@@ -168,7 +172,8 @@ internal sealed record Arrival(
     FleetRunState? State = null,
     bool IsRecovered = false,
     string? Original = null,
-    bool IsDamaged = false
+    bool IsDamaged = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupFigures? Figures = null
 )
 {
     /// <summary>Gets the ID by which the off-site vaults know it.</summary>

@@ -12,11 +12,13 @@ namespace Holdfast.Fleet.Maintenance;
 /// </summary>
 internal static class ArrivalRetention
 {
+    /// <param name="record">Has the suspect changes. The rules apply again to the arrivals before them.</param>
     public static IReadOnlyList<Arrival> Expired(
         IReadOnlyList<Arrival> arrivals,
         IReadOnlyList<ScheduledJob> jobs,
         TimeSpan minimum,
-        DateTimeOffset now
+        DateTimeOffset now,
+        MachineRecord? record = null
     )
     {
         List<Arrival> expired = [];
@@ -26,6 +28,8 @@ internal static class ArrivalRetention
             if (judges.Count == 0 || judges.Exists(job => job.Job.Suspended || (job.Keep with { Tags = [] }).IsEmpty))
                 continue;
             var kept = judges.SelectMany(job => Kept([.. group], job)).ToHashSet();
+            if (record?.Jobs.GetValueOrDefault(group.Key ?? "")?.Suspicion is { Since: var since })
+                kept.UnionWith(judges.SelectMany(job => Kept([.. group.Where(one => one.Time <= since)], job)));
             var period = judges.Select(job => job.Delay).Append(minimum).Max();
             expired.AddRange(group.Where(arrival => now - arrival.Time > period && !kept.Contains(arrival)));
         }

@@ -60,6 +60,13 @@ internal sealed class MaintenanceSchedule(FleetServices fleet)
         var state = machine.CopyAt(target);
         if (state.IsCopyRequested)
             return true;
+        var last = state.Copy is { Error: null } done ? done.Time : (DateTimeOffset?)null;
+        if (
+            !fleet
+                .Jobs.RulesAt(machine, target)
+                .Exists(one => one?.AllowsCopy(last, Now, fleet.Jobs.Calendars) != false)
+        )
+            return false;
         return state.Copy is { Error: not null } failed
             ? AgeOf(failed) >= CopyRetry
             : state.Change != OffsiteCopy.LastChange(machine.Record) || state.Revision != fleet.Jobs.Revision;

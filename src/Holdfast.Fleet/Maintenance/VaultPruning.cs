@@ -21,7 +21,8 @@ internal sealed class VaultPruning(FleetServices fleet, Machine machine, ILogger
     public required bool AppliesRetention { get; init; }
 
     /// <summary>The snapshots that the next prune forgets, unless a restore or a pin needs them.</summary>
-    public static HashSet<string> Expired(FleetServices fleet, Machine machine)
+    /// <param name="record">The record to decide by instead of the machine's, for a preview.</param>
+    public static HashSet<string> Expired(FleetServices fleet, Machine machine, MachineRecord? record = null)
     {
         // A machine is often revoked because it was compromised, and then its older backups are the valuable ones.
         if (machine.Record.IsRevoked || fleet.Recovery.IsPaused)
@@ -30,7 +31,8 @@ internal sealed class VaultPruning(FleetServices fleet, Machine machine, ILogger
             fleet.Vaults.ReconcileArrivals(machine),
             fleet.Jobs.For(machine),
             fleet.Options.MinimumRetention,
-            fleet.Options.Time.GetUtcNow()
+            fleet.Options.Time.GetUtcNow(),
+            record ?? machine.Record
         );
         return [.. expired.Select(arrival => arrival.Id)];
     }

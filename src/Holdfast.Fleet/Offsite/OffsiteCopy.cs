@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Jobs;
-using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Vault.Copying;
 using Holdfast.Vault.Healing;
@@ -28,17 +27,13 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
         if (machine.Vault.IsExclusive)
             return false;
         var (change, revision) = (LastChange(machine.Record), fleet.Jobs.Revision);
-        if (Wanted().Count > 0)
-            await CopyAsync(stop);
+        if (Wanted(stamps: []).Count > 0 && !await TryCopyInWindowAsync(stop))
+            return false;
         if (_failure is not null)
             throw _failure;
         machine.UpdateCopy(target, record => record with { Change = change, Revision = revision });
         return true;
     }
-
-    // Archived WAL arrives without a report.
-    private static bool Covers(ScheduledJob job, Arrival arrival) =>
-        arrival.State is null ? job.Job.Kind == "database" && !arrival.IsRecovered : arrival.Run?.Job == job.Name;
 
     // A new copy takes the first free one of its possible names, so the files before it are damaged copies.
     private static Task RecordReplacementsAsync(VaultRepository vault, List<CopyOutcome> done, CancellationToken stop)
@@ -52,26 +47,49 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
         return DamageRecords.AddAsync(vault, new() { ReplacedSnapshots = [.. damaged] }, stop);
     }
 
-    private Dictionary<string, Arrival> Wanted()
-    {
-        var jobs = fleet.Jobs.For(machine).Where(job => job.CopiesTo(target)).ToList();
-        return fleet
-            .Vaults.ReconcileArrivals(machine)
-            .Where(arrival => jobs.Exists(job => Covers(job, arrival)))
+    private Dictionary<string, Arrival> Wanted(IEnumerable<Arrival> stamps) =>
+        OffsitePlan
+            .Of(fleet, machine, target)
+            .Wanted(fleet.Vaults.ReconcileArrivals(machine), stamps)
             .ToDictionary(arrival => arrival.Id);
+
+    /// <returns>False if the window closed first. The next copy reuses what this one has uploaded.</returns>
+    private async Task<bool> TryCopyInWindowAsync(CancellationToken stop)
+    {
+        var (time, calendars) = (fleet.Options.Time, fleet.Jobs.Calendars);
+        var now = time.GetUtcNow();
+        var rules = fleet.Jobs.RulesAt(machine, target);
+        var closes =
+            machine.CopyAt(target).IsCopyRequested || rules.Exists(one => one?.Hours is null)
+                ? null
+                : rules.Max(one => one!.Hours!.IsOpen(now, calendars) ? one.Hours.NextChange(now, calendars) : null);
+        using var window = new CancellationTokenSource((closes - now) ?? Timeout.InfiniteTimeSpan, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(window.Token, stop);
+        try
+        {
+            await CopyAsync(rules.Min(one => one?.BytesPerSecond), either.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (window.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
-    private async Task CopyAsync(CancellationToken stop)
+    private async Task CopyAsync(long? bytesPerSecond, CancellationToken stop)
     {
         await using var source = await fleet.Vaults.OpenAsync(machine, stop);
-        await using var offsite = OffsiteVault.Of(fleet, target, machine.Name);
+        await using var offsite = OffsiteVault.Of(fleet, target, machine.Name, bytesPerSecond: bytesPerSecond);
         var vault = await offsite.OpenAsync(new() { ChunkerPolynomial = source.Config.ChunkerPolynomial }, stop);
         await using var held = await VaultLock.ShareAsync(vault, TimeProvider.System, stop);
         await vault.LoadIndexAsync(stop);
+        vault.ConfirmPacks(warn: null, fleet.Options.Time);
+        var hasRules = fleet.Jobs.RulesAt(machine, target).Exists(rules => rules is not null);
+        var stamps = hasRules ? await CopyStamp.ListAsync(vault, machine.Record.Id, stop) : [];
 
         // Only now, so that waiting for the off-site vault delays no prune or repair.
         using var use = machine.Vault.Enter();
-        var arrivals = Wanted();
+        var arrivals = Wanted(stamps);
         await source.LoadIndexAsync((_, _) => { }, stop);
         List<Snapshot> snapshots = [];
         foreach (var arrival in arrivals.Values)

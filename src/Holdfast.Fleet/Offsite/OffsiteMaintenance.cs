@@ -102,17 +102,12 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
         }
     }
 
-    // The rules judge the copies themselves, so neither a loss on this server nor failed copies can empty the vault.
     private ForgetPlan PlanForget(IReadOnlyList<Snapshot> copies)
     {
-        var stamps = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id));
-        var arrivals = stamps.OfType<Arrival>().Distinct().ToList();
+        var stamps = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().ToList();
         var present = machine.ReadArrivals().Select(arrival => arrival.LastingId).ToHashSet();
-        var exempt = arrivals
-            .GroupBy(arrival => arrival.Id)
-            .Where(same => !present.Contains(same.Key))
-            .Count(same => same.All(arrival => arrival.State is null || machine.Record.HasGapAt(arrival.Time)));
-        if (exempt > 0)
+        var plan = OffsitePlan.Of(fleet, machine, target);
+        if (plan.CountExempt(stamps, present) is > 0 and var exempt)
         {
             Log(
                 $"Retention skips {Plural.Of(exempt, "snapshot")} without a run outcome or unknown to the recovered "
@@ -120,16 +115,7 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
             );
         }
 
-        var expired = ArrivalRetention
-            .Expired(
-                [.. arrivals.Where(arrival => arrival.State is not null && !machine.Record.HasGapAt(arrival.Time))],
-                fleet.Jobs.For(machine),
-                fleet.Options.MinimumRetention,
-                fleet.Options.Time.GetUtcNow()
-            )
-            .Select(arrival => arrival.Id)
-            .Except(present)
-            .ToHashSet();
+        var expired = plan.Expired(stamps, present);
         var removable = copies
             .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)
             .ToList();

@@ -19,7 +19,13 @@ internal sealed class OffsiteVault(string location, string name, VaultConnectOpt
     private bool _ownsPassword;
 
     /// <summary>Connects with the credentials that the agent has supplied.</summary>
-    public static OffsiteVault Of(FleetServices fleet, JobVault vault, string name, RetryOptions? retry = null)
+    public static OffsiteVault Of(
+        FleetServices fleet,
+        JobVault vault,
+        string name,
+        RetryOptions? retry = null,
+        long? bytesPerSecond = null
+    )
     {
         fleet.Recovery.RequireNoRehearsal();
         var logins = fleet.Jobs.Logins;
@@ -27,6 +33,7 @@ internal sealed class OffsiteVault(string location, string name, VaultConnectOpt
         {
             Environment = VaultLogin.EnvironmentOf(logins, vault.Location, Environment.GetEnvironmentVariable),
             Retry = retry ?? new(),
+            UploadBytesPerSecond = bytesPerSecond,
         };
         var password =
             !SealedPassword.IsReference(vault.PasswordFile) ? VaultPassword.FromFile(vault.PasswordFile)

@@ -23,7 +23,10 @@ internal static class RecoveredRecord
                 .Select(arrival => arrival.Run?.Job)
                 .OfType<string>()
                 .Distinct()
-                .ToImmutableDictionary(job => job, _ => new JobProgress()),
+                .ToImmutableDictionary(
+                    job => job,
+                    job => new JobProgress(Suspicion: saved.Jobs.GetValueOrDefault(job)?.Suspicion)
+                ),
         };
         return VaultOpener.WithLastBackups(record, arrivals);
     }

@@ -21,6 +21,7 @@ internal sealed class CoverageOperations(
     VaultDesk vaults,
     SettingsDesk settings,
     RepositoryDatabase repository,
+    Recoveries.FormatGuard format,
     TimeProvider time
 )
 {
@@ -142,6 +143,9 @@ internal sealed class CoverageOperations(
                 "Remove 'suspended: true' from it."
             );
 
+        if (present is null && await TryAddCopyAsync(item, vault, topology, by, cancellationToken) is { } copied)
+            return copied;
+
         var obstacle = present is null
             ? await RetentionObstacleAsync(wanted, vault, topology, cancellationToken)
             : null;
@@ -160,6 +164,53 @@ internal sealed class CoverageOperations(
                 : $"Policy {wanted.Name} exists already.",
             wanted.Name,
             [.. applied.Jobs.Where(job => job.Purpose == "backup").Select(job => job.Name)],
+            [.. applied.Warnings.Select(PolicyText.AsWritten)]
+        );
+    }
+
+    /// <summary>Gives the policy of an earlier call a copy in the vault, so that the source is read once.</summary>
+    /// <returns>Null unless that policy has a recent backup to copy.</returns>
+    private async Task<ProtectItemResult?> TryAddCopyAsync(
+        DataItem item,
+        PolicyVault vault,
+        ClusterTopology topology,
+        Person by,
+        CancellationToken token
+    )
+    {
+        var own = vaults.ForPolicies.Select(first => ProtectionPolicy.For(item, first, asRoot: false).Name).ToList();
+        if (
+            policies.All.FirstOrDefault(one => own.Contains(one.Name) && !one.Suspended) is not { } policy
+            || !await format.IsReachedAsync(token, PolicyJobKeys.SinceFormat)
+        )
+            return null;
+        var copies = (await watch.ReportAsync(token)).Items.FirstOrDefault(one => one.Id == item.Id)?.Copies ?? [];
+        if (!copies.Any(copy => copy.Vault == policy.Vaults[0] && !copy.Stale))
+            return null;
+
+        var message = $"Policy {policy.Name} already uses vault {vault.Name}.";
+        if (!policy.AllVaults.Contains(vault.Name))
+        {
+            var (earlier, copy) = (policy.Copies ?? [], new PolicyCopyTarget { Vault = vault.Name });
+            policy = policy with { Copies = [.. earlier, copy] };
+            if (!policies.Compile(policy).Problems.IsEmpty)
+                return null;
+            message = $"Policy {policy.Name} now copies {item.Id} from vault {policy.Vaults[0]} to vault {vault.Name}.";
+            if (await RetentionObstacleAsync(policy, vault, topology, token) is { } obstacle)
+            {
+                policy = policy with { Copies = [.. earlier, copy with { Retention = new() }] };
+                message += $" It keeps all copies, because {obstacle}.";
+            }
+        }
+
+        var applied = await policies.PutAsync(policy.Name, policy, by, token);
+        var jobs = applied.Jobs.Where(job =>
+            job.Purpose == "backup" || (job.Purpose, job.Vault) == ("copy", vault.Name)
+        );
+        return new(
+            message,
+            policy.Name,
+            [.. jobs.OrderBy(job => job.Purpose == "copy").Select(job => job.Name)],
             [.. applied.Warnings.Select(PolicyText.AsWritten)]
         );
     }

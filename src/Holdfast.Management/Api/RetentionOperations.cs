@@ -15,7 +15,8 @@ internal sealed class RetentionOperations(
     PolicyJobService jobs,
     RetentionPreviews previews,
     UnmanagedService unmanaged,
-    SuspectChangeService suspects
+    SuspectChangeService suspects,
+    MissingPointService missing
 )
 {
     public IEnumerable<Operation> All() =>
@@ -37,6 +38,11 @@ internal sealed class RetentionOperations(
             RetentionApi.AcceptChange.HandledBy(
                 (http, by, request) =>
                     suspects.AcceptAsync(NameIn(http), request, IsDryRun(http) ? null : by, http.RequestAborted)
+            ),
+            RetentionApi.ListMissing.HandledBy((http, _) => missing.ListAsync(NameIn(http), http.RequestAborted)),
+            RetentionApi.AcceptLoss.HandledBy(
+                (http, by, request) =>
+                    missing.AcceptAsync(NameIn(http), request, IsDryRun(http) ? null : by, http.RequestAborted)
             ),
             PolicyApi.PreviewDeletion.HandledBy((http, _) => PreviewDeletionAsync(NameIn(http), http.RequestAborted)),
             PolicyApi.Delete.HandledBy((http, by) => DeleteAsync(NameIn(http), by, http.RequestAborted)),

@@ -80,7 +80,7 @@ internal sealed class ActSubjects(
         // A confirmation also names the held changes in its body, and the agent compares that.
         if (request.Is(SyncApi.Delete, SyncApi.Confirm, SyncApi.Undo))
             return Of((await agent.CallAsync(SyncApi.Get.At(request.Name("sync")), cancellationToken)).Declaration);
-        if (request.Is(FleetApi.PutMachine, FleetApi.Delete, FleetApi.Forget, FleetApi.Restore))
+        if (request.Is(FleetApi.PutMachine, FleetApi.Delete, FleetApi.Forget, FleetApi.Restore, FleetApi.AcceptChange))
         {
             // A machine that enrolled since then may be another computer. Falling silent changes nothing.
             var machine = (await agent.CallAsync(FleetApi.GetMachine.At(request.Name("name")), cancellationToken)).Machine;

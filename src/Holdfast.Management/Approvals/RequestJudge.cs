@@ -97,6 +97,11 @@ internal sealed class RequestJudge(
             return $"Forget the snapshots of history {expire.History} in vault {request.Name("name")}";
         if (request.BodyFor(RetentionApi.AcceptChange) is { } change)
             return $"Accept the suspect change in snapshot {change.Snapshot} of vault {request.Name("name")}";
+        if (request.BodyFor(RetentionApi.AcceptLoss) is { } loss)
+            return $"Give up the missing snapshots {(loss.Snapshots is { } lost ? $"{string.Join(", ", lost)} " : "")}"
+                + $"of vault {request.Name("name")}";
+        if (request.Is(FleetApi.AcceptChange))
+            return $"Accept the suspect change on fleet machine {request.Name("name")}";
         if (request.BodyFor(FleetApi.Restore) is { } files)
             return $"Restore {(files.Paths is [_, ..] paths ? string.Join(", ", paths) : "all files")} of snapshot "
                 + $"{files.Snapshot} to {files.Target} on fleet machine {request.Name("name")}, overwriting existing files";

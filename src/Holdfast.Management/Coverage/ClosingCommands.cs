@@ -40,6 +40,9 @@ internal sealed class ClosingCommands(
             }
             : new($"holdfast vault set NAME location={Quote(vault.Name)} passwordFile=FILE && holdfast coverage");
 
+    public static Remedy AcceptLoss(VaultState vault) =>
+        new($"holdfast vault accept-loss {Quote(vault.Name)}") { MissingIn = vault.Name };
+
     private Remedy BackUp(
         string gap,
         DataItem item,
@@ -80,7 +83,7 @@ internal sealed class ClosingCommands(
         return new($"holdfast vault create {free} location=LOCATION && {Protect(item, free)}");
     }
 
-    private static Remedy Run(VaultJobFacts job) =>
+    public static Remedy Run(VaultJobFacts job) =>
         new(
             (job.Info?.Status == JobStatus.Paused ? $"holdfast job resume {job.Name} && " : "")
                 + $"holdfast job run {job.Name} --wait --timeout 24h",
@@ -99,5 +102,7 @@ internal sealed class ClosingCommands(
     internal sealed record Remedy(string Command, string? Job = null, string? Vault = null, bool NeedsRoot = false)
     {
         public SuspectSnapshot? Suspect { get; init; }
+
+        public string? MissingIn { get; init; }
     }
 }

@@ -7,4 +7,11 @@ namespace Holdfast.Management.Coverage;
 internal sealed record CoverageResult(
     CoverageReport Report,
     IReadOnlyDictionary<(string Policy, string Item, string Vault), PolicyCopy> Copies
-);
+)
+{
+    /// <summary>Gets the jobs that have to take a base backup, because their database's log has a gap.</summary>
+    public IReadOnlyList<string> DueBackups { get; init; } = [];
+
+    /// <summary>Gets the items of which an administrator has just given up restore points.</summary>
+    public IReadOnlySet<string> AcceptedLosses { get; init; } = new HashSet<string>();
+}

@@ -20,11 +20,12 @@ internal sealed class CoverageRules
     private readonly ContentIndex<(VaultJobFacts Job, SnapshotContent Declared)> _backups;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _walJobs;
     private readonly ILookup<(string Vault, string? Host), VaultJobFacts> _testJobs;
-    private readonly ILookup<string, VaultJobFacts> _copyJobs;
     private readonly ILookup<string, VaultJobFacts> _checkJobs;
     private readonly ILookup<string, (string Finder, string Finding)> _damage;
     private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyJobs;
-    private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyCopies;
+    private readonly VaultRpos _rpos;
+    private readonly LossGaps _losses;
+    private readonly HashSet<string> _acceptedLosses = [];
     private readonly ContentIndex<Source> _sources;
 
     private CoverageRules(CoverageInput input)
@@ -44,9 +45,7 @@ internal sealed class CoverageRules
         _testJobs = input
             .Jobs.Where(job => job.Options is ProofJob)
             .ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
-        var copies = input.Jobs.Where(job => job.Options is CopyJob).ToLookup(job => job.Policy is not null);
-        _copyJobs = copies[false].ToLookup(job => job.Vault);
-        _policyCopies = copies[true].ToLookup(job => (job.Policy, job.Thing));
+        (_rpos, _losses) = (new(input), new(input));
         _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
 
         // A full or read-only vault cannot record its damage, so the jobs' results count too.
@@ -115,6 +114,9 @@ internal sealed class CoverageRules
                 where vault is { Problem: null, SlowSince: not null }
                 select CopyRules.SlowWarning($"Vault {vault.Name}", vault.SlowSince!.Value),
                 .. from vault in input.Vaults
+                where vault.ComparisonProblem is not null
+                select $"Vault {vault.Name} could not be checked for missing restore points: {vault.ComparisonProblem}",
+                .. from vault in input.Vaults
                 from damage in rules.DamageOf(vault).Take(1)
                 select $"The snapshots of vault {vault.Name} do not count until you repair it and {damage.Finder} "
                     + $"passes. Its last result: {damage.Finding}",
@@ -137,7 +139,11 @@ internal sealed class CoverageRules
                     + "Name it in a policy, or add a check job.",
             ],
         };
-        return new(report, input.PolicyItems.SelectMany(one => rules.CopiesOf(one.Policy, one.Item)).ToDictionary());
+        return new(report, input.PolicyItems.SelectMany(one => rules.CopiesOf(one.Policy, one.Item)).ToDictionary())
+        {
+            DueBackups = [.. rules._losses.FindDueBackups()],
+            AcceptedLosses = rules._acceptedLosses,
+        };
     }
 
     /// <summary>Judges an item of a policy by the same rules, in each vault that the policy names.</summary>
@@ -154,8 +160,8 @@ internal sealed class CoverageRules
             var point = sources
                 .Where(source => WhyUnusable(source, item) is null)
                 .Max(source => source.Usable is [var newest, ..] ? TimeOf(source, newest) : (DateTimeOffset?)null);
-            var rpo = RpoOf([policy], vault, point ?? _input.Now, jobs) ?? ImpliedRpo.Unscheduled;
-            var writers = policy.CopyTo(name) is null ? jobs : [.. _policyCopies[(policy.Name, thing.JobKey)]];
+            var rpo = _rpos.Of([policy], vault, point ?? _input.Now, jobs) ?? ImpliedRpo.Unscheduled;
+            var writers = policy.CopyTo(name) is null ? jobs : [.. _rpos.PolicyCopiesOf(jobs).Distinct()];
             yield return (
                 (policy.Name, thing.Key, name),
                 new(vault.Problem is null, point, rpo)
@@ -205,18 +211,25 @@ internal sealed class CoverageRules
             Copies =
             [
                 .. from one in copies.OrderByDescending(one => one.Copy.Time).DistinctBy(one => one.Copy.Vault)
-                select CopyRules.WithRpo(one.Copy, RpoOf(declared, one.Vault, one.Copy.Time, jobs), _input.Now),
+                select CopyRules.WithRpo(one.Copy, _rpos.Of(declared, one.Vault, one.Copy.Time, jobs), _input.Now),
             ],
         };
         var acceptance = _input.Acceptances.FirstOrDefault(known => known.Item == item.Id);
         var working = jobs.FindAll(job => !_damage.Contains(job.Vault) && !CopiesLive(job, item, sources));
         working.AddRange(CopyJobsOf(result));
-        working.AddRange(result.Copies.Any(copy => !copy.Stale) ? PolicyCopiesOf(jobs) : []);
+        working.AddRange(result.Copies.Any(copy => !copy.Stale) ? _rpos.PolicyCopiesOf(jobs) : []);
+        List<string> hosts =
+        [
+            .. jobs.Select(job => job.Options.SnapshotHost()!).Union(sources.Select(one => one.Series.Content.Host)),
+        ];
+        if (_losses.WasAccepted(hosts))
+            _acceptedLosses.Add(item.Id);
         var gaps = GapsOf(result, item, sources)
             .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
             .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1))
-            .Concat(SuspectChanges(sources, jobs).Take(1));
+            .Concat(SuspectChanges(sources, jobs).Take(1))
+            .Concat(_losses.Of(hosts));
         return result with
         {
             Gaps =
@@ -234,50 +247,18 @@ internal sealed class CoverageRules
                 )
                 {
                     Suspect = remedy.Suspect,
+                    MissingIn = remedy.MissingIn,
                 },
             ],
         };
     }
-
-    /// <summary>Each vault has its own: an hourly local backup does not make the nightly off-site one late.</summary>
-    private TimeSpan? RpoOf(List<Policy> policies, VaultState vault, DateTimeOffset point, List<VaultJobFacts> jobs)
-    {
-        var location = VaultState.Normalize(vault.Location);
-        var stated = policies.Min(policy => policy.Rpo);
-        var direct = jobs.FindAll(job => job.Vault == location);
-        var copies = policies.SelectMany(policy => policy.Copies ?? []).Where(copy => vault.HasName(copy.Vault));
-        var isCopy = direct.Count == 0 && copies.Any();
-        if ((isCopy ? copies.Min(copy => copy.Rpo) : stated ?? After(point, direct)) is { } own)
-            return own;
-
-        List<VaultJobFacts> copiers =
-        [
-            .. _copyJobs[location],
-            .. PolicyCopiesOf(jobs).Where(job => job.Vault == location),
-        ];
-
-        // Without the log, a database's copy is only as recent as its base backups.
-        var lacksLog =
-            jobs.Exists(job => _walJobs.Contains((job.Vault, job.Options.SnapshotHost())))
-            && copiers.TrueForAll(job => job.LogOf is null);
-        var backup = (lacksLog ? null : stated) ?? After(point, jobs) ?? ImpliedRpo.Unscheduled;
-        return backup + (After(point + backup, copiers) ?? TimeSpan.Zero);
-
-        // A suspended schedule applies only if no other has taken over.
-        TimeSpan? After(DateTimeOffset time, List<VaultJobFacts> all) =>
-            ImpliedRpo.After(time, all.Where(job => job.IsEnabled).Select(job => job.Spec), _input.Calendars)
-            ?? ImpliedRpo.After(time, all.Select(job => job.Spec), _input.Calendars);
-    }
-
-    private IEnumerable<VaultJobFacts> PolicyCopiesOf(List<VaultJobFacts> backups) =>
-        backups.SelectMany(job => _policyCopies[(job.Policy, job.Thing)]);
 
     /// <summary>The jobs that would copy a recent restore point of the item to another vault.</summary>
     private IEnumerable<VaultJobFacts> CopyJobsOf(CoverageItem item) =>
         from copy in item.Copies
         where !copy.Stale && item.OffNode != true
         join vault in _input.Vaults on copy.Vault equals vault.Name
-        from job in _copyJobs.SelectMany(same => same)
+        from job in _rpos.DeclaredCopies
         where
             job.Options is CopyJob { Snapshots.Count: 0 } options
             && VaultState.Normalize(options.Source.Location) == VaultState.Normalize(vault.Location)
@@ -399,7 +380,7 @@ internal sealed class CoverageRules
         );
 
     /// <summary>
-    /// WAL extends only a base backup in the same vault. A run without new WAL saves no snapshot, but counts.
+    /// WAL extends only a base backup in the same vault, up to a gap. A run without new WAL counts too.
     /// </summary>
     private DateTimeOffset TimeOf(Source source, SeriesSnapshot snapshot) =>
         source.Series.Content is { Facts.DatabaseBackup: not null, Host: var database }
@@ -407,6 +388,9 @@ internal sealed class CoverageRules
                 .Select(job => job.WalSaved)
                 .OfType<DateTimeOffset>()
                 .Where(saved => !_eligibility.IsInFuture(saved))
+                .Select(saved =>
+                    _losses.GapIn(source.Vault, database)?.RestorableUntil is { } end && end < saved ? end : saved
+                )
                 .Append(snapshot.Time)
                 .Max()
             : snapshot.Time;

@@ -60,7 +60,12 @@ internal static class CoverageSignals
     }
 
     /// <summary>Why a gap has no signal any more; null if it has closed.</summary>
-    public static AlertOutcome? OutcomeOf(AlertSignal signal, CoverageReport report)
+    /// <param name="acceptedLosses">The items of which restore points were given up.</param>
+    public static AlertOutcome? OutcomeOf(
+        AlertSignal signal,
+        CoverageReport report,
+        IReadOnlySet<string>? acceptedLosses = null
+    )
     {
         // The summaries of several gaps name no item.
         if (signal.Subject.LastIndexOf('/') is not (> 0 and var end))
@@ -68,6 +73,9 @@ internal static class CoverageSignals
         var (id, kind) = (signal.Subject[Prefix.Length..end], signal.Subject[(end + 1)..]);
         if (report.Items.FirstOrDefault(item => item.Id == id) is not { } item)
             return AlertOutcome.Deleted;
+
+        if (kind == CoverageGap.PointMissing && acceptedLosses?.Contains(id) == true)
+            return AlertOutcome.Accepted;
 
         // Without a restore point, the other gaps are not reported.
         var gap = item.Gaps.FirstOrDefault(gap => gap.Kind == kind || gap.Kind == CoverageGap.NoRestorePoint);
@@ -84,6 +92,8 @@ internal static class CoverageSignals
             CoverageGap.VolumeMissing => "lacks a volume in its newest backup",
             CoverageGap.CheckFailed => "has backups in a damaged vault",
             CoverageGap.SuspectChange => "has changed as if it had been encrypted",
+            CoverageGap.PointMissing => "has lost restore points that were removed outside Holdfast",
+            CoverageGap.LogGap => "has a gap in its log, so its latest commits cannot be restored",
             CoverageGap.VerificationFailed => "failed its test restore",
             _ => "has no recent copy off its node",
         };

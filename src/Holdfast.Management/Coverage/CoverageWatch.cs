@@ -26,6 +26,7 @@ internal sealed partial class CoverageWatch(
     VaultDesk vaults,
     FleetWatch fleet,
     AcceptanceStore acceptances,
+    PresenceStore presence,
     RepositoryDatabase repository,
     AlertService alerts,
     FormatGuard format,
@@ -40,6 +41,7 @@ internal sealed partial class CoverageWatch(
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     private readonly SeriesCache _series = new(repository, time);
+    private readonly GapBackups _gapBackups = new(agent, time, logger);
 
     // A listing outlives the request that began it.
     private CancellationToken _stopping;
@@ -91,7 +93,8 @@ internal sealed partial class CoverageWatch(
     private async Task PublishAsync(CancellationToken cancellationToken)
     {
         var accepted = acceptances.All;
-        var ((report, _), isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
+        var (result, isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
+        var report = result.Report;
         if (!isSettled)
             return; // After a failover, alerts stay as they are until every vault was tried.
 
@@ -104,10 +107,12 @@ internal sealed partial class CoverageWatch(
         var signals = CoverageSignals.Of(report, open, hasOwnTrigger).AddRange(FleetCoverage.Signals(report, open));
         var observed = new AlertInput.Observed(CoverageSignals.Source, signals)
         {
-            OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, report),
+            OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, report, result.AcceptedLosses),
         };
         await alerts.TellAsync(observed, cancellationToken);
         await acceptances.RemoveClosedAsync(report, accepted, cancellationToken);
+        await _gapBackups.StartAsync(result.DueBackups, cancellationToken);
+        await presence.RemoveUnusedAsync(cancellationToken);
     }
 
     private async Task<(CoverageResult Result, bool IsSettled)> EvaluateAsync(

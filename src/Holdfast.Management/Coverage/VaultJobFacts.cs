@@ -83,17 +83,9 @@ internal sealed record VaultJobFacts(
             }
         );
 
-    /// <summary>
-    /// Returns the time up to which a run of a WAL job has saved every commit. The new location of a vault may hold an
-    /// older copy, so a run at the former one proves nothing.
-    /// </summary>
+    /// <inheritdoc cref="DatabaseJob.SavedBy"/>
     public DateTimeOffset? SavedBy(RunInfo run) =>
-        run is { State: JobState.Completed, Started: { } started } && !WroteElsewhere(run)
-            ? DatabaseJob.DataTimeOf(started, run.Figures)
-            : null;
-
-    private bool WroteElsewhere(RunInfo run) =>
-        run.Figures.TryGetValue(DatabaseJob.VaultFigure, out var digest) && digest != Options.Vault.Digest();
+        DatabaseJob.SavedBy(run.State, run.Started, run.Figures, Options.Vault);
 
     private static string? FollowedBy(RoleSpec job) =>
         job.IsJobOnly() ? job.Affinity.FirstOrDefault(affinity => affinity.Required)?.Role.Value : job.Name.Value;

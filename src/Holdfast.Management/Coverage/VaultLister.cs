@@ -11,7 +11,13 @@ namespace Holdfast.Management.Coverage;
 /// Keeps the catalog fresh enough for coverage. A job's result does not say what its snapshot holds, so a vault is
 /// listed after its jobs have run. Only what this instance of the service has listed is trusted.
 /// </summary>
-internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, RepositoryDatabase repository, TimeProvider time)
+internal sealed class VaultLister(
+    VaultDesk vaults,
+    VaultWatch probes,
+    PresenceStore presence,
+    RepositoryDatabase repository,
+    TimeProvider time
+)
 {
     /// <summary>A listing that takes longer is slow, and no report waits for it.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
@@ -47,6 +53,8 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             ListedRuns = (last?.Source.Runs ?? []).ToHashSet(),
             Damage = last?.Damage,
             FailedTests = last?.FailedTests,
+            Expected = source.IsOfPolicy ? presence.Of(source.Access[0]) : null,
+            ComparisonProblem = last?.ComparisonProblem,
             SlowSince = source.Access.Select(probes.SlowSince).Append(overdue).Min(),
             Problem = failure ?? (last is null ? "It has not been listed yet." : last.Problem),
         };
@@ -151,6 +159,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             problem = error.Message;
         }
 
+        var comparisonProblem = problem is null ? await CompareAsync(source, now, cancellationToken) : null;
         _listings[source.Location] = new(
             source,
             started,
@@ -159,7 +168,8 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
             nodes,
             problem,
             damage,
-            failedTests
+            failedTests,
+            comparisonProblem
         );
         _unanswered.TryRemove(source.Location, out _);
 
@@ -189,6 +199,25 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         }
     }
 
+    /// <returns>Why the vault could not be compared with its expected restore points, or null.</returns>
+    private async Task<string?> CompareAsync(VaultSource source, DateTimeOffset now, CancellationToken token)
+    {
+        if (!source.IsOfPolicy && presence.Of(source.Access[0]) is not { Claims.Count: > 0 })
+            return null;
+        try
+        {
+            // A loss also ends by time alone.
+            var digest = await repository.Snapshots.DigestAsync(source.Location, token);
+            var fingerprint = $"{digest} {now.UtcTicks / Interval.Ticks} {string.Join(' ', source.LogRuns)}";
+            await presence.CompareAsync(source.Access[0], fingerprint, token);
+            return null;
+        }
+        catch (Exception error) when (!token.IsCancellationRequested)
+        {
+            return error.Message;
+        }
+    }
+
     private sealed record Listing(
         VaultSource Source,
         long Started,
@@ -197,6 +226,7 @@ internal sealed class VaultLister(VaultDesk vaults, VaultWatch probes, Repositor
         IReadOnlyList<string> Nodes,
         string? Problem,
         VaultDamageInfo? Damage,
-        IReadOnlyDictionary<string, DateTimeOffset> FailedTests
+        IReadOnlyDictionary<string, DateTimeOffset> FailedTests,
+        string? ComparisonProblem
     );
 }

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Vaults;
@@ -17,18 +18,22 @@ internal sealed record VaultSource(
     /// <summary>Gets every name under which its location is registered.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
+    /// <summary>Gets whether a policy has a job on it, so that its restore points are expected to stay.</summary>
+    public bool IsOfPolicy { get; init; }
+
+    /// <summary>Gets the last run of each of its log jobs.</summary>
+    public IReadOnlyList<string> LogRuns { get; init; } = [];
+
     /// <summary>The registered vaults, and the others that a job has written to. Pure.</summary>
     public static IReadOnlyList<VaultSource> Of(
         IReadOnlyList<VaultRecord> registered,
         IReadOnlyList<VaultJobFacts> jobs
     )
     {
-        // WAL jobs run every few seconds, and count by their runs.
-        var writers = jobs.Where(job =>
-                job.Info?.Last is not null
-                && (job.IsBackup || job.Options is CopyJob or PruneJob or RepairJob or CheckJob)
-            )
-            .ToLookup(job => job.Vault);
+        var all = jobs.ToLookup(job => job.Vault);
+        var writers = jobs.Where(job => job.Info?.Last is not null && Changes(job)).ToLookup(job => job.Vault);
+        var returners = jobs.Where(job => job.Info?.Last?.Figures.GetValueOrDefault(CopyJob.CopiedBackFigure) > 0)
+            .ToLookup(job => VaultState.Normalize((job.Options as CopyJob)?.Source.Location ?? ""));
         var named = registered.ToLookup(vault => VaultState.Normalize(vault.Location));
         return
         [
@@ -41,6 +46,8 @@ internal sealed record VaultSource(
             )
             {
                 Aliases = [.. same.Select(vault => vault.Name)],
+                IsOfPolicy = all[same.Key].Any(job => job.Policy is not null),
+                LogRuns = [.. all[same.Key].Where(job => job.IsWal).Select(job => job.Info?.Last?.Id ?? "")],
             },
             .. from same in writers
             where !named.Contains(same.Key) && same.Any(job => job.Options is not CheckJob)
@@ -50,8 +57,15 @@ internal sealed record VaultSource(
             select new VaultSource(access.First().Location, null, [.. access], RunsIn(same.Key)),
         ];
 
-        List<string> RunsIn(string vault) => [.. writers[vault].Select(job => RunKey(job.Name, job.Info!.Last!.Id))];
+        List<string> RunsIn(string vault) =>
+            [.. writers[vault].Concat(returners[vault]).Select(job => RunKey(job.Name, job.Info!.Last!.Id))];
     }
+
+    // Log jobs run every few seconds, and count by their runs. One that fails may have found a gap.
+    private static bool Changes(VaultJobFacts job) =>
+        job.IsBackup
+        || job.Options is CopyJob or PruneJob or RepairJob or CheckJob
+        || job is { IsWal: true, Policy: not null, Info.Last.State: JobState.Failed };
 
     public static string RunKey(string job, string run) => $"{job}:{run}";
 

@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Compliance;
+using Holdfast.Model.Presence;
 
 namespace Holdfast.Management.Coverage;
 
@@ -33,6 +34,12 @@ internal sealed record VaultState(string Location, string? RegisteredName)
 
     /// <summary>Gets when the test restores that it has on record failed, by snapshot ID.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset>? FailedTests { get; init; }
+
+    /// <summary>Gets what its policies should have in it, and what has vanished; null if that is not watched.</summary>
+    public ExpectedPoints? Expected { get; init; }
+
+    /// <summary>Gets why it could not be compared with that list after its last listing.</summary>
+    public string? ComparisonProblem { get; init; }
 
     /// <summary>Stops trusting its catalog once it has been slow for too long.</summary>
     public VaultState At(DateTimeOffset now) =>

@@ -68,6 +68,20 @@ internal sealed class FleetCopies(CoverageInput input, DateTimeOffset? unconfirm
         {
             UnconfirmedUntil = unconfirmedUntil,
         };
-        return CopyRules.WithRpo(copy, rpo ?? ImpliedRpo.After(time, [schedule], input.Calendars), input.Now);
+        rpo ??= ImpliedRpo.After(time, [schedule], input.Calendars);
+        return CopyRules.WithRpo(copy, RpoIn(vault, job.Policy, time, rpo), input.Now);
+    }
+
+    /// <summary>A copy may have its own RPO, or else lag by its schedule and window.</summary>
+    private TimeSpan? RpoIn(string vault, string policyName, DateTimeOffset time, TimeSpan? ofBackups)
+    {
+        var policy = input.Policies.FirstOrDefault(one => one.Name == policyName);
+        if (policy?.CopyTo(vault) is not { } copy || copy is { Rpo: null, Schedule: null, Window.IsEmpty: true })
+            return ofBackups;
+        var (backup, schedule) = (
+            ofBackups ?? ImpliedRpo.Unscheduled,
+            FleetJobCompiler.ReadSchedule(policy, copy, out _)
+        );
+        return copy.Rpo ?? backup + (ImpliedRpo.After(time + backup, [schedule], input.Calendars) ?? TimeSpan.Zero);
     }
 }

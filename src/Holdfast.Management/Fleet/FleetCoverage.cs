@@ -130,6 +130,12 @@ internal static class FleetCoverage
 
         foreach (var (kind, reason) in CopyRules.GapsOf(item, input))
             yield return new(kind, reason, $"holdfast fleet backup {machine.Name}");
+        if (machine.Jobs.FirstOrDefault(job => job.Suspicion is not null) is { } suspect)
+            yield return new(
+                CoverageGap.SuspectChange,
+                $"In job {suspect.Job}, {suspect.Suspicion}. Retention keeps it until you accept the change.",
+                $"holdfast fleet accept-change {machine.Name}"
+            );
         if (machine.CheckFailed || machine.Jobs.Any(job => job.Copies?.Any(copy => copy.CheckFailed) == true))
             yield return new(
                 CoverageGap.CheckFailed,

@@ -165,6 +165,17 @@ internal static partial class FleetItemValidator
         if (policy.Verification.CheckWhen is { } check)
             Check("check", FleetJobCompiler.KeysOf(new() { When = check }));
 
+        foreach (var (index, copy) in (policy.Copies ?? []).Index().Where(one => one.Item is not null))
+        {
+            FleetJobCompiler.ReadSchedule(policy, copy, out var problems);
+            foreach (var (key, message) in problems)
+                report($"copies[{index}].{key}", message);
+            if (copy.Retention?.Keep.ContainsKey("tag") == true)
+                report($"copies[{index}].retention.keep.tag", NotForFleet);
+            if (copy.Retention?.When is not null && policy.Things.IsEmpty)
+                report($"copies[{index}].retention.when", NotForFleet);
+        }
+
         void Check(string purpose, ImmutableSortedDictionary<string, PropertyValue> keys)
         {
             FleetJobCompiler.ReadSchedule(keys, out var problems);

@@ -62,6 +62,27 @@ internal static class FleetJobCompiler
     public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(PolicySchedule schedule) =>
         schedule.Rules.SetItem("schedule", PropertyValue.Of(schedule.When));
 
+    /// <summary>The job keys of a copy. Without a schedule, it follows each backup.</summary>
+    public static ImmutableSortedDictionary<string, PropertyValue> KeysOf(Policy policy, PolicyCopyTarget copy)
+    {
+        (string Key, PropertyValue? Value)[] keys =
+        [
+            ("schedule", copy.Schedule is null ? null : PropertyValue.Of(copy.Schedule)),
+            ("window", copy.Window.IsEmpty ? null : PropertyValue.Of(copy.Window)),
+            ("bandwidth", copy.Bandwidth is null ? null : PropertyValue.Of(copy.Bandwidth)),
+            ("zone", policy.Schedule.Rules.GetValueOrDefault("zone")),
+        ];
+        return keys.Where(one => one.Value is not null)
+            .ToImmutableSortedDictionary(one => one.Key, one => one.Value!, StringComparer.Ordinal);
+    }
+
+    /// <summary>Reads when a copy may run. One that follows each backup counts as hourly.</summary>
+    public static JobSpec? ReadSchedule(
+        Policy policy,
+        PolicyCopyTarget copy,
+        out List<(string Property, string Message)> problems
+    ) => ReadSchedule(KeysOf(policy, copy with { Schedule = copy.Schedule ?? "every 1h" }), out problems);
+
     private static FleetJob Compile(Policy policy, PolicyFleetItem item, IReadOnlyCollection<PolicyVault> vaults)
     {
         var kind = ItemKindCatalog.Default.Of(item);
@@ -84,14 +105,23 @@ internal static class FleetJobCompiler
             policy.Verification.CheckWhen,
             // A vault that was unregistered must not stop the backups. The policy's status reports it.
             [
-                .. from name in policy.Vaults
+                .. from name in policy.AllVaults
                 join vault in vaults on name equals vault.Name
                 select new JobVault(vault.Location, vault.PasswordFile),
             ],
             item.AllowEmpty == true,
             CheckRead: policy.Verification.CheckRead,
             MinBytes: ByteSize.TryParse(item.MinSize ?? "", out var minimum) ? minimum : null,
-            SqlServer: item.SqlServer
+            SqlServer: item.SqlServer,
+            CopyRules: policy
+                .Copies?.Join(
+                    vaults,
+                    copy => copy.Vault,
+                    vault => vault.Name,
+                    (copy, vault) =>
+                        new FleetCopyRules(vault.Location, policy.RetentionIn(copy.Vault), KeysOf(policy, copy))
+                )
+                .ToList()
         );
     }
 }

@@ -54,8 +54,8 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
             .. Limited(fleet.Expected.Select(FailedRun), "had a failed or incomplete backup"),
             .. Limited(fleet.Expected.Select(FailedRestore), "had a failed or incomplete restore"),
             .. Limited(
-                fleet.Machines.Select(machine => Cloned(machine) ?? VaultProblem(machine)),
-                "have a problem with their vault, or a clone"
+                fleet.Machines.Select(machine => Cloned(machine) ?? Suspect(machine) ?? VaultProblem(machine)),
+                "have a problem with their vault, a suspect change or a clone"
             ),
         ];
     }
@@ -208,6 +208,18 @@ internal sealed class FleetSignals(IReadOnlyList<Policy> policies, IReadOnlyList
                 string.Join(' ', machine.Clones.Select(one => one.Describe()).Concat(machine.VaultErrors ?? [])),
                 "Enroll the clone under its own name. "
                     + $"If it is the real machine, run 'holdfast fleet accept {machine.Name} {clone.Id}'."
+            )
+            : null;
+
+    private AlertSignal? Suspect(FleetMachine machine) =>
+        machine.Jobs.Where(job => job.Suspicion is not null).ToList() is [var first, ..] jobs
+            ? Signal(
+                machine,
+                jobs,
+                AlertTrigger.FleetVaultProblem,
+                "has changed as if it had been encrypted",
+                string.Join(' ', (machine.VaultErrors ?? []).Prepend($"In job {first.Job}, {first.Suspicion}.")),
+                $"Check its files. If they are sound, run 'holdfast fleet accept-change {machine.Name}'."
             )
             : null;
 

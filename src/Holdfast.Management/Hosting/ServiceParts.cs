@@ -107,10 +107,11 @@ internal sealed class ServiceParts : IAsyncDisposable
         var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
         var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());
         var acceptances = new AcceptanceStore(documents);
+        var presence = new PresenceStore(documents, vaults, format, time);
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
         var coverage = _coverage = new CoverageWatch(agent, topology,
-            new VaultLister(vaults, probes, _repository, time), policies, vaults, fleetWatch, acceptances, _repository,
-            _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
+            new VaultLister(vaults, probes, presence, _repository, time), policies, vaults, fleetWatch, acceptances,
+            presence, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
         var compliance = _compliance = new ComplianceWatch(
             agent, policies, probes, coverage, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates,
@@ -147,7 +148,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new HistoryMoveOperations(agent, _follower, connection, history).All(),
             .. new MachineOperations(machines, _follower).All(),
             .. new VaultOperations(vaults, probes, _capacity,
-                new SnapshotDesk(agent, vaults, loggers.CreateLogger<SnapshotDesk>()),
+                new SnapshotDesk(agent, vaults, presence, _repository, time, loggers.CreateLogger<SnapshotDesk>()),
                 new RestoreDesk(agent, vaults, jobs, _follower, format), keeper).All(),
             .. new BackupCalendarOperations(policies, _repository, time).All(),
             .. new RecoveryOperations(recoveries, vaults).All(),
@@ -161,9 +162,9 @@ internal sealed class ServiceParts : IAsyncDisposable
                 new PolicyRunner(agent, policies, policyJobs, format),
                 new PolicyProbe(agent, policies, vaults, _follower, time),
                 expiry).All(),
-            .. new RetentionOperations(policies, policyJobs, expiry, unmanaged, new(agent, policies, vaults, expiry))
-                .All(),
-            .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository,
+            .. new RetentionOperations(policies, policyJobs, expiry, unmanaged, new(agent, policies, vaults, expiry),
+                new(vaults, presence, time)).All(),
+            .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository, format,
                 time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),

@@ -42,6 +42,15 @@ internal static class PolicyCoverage
         foreach (var item in items.Where(item => item.Policy == policy.Name && item.Overdue))
             yield return new(policy.Name, PolicyStatus.Missed, $"{item.DisplayName}: {item.Sentence}");
 
+        var losses =
+            from item in coverage.Items
+            where item.Policies.Contains(policy.Name)
+            from gap in item.Gaps
+            where gap.Accepted is null && policy.AllVaults.Contains(gap.MissingIn)
+            select $"{item.DisplayName}: {gap.Reason}";
+        foreach (var reason in losses)
+            yield return new(policy.Name, PolicyStatus.Missed, reason);
+
         // A fleet machine has a vault of its own, which the policy does not name.
         var machines = coverage.Items.Where(item =>
             item.Kind == FleetCoverage.Kind && item.Policies.Contains(policy.Name)

@@ -29,42 +29,40 @@ internal sealed class PolicyJobWriter(
     {
         foreach (var item in items.Select(item => item.Group ?? item).DistinctBy(item => item.Key))
         {
-            var (kind, stem) = (item.Class, histories.StemOf(policy.Identity, item.Stem));
-            var backup = PolicyNames.Of(
-                policy.Identity,
-                stem.Key,
-                (_copy is null ? vault : first).Name,
-                stem.Label,
-                null
-            );
-            var (name, host) = (backup, kind.HostOf(item, backup));
-            if (_copy is null)
-            {
-                var job = kind.Backup(BeginAt(item, name, kind.JobKind), policy, item);
-                yield return ("backup", item, job.Add(PolicyJobKeys.Adopted, AdoptionsOf(item)));
-                if (kind.Log(BeginAt(item, $"{name}-log", kind.JobKind), policy, item, vault) is { } log)
-                    yield return ("log", item, log);
-            }
-            else
-            {
-                name = PolicyNames.Of(policy.Identity, stem.Key, vault.Name, $"{stem.Label} copy", null);
-                var logJob = item.HasWal && KeepsLog(_retention) ? $"{backup}-log" : null;
-                yield return (
-                    "copy",
-                    item,
-                    Copy(item, name, _copy).Add("from-host", host).Add(CopyJob.LogJobKey, logJob)
-                );
-            }
-
-            if (!_retention.Keep.IsEmpty)
-                yield return ("prune", item, Prune(item, name + PolicyJobKeys.PruneSuffix, host));
-            if (policy.Verification.ProofWhen is not null)
-                yield return ("proof", item, Verify(item, name + PolicyJobKeys.VerificationSuffix, host));
+            foreach (var (purpose, text) in JobsOf(item))
+                yield return (purpose, item, text);
         }
 
         var check = PolicyNames.Of(policy.Identity, "check", vault.Name, vault.Name, "check");
         var placed = items.FirstOrDefault(item => (item.Node ?? item.Role) is not null);
         yield return ("check", null, checks.Complete(Begin(null, check, "check"), vault, placed));
+    }
+
+    private List<(string Purpose, JobText Text)> JobsOf(ProtectedThing item)
+    {
+        var stem = histories.StemOf(policy.Identity, item.Stem);
+        var backup = PolicyNames.Of(policy.Identity, stem.Key, (_copy is null ? vault : first).Name, stem.Label, null);
+        var copy = PolicyNames.Of(policy.Identity, stem.Key, vault.Name, $"{stem.Label} copy", null);
+        var (name, host) = (_copy is null ? backup : copy, item.Class.HostOf(item, backup));
+        var logJob = item.HasWal && KeepsLog(_retention) ? $"{backup}-log" : null;
+        var jobs = _copy is null
+            ? Backups(item, name)
+            : [("copy", Copy(item, name, _copy).Add("from-host", host).Add(CopyJob.LogJobKey, logJob))];
+        if (!_retention.Keep.IsEmpty)
+            jobs.Add(("prune", Prune(item, name + PolicyJobKeys.PruneSuffix, host)));
+        if (policy.Verification.ProofWhen is not null)
+            jobs.Add(("proof", Verify(item, name + PolicyJobKeys.VerificationSuffix, host)));
+        return jobs;
+    }
+
+    private List<(string Purpose, JobText Text)> Backups(ProtectedThing item, string name)
+    {
+        var kind = item.Class;
+        var job = kind.Backup(BeginAt(item, name, kind.JobKind), policy, item)
+            .Add(PolicyJobKeys.Adopted, AdoptionsOf(item));
+        return kind.Log(BeginAt(item, $"{name}-log", kind.JobKind), policy, item, vault) is { } log
+            ? [("backup", job), ("log", log)]
+            : [("backup", job)];
     }
 
     private Dictionary<string, string> AdoptionsOf(ProtectedThing item) =>

@@ -100,8 +100,6 @@ public static partial class PolicyValidator
 
     private static void CheckCopies(Policy policy, Action<string, string> wrong)
     {
-        if (policy is { Copies: not null, Fleet: not null })
-            wrong("copies", "cannot be combined with fleet items, which are copied to every entry of 'vaults'.");
         foreach (var (index, copy) in (policy.Copies ?? []).Index())
         {
             void Wrong(string key, string message) => wrong($"copies[{index}].{key}", message);

@@ -11,7 +11,9 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Vaults;
 
 /// <summary>Changes snapshots, in whose name it is asked: a helper on a node does it, and the catalogue is made anew.</summary>
-internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, ILogger<SnapshotDesk> logger)
+internal sealed partial class SnapshotDesk(
+    AgentLink agent, VaultDesk vaults, PresenceStore presence, Repository.RepositoryDatabase repository,
+    TimeProvider time, ILogger<SnapshotDesk> logger)
 {
     private const string Hold = "hf:hold"; // As the vault writes it.
     private const string Reserved = "hf:";
@@ -65,11 +67,18 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
 
     private async Task<byte[]> ActAsync(string name, string id, SnapshotActRequest request, Person by, CancellationToken cancellationToken)
     {
-        var vault = vaults.Require(name);
+        var (vault, now) = (vaults.Require(name), time.GetUtcNow());
+        var removed = request.Act == SnapshotAct.Forget ? await FindLastingIdAsync(vault, id, cancellationToken) : null;
         var told = await agent.DownloadAsync(NodeVaultApi.ChangeSnapshot.At(vaults.NodeFor(vault), id), request with { Vault = vault.Location, PasswordFile = vault.PasswordFile }, cancellationToken, by.Caller);
         try
         {
+            if (removed is not null)
+                await presence.ChangeAsync(vault, list => list.Accept([removed], now), null, cancellationToken);
             await vaults.CatalogueAsync(vault.Name, cancellationToken);
+
+            // A snapshot that expires after its hold was released must not be taken for a held one that vanished.
+            if (request.Act == SnapshotAct.Tag && presence.Of(vault) is not null)
+                await presence.CompareAsync(vault, fingerprint: null, cancellationToken);
         }
         catch (HoldfastException notNow)
         {
@@ -77,6 +86,18 @@ internal sealed partial class SnapshotDesk(AgentLink agent, VaultDesk vaults, IL
         }
 
         return told;
+    }
+
+    private async Task<string> FindLastingIdAsync(VaultRecord vault, string id, CancellationToken token)
+    {
+        try
+        {
+            return await repository.Snapshots.FindLastingIdAsync(vault.Location, id, token) ?? id;
+        }
+        catch (HoldfastException error) when (error.Code == "repository.down")
+        {
+            return id;
+        }
     }
 
     private static string Short(string id) => id[..Math.Min(8, id.Length)];

@@ -11,6 +11,10 @@ public interface ILogRules
 
     IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain);
 
+    /// <summary>Describes why the newest base backup does not lead to the newest log; null if it does.</summary>
+    /// <param name="chain">The snapshots of one database.</param>
+    string? FindOpenGap(IReadOnlyList<DatabaseSnapshot> chain);
+
     /// <summary>The error for <see cref="DatabaseBackupResult.Gap"/>.</summary>
     HoldfastException GapError(string gap);
 

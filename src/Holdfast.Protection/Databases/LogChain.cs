@@ -14,6 +14,9 @@ namespace Holdfast.Protection.Databases;
 /// </summary>
 internal sealed class LogChain(VaultRepository vault, string engine, string name, TimeProvider time)
 {
+    private const long SmallLogBytes = 64 << 20;
+    private const int LongChain = 50;
+
     // Only a listing shows what older releases have added, and each snapshot that was forgotten without a prune.
     private static readonly TimeSpan ListingInterval = TimeSpan.FromHours(1);
 
@@ -86,10 +89,13 @@ internal sealed class LogChain(VaultRepository vault, string engine, string name
     }
 
     /// <summary>Call it before saving blobs. The run after a failed one lists, and reuses what was uploaded.</summary>
-    public async Task BeginAppendAsync(CancellationToken cancellationToken)
+    /// <param name="bytes">The size of the log that will be saved.</param>
+    public async Task BeginAppendAsync(long bytes, CancellationToken cancellationToken)
     {
         _cache.Remove();
-        if (IsListed)
+
+        // A long chain has an index file for each recent run, which take longer to read than a little log to upload.
+        if (_hasIndex || (IsListed && (bytes > SmallLogBytes || Entries.Count < LongChain)))
             await LoadAsync(cancellationToken);
         else
             vault.UnloadIndex();

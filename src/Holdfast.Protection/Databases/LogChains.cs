@@ -22,6 +22,8 @@ public sealed class LogChains : ILogChains
         TimelineBases = MemberRetention.FindBases(_databases).ToHashSet();
     }
 
+    public IReadOnlyList<DatabaseSnapshot> Databases => _databases;
+
     public IReadOnlySet<string> TimelineBases { get; }
 
     public bool IsLog(Snapshot snapshot) => _byId.GetValueOrDefault(snapshot.Id) is { IsBase: false };

@@ -75,7 +75,8 @@ public sealed class MergedLogs(VaultRepository vault, Action<string> warn)
         return copies;
     }
 
-    private static DateTimeOffset? SinceOf(DatabaseSnapshot entry) =>
+    /// <summary>Returns the time of a merged snapshot's first part; null for any other snapshot.</summary>
+    public static DateTimeOffset? SinceOf(DatabaseSnapshot entry) =>
         FactTime.TryParse(entry.Facts.Detail(MergedPart.SinceFact), out var since) && since <= entry.Snapshot.Time
             ? since
             : null;

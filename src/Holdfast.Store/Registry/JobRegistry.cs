@@ -80,6 +80,15 @@ public sealed class JobRegistry(ClusterRegistry registry)
     public async Task<JobCheckpoint?> FindCheckpointAsync(RoleName job, string run, CancellationToken cancellationToken) =>
         await registry.FindAsync(RegistryKeys.Checkpoint(job), RegistryJson.Default.JobCheckpoint, cancellationToken) is { Value: { } checkpoint } && checkpoint.Run == run ? checkpoint : null;
 
+    /// <summary>Reads a document of the management service; empty if there is none.</summary>
+    /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
+    public async Task<ReadOnlyMemory<byte>> FindDocumentAsync(string name, CancellationToken cancellationToken)
+    {
+        var key = RegistryKeys.Management + name;
+        var read = await registry.Store.ReadAsync(key, cancellationToken);
+        return read.Records.TryGetValue(key, out var record) ? record.Value : default;
+    }
+
     /// <summary>Whether an attempt is over for good (<see cref="AttemptName.IsOver"/>); no, when the store cannot be asked.</summary>
     public async Task<bool> IsOverAsync(AttemptName attempt, CancellationToken cancellationToken)
     {

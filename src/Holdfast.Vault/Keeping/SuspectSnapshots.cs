@@ -14,7 +14,7 @@ public static class SuspectSnapshots
     public static Snapshot Mark(Snapshot snapshot, IEnumerable<Snapshot> all, bool judges, bool accepts)
     {
         var history = HistoryOf(snapshot, all);
-        var (open, accepted) = (OpenIn(history), history.Max(one => one.Facts.AcceptedChange));
+        var (open, accepted) = StateOf(history);
         if (accepts)
             (open, accepted) = (null, open?.Since ?? accepted);
         else if (open is null && judges)
@@ -31,7 +31,7 @@ public static class SuspectSnapshots
     public static Snapshot Accept(string id, IReadOnlyList<Snapshot> all)
     {
         var history = HistoryOf(SnapshotChoice.Parse(id).Find(all, SnapshotFilter.All), all);
-        if (history is not [.., { Facts.Suspicion: { } suspicion } newest])
+        if (history is not [.., var newest] || StateOf(history).Open is not { } suspicion)
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "snapshot.not-suspect",
@@ -59,10 +59,11 @@ public static class SuspectSnapshots
         ];
 
     // The newest snapshot may be from a program that does not repeat the mark.
-    private static Suspicion? OpenIn(List<Snapshot> history)
+    private static (Suspicion? Open, DateTimeOffset? Accepted) StateOf(List<Snapshot> history)
     {
         var accepted = history.Max(one => one.Facts.AcceptedChange);
-        return history.Select(one => one.Facts.Suspicion).LastOrDefault(one => one?.IsOpen(accepted) == true);
+        var open = history.Select(one => one.Facts.Suspicion).LastOrDefault(one => one?.IsOpen(accepted) == true);
+        return (open, accepted);
     }
 
     private static Suspicion? Judge(Snapshot snapshot, List<Snapshot> history, DateTimeOffset? accepted)

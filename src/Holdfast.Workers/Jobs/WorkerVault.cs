@@ -44,6 +44,8 @@ internal sealed class WorkerVault : IAsyncDisposable
 
     public VaultRepository Repository => _opened.Repository;
 
+    public bool IsLocked => _lock is not null;
+
     public VaultLock Lock => _lock ?? throw new InvalidOperationException("The vault was opened for reading without a lock.");
 
     /// <summary>Gets the token of the work: the worker shall stop, or its lock is lost.</summary>

@@ -21,9 +21,6 @@ internal sealed class SnapshotCopy(
     /// <summary>Gets whether to warn that later backups to the target would not share data with the copies.</summary>
     public bool WarnsOfChunker { get; init; } = true;
 
-    /// <summary>Gets whether to confirm that the target has each pack that a new copy depends on.</summary>
-    public bool ConfirmsPacks { get; init; }
-
     public static async Task<SeedPlan> PlanSeedAsync(
         VaultRepository source,
         SeedOptions seed,
@@ -96,10 +93,8 @@ internal sealed class SnapshotCopy(
         if (snapshots.Count == 0)
             report.Warn($"There is no snapshot to copy in {source.Backend.Location}.");
 
-        await source.LoadIndexAsync(cancellationToken);
-        await target.LoadIndexAsync(cancellationToken);
-        if (ConfirmsPacks)
-            target.ConfirmPacks(report.Warn, time);
+        await Task.WhenAll(source.LoadIndexAsync(cancellationToken), target.LoadIndexAsync(cancellationToken));
+        target.ConfirmPacks(report.Warn, time);
         var merged = await new MergedLogs(target, report.Warn).FindCopiesAsync(snapshots, cancellationToken);
         foreach (var part in snapshots.Where(snapshot => merged.ContainsKey(snapshot.Id)))
             onSnapshot(new(part, merged[part.Id], WasThere: true, 0, 0));

@@ -54,6 +54,7 @@ internal static class FleetCommands
             FleetVaultCommands.Prune(),
             FleetVaultCommands.Copy(),
             FleetMaintenanceCommands.Forget(),
+            FleetMaintenanceCommands.AcceptChange(),
             Authority(),
             FleetMaintenanceCommands.RotateSecret(),
             new FleetRecoverCommand().Create(),

@@ -34,6 +34,27 @@ internal static class FleetMaintenanceCommands
             );
     }
 
+    public static Verb AcceptChange()
+    {
+        var (name, yes) = (FleetCommands.Name(), Confirmation.Option());
+        const string Summary = "Accept a suspect change. Retention then no longer keeps the snapshots before it.";
+        return new Verb("accept-change", Summary, "holdfast fleet accept-change web1 --dry-run") { name, yes }
+            .Destructive(async (run, stop) => [await DescribeAsync(run, stop)])
+            .Does(
+                async (run, stop) =>
+                {
+                    Confirmation.Ask(run, yes, $"{await DescribeAsync(run, stop)} Accept the change?");
+                    run.Report.Done(await run.Agent.CallAsync(FleetApi.AcceptChange.At(run.Get(name)), stop));
+                }
+            );
+
+        async Task<string> DescribeAsync(Invocation run, CancellationToken stop) =>
+            (await run.Agent.CallAsync(FleetApi.GetMachine.At(run.Get(name)), stop)).KeptBySuspicion is { } kept
+                ? $"The next prune would remove {Plural.Of(kept, "snapshot")} from before the change. "
+                    + "Off-site vaults follow their own rules."
+                : $"Machine {run.Get(name)} has no suspect change.";
+    }
+
     public static Verb CompleteRecovery() =>
         new Verb(
             "complete-recovery",

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Protection.Databases;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Healing;
 using Holdfast.Workers.Vaults;
@@ -38,6 +39,9 @@ internal static class CheckCommand
                 var report = await new RunDisplay(run).WhileAsync(() => held is null
                     ? new Checker(repository, time, meter).CheckAsync(options, cancellationToken)
                     : healer.CheckAsync(options, cancellationToken), meter.Line);
+                report = report.WithLogGaps();
+                if (report.LogGaps().Count is > 0 and var gaps)
+                    run.Report.Warn($"The logs of databases have {Phrases.Count(gaps, "gap", "gaps")}; see the hints.");
                 if (held is null && !report.IsSound)
                     run.Report.Warn("Without a lock, the damage is not recorded, so backups do not know of it.");
                 run.Report.Result(report, KeepingJson.Default.CheckReport, _ => Write(run.Report, report));

@@ -48,6 +48,8 @@ internal static class ForgetCommand
                 var plan = run.Get(dryRun)
                     ? await forget.PlanAsync(cancellationToken)
                     : await forget.RunAsync(cancellationToken);
+                if (!run.Get(dryRun))
+                    await MissingPoints.NoteForgetAsync(run, vault.Repository, plan, cancellationToken);
                 if (chosen.Length > 0 && !rules.IsEmpty) run.Report.Warn("Keep rules do not apply to snapshots given by name.");
                 List<string> warnings = [.. ForgetPlanner.Warnings(plan, rules)];
                 foreach (var warning in warnings) run.Report.Warn(warning);

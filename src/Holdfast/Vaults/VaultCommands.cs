@@ -25,6 +25,7 @@ internal static class VaultCommands
         CopyCommand.Create(),
         SeedCommand.Create(),
         Policies.PolicyHistoryCommands.AcceptChange(),
+        MissingPoints.AcceptLoss(),
         RepairCommands.Create(),
         UnlockCommand.Create(),
         PinCommands.List(),

@@ -128,7 +128,7 @@ internal static class ConfigurationReference
             | `items` (or `things`) | A list of [protected items](#protected-item). | required without `fleet` |
             | `fleet` | A list of [fleet items](#fleet-item). Needs record format 3. | none |
             | `vaults` | Registered vaults. Each receives every item, and copies from fleet machines. | required with `items` |
-            | `copies` | A list of [copies](#copy). Needs record format 5, and excludes `fleet`. | none |
+            | `copies` | A list of [copies](#copy). Needs record format 5. | none |
             | `schedule` | A job schedule, or a map: `when`, `preferred`, `required` and a job's scheduling keys. | required |
             | `user` | The account that the jobs run as. | `nobody` |
             | `retention` | A map: `keep` (as in a prune job), `when` (default weekly), `delay` (undo period). | keep all |
@@ -160,7 +160,8 @@ internal static class ConfigurationReference
 
             ### Copy
 
-            A [copy](../guides/off-site-copies.md) gets its snapshots from the first entry of `vaults`.
+            A [copy](../guides/off-site-copies.md) gets its snapshots from the first entry of `vaults`. Those of fleet
+            machines come from the fleet server, by default after each backup.
 
             {Header}
             | `vault` | A registered vault. | required |

@@ -86,6 +86,64 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
         Assert.Contains("expired in the first vault before they were copied", await RunJobAsync("copy", _far));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_deleted_snapshot_is_reported_and_copied_back_once(bool isFirstVault)
+    {
+        var vault = isFirstVault ? _first : _far;
+        await BackUpAsync(1);
+        await File.WriteAllTextAsync(Path.Join(Data, "new"), "only in the second backup");
+        await BackUpAsync(1);
+        await RunJobAsync("copy", _far);
+        var all = await TimesAsync(vault);
+        Assert.Empty(await GapsAsync("point-missing"));
+
+        await DeleteNewestAsync(vault);
+        Assert.Contains("No space is freed", await RunJobAsync("prune", vault));
+        Assert.Contains(
+            "outside Holdfast",
+            Assert.Single(await GapsAsync("point-missing")).GetProperty("reason").GetString()
+        );
+        await RunJobAsync("copy", _far);
+        Assert.Equal(all, await TimesAsync(vault));
+        Assert.Empty(await GapsAsync("point-missing"));
+
+        await DeleteNewestAsync(vault);
+        var command = Assert.Single(await GapsAsync("point-missing")).GetProperty("command").GetString()!.Split(' ')[
+            1..
+        ];
+        await RunJobAsync("copy", _far);
+        Assert.Equal(all[..1], await TimesAsync(vault));
+        Assert.Contains(
+            "prune.points-missing",
+            await dev.RunAsync(4, ["vault", "prune", "--vault", vault.Name, "--json"])
+        );
+
+        await dev.RunAsync(0, [.. command, "--yes"]);
+        Assert.Empty(await GapsAsync("point-missing"));
+        await dev.RunAsync(0, ["vault", "prune", "--vault", vault.Name]);
+        await RunJobAsync("copy", _far);
+        Assert.Equal(all[..1], await TimesAsync(vault));
+    }
+
+    [Fact]
+    public async Task A_forget_by_command_or_by_the_API_is_neither_reported_nor_copied_back()
+    {
+        await BackUpAsync(3);
+        await RunJobAsync("copy", _far);
+        Assert.Empty(await GapsAsync("point-missing"));
+
+        await dev.RunAsync(0, ["vault", "forget", "latest", "--vault", _first.Name]);
+        var copy = (await _far.ListAsync())[^1].GetProperty("id").GetString();
+        using var answer = await dev.Admin.SendAsync(HttpMethod.Delete, $"snapshots/{copy}?vault={_far.Name}&delay=0s");
+        Assert.True(answer.IsSuccessStatusCode);
+
+        Assert.Empty(await GapsAsync("point-missing"));
+        await RunJobAsync("copy", _far);
+        Assert.Equal((2, 1), ((await TimesAsync(_first)).Length, (await TimesAsync(_far)).Length));
+    }
+
     [Fact]
     public async Task The_backups_before_an_encryption_stay_in_both_vaults_until_the_change_is_accepted()
     {
@@ -98,16 +156,18 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
 
         Assert.Equal(good, (await TimesAsync(_first))[..2]);
         Assert.Equal(good, (await TimesAsync(_far))[..2]);
-        var command = Assert.Single(await SuspectGapsAsync()).GetProperty("command").GetString()!.Split(' ')[1..];
+        var command = Assert.Single(await GapsAsync("suspect-change")).GetProperty("command").GetString()!.Split(' ')[
+            1..
+        ];
         Assert.Contains("3 restore points", await dev.RunAsync(0, [.. command, "--dry-run"]));
-        Assert.Single(await SuspectGapsAsync());
+        Assert.Single(await GapsAsync("suspect-change"));
 
         await dev.RunAsync(0, [.. command, "--yes"]);
-        Assert.Empty(await SuspectGapsAsync());
+        Assert.Empty(await GapsAsync("suspect-change"));
         await BackUpAsync(1);
         await PruneAndCopyAsync();
 
-        Assert.Empty(await SuspectGapsAsync());
+        Assert.Empty(await GapsAsync("suspect-change"));
         Assert.Empty(good.Intersect([.. await TimesAsync(_first), .. await TimesAsync(_far)]));
     }
 
@@ -115,6 +175,12 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
     {
         var listed = JsonElement.Parse(await vault.RunAsync("snapshots", "--json"));
         return [.. listed.EnumerateArray().Select(snapshot => snapshot.GetProperty("time").GetString()!)];
+    }
+
+    private static async Task DeleteNewestAsync(KnownVault vault)
+    {
+        var newest = JsonElement.Parse(await vault.RunAsync("snapshots", "--json")).EnumerateArray().Last();
+        File.Delete(Path.Join(vault.Location, "snapshots", newest.GetProperty("id").GetString()));
     }
 
     private async Task BackUpAsync(int times)
@@ -143,11 +209,11 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
         return await dev.RunAsync(0, ["job", "show", name]);
     }
 
-    private async Task<JsonElement[]> SuspectGapsAsync() =>
+    private async Task<JsonElement[]> GapsAsync(string kind) =>
         [
             .. from item in (await dev.Admin.GetAsync("coverage")).GetProperty("items").EnumerateArray()
             from gap in item.GetProperty("gaps").EnumerateArray()
-            where gap.GetProperty("kind").GetString() == "suspect-change"
+            where gap.GetProperty("kind").GetString() == kind
             select gap,
         ];
 }

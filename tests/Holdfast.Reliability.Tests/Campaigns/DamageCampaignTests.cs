@@ -11,8 +11,8 @@ using Xunit.Abstractions;
 namespace Holdfast.Reliability.Tests.Campaigns;
 
 /// <summary>
-/// Each day, one of two vaults loses files, while backups and copies are suspended and resumed. HOLDFAST_SEED selects
-/// other choices.
+/// Each day, a policy's first vault or its copy loses files, while backups and copies are suspended and resumed.
+/// HOLDFAST_SEED selects other choices.
 /// </summary>
 [Tier(Tier.Integration), Area(Area.BackupCampaigns)]
 public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
@@ -41,13 +41,13 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
     public async Task What_coverage_counts_restores_and_damage_heals_while_the_data_exists_elsewhere()
     {
         await _site.InitAsync();
-        for (var copies = true; _site.Day <= Tier.Rounds(inGate: 25, inArea: 40); _site.Day++)
+        for (var copies = true; _site.Day <= Tier.Rounds(inGate: 25, inArea: 60); _site.Day++)
         {
             _site.AddFile($"{_random.Next(3)}/{_random.Next(3)}/{_site.Day}", _random);
             if (!_isSuspended || (await SnapshotsAsync(_site.Near)).Length == 0)
                 await BackUpAsync();
             if (copies)
-                await _site.CopyAsync();
+                await _site.CopyByPolicyAsync();
             var (vault, other) = _random.Next(2) == 0 ? (_site.Near, _site.Far) : (_site.Far, _site.Near);
             await DamageAndHealAsync(vault, other);
             if (_random.Next(4) == 0)
@@ -57,7 +57,7 @@ public sealed class DamageCampaignTests(ITestOutputHelper output) : IDisposable
         }
 
         await BackUpAsync();
-        await _site.CopyAsync();
+        await _site.CopyByPolicyAsync();
         foreach (var vault in (string[])[_site.Near, _site.Far])
         {
             Assert.True((await _site.CheckAsync(vault, readsAll: true)).Completed);

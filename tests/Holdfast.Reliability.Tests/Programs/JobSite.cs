@@ -14,6 +14,8 @@ namespace Holdfast.Reliability.Tests.Programs;
 /// <summary>A source directory and two vaults, on which the real workers run in this process.</summary>
 internal sealed class JobSite : IDisposable
 {
+    private static readonly Dictionary<string, string> Keep = new() { ["last"] = "4" };
+
     private readonly TempDirectory _scratch = new();
     private readonly Dictionary<string, long> _readUntil = [];
     private int _runs;
@@ -46,7 +48,7 @@ internal sealed class JobSite : IDisposable
         Directory.CreateDirectory(Source);
         await File.WriteAllTextAsync(PasswordFile, Tools.Password);
         await new VaultFolder(Near).InitAsync();
-        await new VaultFolder(Far).InitAsync();
+        await new VaultFolder(Far).InitAsync(await new VaultFolder(Near).PolynomialAsync()); // As 'vault create' does.
     }
 
     public string AddFile(string name, Random random)
@@ -62,13 +64,20 @@ internal sealed class JobSite : IDisposable
 
     public Task CopyAsync() => SucceedAsync("copy", Far, ("from-vault", Near), ("from-password-file", PasswordFile));
 
+    /// <summary>Copies as a policy's job does, by the rules of <see cref="PruneAsync"/>.</summary>
+    public Task CopyByPolicyAsync() =>
+        SucceedAsync(
+            "copy",
+            Far,
+            ("from-vault", Near),
+            ("from-password-file", PasswordFile),
+            ("policy", "gold"),
+            ("from-host", "backup")
+        );
+
     public async Task PruneAsync(string vault)
     {
-        var job = new PruneJob(
-            new(vault, PasswordFile),
-            new Dictionary<string, string> { ["last"] = "4" },
-            Delay: "0s"
-        );
+        var job = new PruneJob(new(vault, PasswordFile), Keep, Delay: "0s");
         var result = await RunAsync(job.Write().Properties);
         Assert.True(result.Completed, result.Reason);
     }
@@ -126,6 +135,7 @@ internal sealed class JobSite : IDisposable
             Node = "a",
             Cluster = "1",
             ReadUntil = readUntil,
+            Claims = keys.ContainsKey("policy") ? [new("gold", "backup") { Keep = Keep }] : null,
             Properties = keys.ToImmutableSortedDictionary().Add("key-cache", PropertyValue.Of("off")),
         };
         return new WorkerInProcess(

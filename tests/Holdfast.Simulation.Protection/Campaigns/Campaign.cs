@@ -50,6 +50,7 @@ internal sealed record Campaign(int Seeds, double Seconds, Counts Counts, int? F
             : $"{Seeds} seeds of {Scenario.Days} days are clean, in {Seconds} s.\n"
                 + $"{Counts.Steps.Values.Sum()} steps, {Counts.Expired} expired snapshots "
                 + $"({Counts.Previewed} announced by previews), "
+                + $"{Counts.Copied} copies, {Counts.Missing} missing points, {Counts.CopiedBack} copied back, "
                 + $"{Counts.Verdicts} verdicts, {Counts.ClosedAlerts} closed alerts.\n"
                 + string.Join('\n', Counts.Steps.Select(kind => $"{kind.Value, 9} {kind.Key}"));
 }

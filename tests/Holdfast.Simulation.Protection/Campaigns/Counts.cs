@@ -11,6 +11,13 @@ internal sealed class Counts
     /// <summary>Gets or sets the number of snapshots that previews announced.</summary>
     public long Previewed { get; set; }
 
+    public long Copied { get; set; }
+
+    /// <summary>Gets or sets the number of restore points that were reported as removed outside Holdfast.</summary>
+    public long Missing { get; set; }
+
+    public long CopiedBack { get; set; }
+
     public long Verdicts { get; set; }
 
     public long ClosedAlerts { get; set; }
@@ -23,6 +30,9 @@ internal sealed class Counts
             AddStep(kind, count);
         Expired += other.Expired;
         Previewed += other.Previewed;
+        Copied += other.Copied;
+        Missing += other.Missing;
+        CopiedBack += other.CopiedBack;
         Verdicts += other.Verdicts;
         ClosedAlerts += other.ClosedAlerts;
     }

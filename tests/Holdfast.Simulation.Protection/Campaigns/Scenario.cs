@@ -99,6 +99,7 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
             {
                 Perform(InstallationSteps.Accept(site, vault));
                 Perform(InstallationSteps.Repair(site, vault));
+                Perform(HistorySteps.AcceptLoss(site, vault));
             }
         }
     }

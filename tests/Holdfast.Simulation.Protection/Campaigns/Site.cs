@@ -19,6 +19,8 @@ internal sealed class Site
         Prunes = new(World, mistake);
         RetentionChecks = new(World, Record);
         JobChecks = new(World, Record);
+        CopyChecks = new(World, Record);
+        Presence = new(this);
         Service = new(this);
         Runner = new(this);
         Monitoring = new(this);
@@ -48,6 +50,10 @@ internal sealed class Site
 
     public JobChecks JobChecks { get; }
 
+    public CopyChecks CopyChecks { get; }
+
+    public PresenceLists Presence { get; }
+
     /// <summary>Runs the jobs of one night, and ends at noon. A log job runs once a day.</summary>
     public void PassNight(int day)
     {
@@ -59,6 +65,8 @@ internal sealed class Site
         Runner.Run(job => job.IsLog);
         if (!Cluster.Jobs.Any(job => job.IsLog))
             World.Database.Spooled = ++World.Database.Segment;
+        World.Now = midnight.AddHours(3.5);
+        Runner.Run(job => job.IsCopy);
         World.Now = midnight.AddHours(4);
         Runner.Run(job => job.Options is PruneJob && midnight.DayOfWeek == DayOfWeek.Sunday);
         World.Now = midnight.AddHours(6);
@@ -72,6 +80,8 @@ internal sealed class Site
         var checks = new ViewChecks(World, Record, views);
         if (!World.RunsRelease)
             checks.Check();
+        if (views.Coverage.DueBackups.Count > 0)
+            Runner.Run(job => views.Coverage.DueBackups.Contains(job.Name));
         Counts.Verdicts += views.Items.Count;
         Counts.ClosedAlerts += views.Closed.Count;
         return checks;

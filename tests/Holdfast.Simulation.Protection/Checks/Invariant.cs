@@ -12,4 +12,5 @@ internal enum Invariant
     ManagedOrListed = 5,
     JobsMatchPolicies = 6,
     ResolvedIsGood = 7,
+    LossIsReported = 8,
 }

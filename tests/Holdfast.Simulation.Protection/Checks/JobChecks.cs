@@ -58,11 +58,11 @@ internal sealed class JobChecks(World world, Record record)
     {
         var rules = jobs.Select(job => job.Options).OfType<PruneJob>().SelectMany(prune => prune.Keep);
         var isMatch =
-            jobs.FindAll(job => job.IsBackup) is [var backup]
-            && backup.Options.DataPaths().SequenceEqual(custody.Source.Paths)
-            && jobs.Count(job => job.IsLog) == (custody.HasLog ? 1 : 0)
+            jobs.FindAll(job => job.IsBackup || job.IsCopy) is [var writer]
+            && (custody.IsCopy ? writer.IsCopy : writer.Options.DataPaths().SequenceEqual(custody.Source.Paths))
+            && jobs.Count(job => job.IsLog || job.Options is CopyJob { LogJob: not null }) == (custody.HasLog ? 1 : 0)
             && jobs.TrueForAll(job => job.IsEnabled != custody.Policy.IsSuspended)
-            && rules.ToHashSet().SetEquals(custody.Policy.Keep.Write());
+            && rules.ToHashSet().SetEquals(custody.Policy.KeepIn(custody.Vault).Write());
         if (!isMatch)
             throw Violation($"The jobs of {custody.Source} do not match {custody}.");
     }

@@ -38,6 +38,7 @@ internal sealed class RetentionChecks(World world, Record record)
                 CheckRules(custody, files, forgotten, Invariant.KeptStays);
                 CheckRules(custody, sound, forgotten, Invariant.LastSoundStays);
                 CheckWindow(custody, files, forgotten);
+                CheckPlainStays(custody, files, forgotten);
             }
         }
     }
@@ -144,6 +145,27 @@ internal sealed class RetentionChecks(World world, Record record)
                 invariant,
                 $"{lost} expired, although {custody} keeps it (keep {custody.Keep})."
             );
+    }
+
+    private void CheckPlainStays(Custody custody, List<SnapshotFile> files, HashSet<string> forgotten)
+    {
+        var own = files.FindAll(file => file.Backup.Custody == custody);
+        var plain = own.FindAll(file => file.IsSound && !file.Backup.IsEncrypted);
+        var encrypted = own.FindAll(file => file.Backup.IsEncrypted);
+        if (
+            !custody.Source.IsAccepted
+            && encrypted.Count > 0
+            && encrypted.TrueForAll(file => file.Backup.IsSuspect)
+            && plain is [.., var last]
+            && plain.TrueForAll(file => forgotten.Contains(file.Backup.Id))
+            && !files.Exists(file =>
+                file.IsSound
+                && !file.Backup.IsEncrypted
+                && !forgotten.Contains(file.Backup.Id)
+                && record.MayCount(custody, file.Backup)
+            )
+        )
+            throw new ViolationException(Invariant.LastSoundStays, $"{last.Backup} was the last before an encryption.");
     }
 
     private void CheckWindow(Custody custody, List<SnapshotFile> files, HashSet<string> forgotten)

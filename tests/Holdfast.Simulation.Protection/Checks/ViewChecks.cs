@@ -110,6 +110,9 @@ internal sealed class ViewChecks(World world, Record record, Views views)
         {
             CoverageGap.RpoMissed => item.Copies.Any(copy => !copy.Stale),
             CoverageGap.NoOffNodeCopy => item.Copies.Any(copy => copy.OffNode == true),
+            CoverageGap.PointMissing or CoverageGap.LogGap => item.Gaps.All(gap =>
+                !subject.EndsWith(gap.Kind, StringComparison.Ordinal)
+            ),
             _ => item.Copies.Count > 0,
         };
 
@@ -149,9 +152,6 @@ internal sealed class ViewChecks(World world, Record record, Views views)
             .ToLookup(backup => backup.IsLog);
         var times = sound[false].Concat(LogReplay.Reach(sound[false], sound[true])).Select(backup => backup.Time);
 
-        // Listings leave logs out, so a verdict takes the time of a log from the run that saved it.
-        if (source.IsDatabase && sound[false].Any())
-            times = times.Append(vault.ChainBroken);
         var newest = times.Where(time => time <= world.Now.AddMinutes(5)).Max(time => (DateTimeOffset?)time);
         return _newest[(vault, path)] = vault.AwayUntil > world.Now ? null : newest;
     }

@@ -19,6 +19,11 @@ internal sealed record Backup(string Id, Source Source, DateTimeOffset Time)
 
     public bool IsIncomplete { get; init; }
 
+    public bool IsEncrypted { get; init; } = Source.IsEncrypted;
+
+    /// <summary>Gets whether it follows an encryption that a comparison with a plain backup showed.</summary>
+    public bool IsSuspect { get; init; }
+
     public bool IsLog { get; init; }
 
     public long FirstSegment { get; init; }

@@ -9,6 +9,9 @@ internal sealed class Custody(Intent policy, Source source, string vault)
 
     public string Vault => vault;
 
+    /// <summary>Gets whether it gets copies instead of backups.</summary>
+    public bool IsCopy { get; } = policy.Copy?.Vault == vault;
+
     public bool IsPaused { get; set; }
 
     /// <summary>Gets or sets the rules that an administrator wrote into its prune job.</summary>
@@ -18,9 +21,18 @@ internal sealed class Custody(Intent policy, Source source, string vault)
 
     public bool HasRun { get; set; }
 
-    public Keep Keep => IsPaused || Policy.IsSuspended ? Keep.All : EditedKeep ?? Policy.Keep;
+    public Keep Rules => EditedKeep ?? Policy.KeepIn(vault);
 
-    public bool HasLog => Policy.SavesLog && source.IsDatabase && vault == Policy.Vaults[0];
+    public Keep Keep => IsPaused || Policy.IsSuspended ? Keep.All : Rules;
+
+    public bool HasLog =>
+        Policy.SavesLog
+        && source.IsDatabase
+        && (
+            IsCopy
+                ? Policy.KeepIn(vault) is var keep && (keep == Keep.All || keep.WithinDays > 0)
+                : vault == Policy.Vaults[0]
+        );
 
     /// <summary>Whether its rules must apply to a backup.</summary>
     public bool Owns(Backup backup) =>

@@ -19,10 +19,18 @@ internal sealed record Intent(string Id, ImmutableList<Source> Sources, Immutabl
 
     public bool UsesTrash { get; init; }
 
+    /// <summary>Gets the vault that gets copies from its first one, with what it keeps there.</summary>
+    public (string Vault, Keep Keep)? Copy { get; init; }
+
+    public IEnumerable<string> AllVaults => Copy is var (vault, _) ? Vaults.Add(vault) : Vaults;
+
     /// <summary>Gets the stated RPO, or else the longest one that the schedule can imply.</summary>
     public TimeSpan Rpo => TimeSpan.FromDays(Schedule.Days * (StatesRpo ? 1 : 2)) + TimeSpan.FromHours(12);
 
     public override string ToString() =>
         $"{Name} ({string.Join('+', Sources)}{(SavesLog ? " with log" : "")} to {string.Join('+', Vaults)}, "
-        + $"{Schedule.Name}, keep {Keep}{(IsSuspended ? ", suspended" : "")}{(StatesRpo ? "" : ", no RPO")})";
+        + $"{Schedule.Name}, keep {Keep}{(IsSuspended ? ", suspended" : "")}{(StatesRpo ? "" : ", no RPO")}"
+        + $"{(Copy is var (vault, keep) ? $", copy to {vault} keep {keep}" : "")})";
+
+    public Keep KeepIn(string vault) => Copy is var (other, keep) && other == vault ? keep : Keep;
 }

@@ -16,14 +16,17 @@ internal sealed class Record
     {
         Policies.RemoveAll(other => other.Id == policy.Id);
         Policies.Add(policy);
-        var wanted = policy.Sources.SelectMany(_ => policy.Vaults, (source, vault) => (source, vault)).ToList();
-        Custodies.RemoveAll(one => one.Policy.Id == policy.Id && !wanted.Contains((one.Source, one.Vault)));
+        var wanted = policy.Sources.SelectMany(_ => policy.AllVaults, (source, vault) => (source, vault)).ToList();
+        Custodies.RemoveAll(one =>
+            one.Policy.Id == policy.Id
+            && (!wanted.Contains((one.Source, one.Vault)) || one.IsCopy != (policy.Copy?.Vault == one.Vault))
+        );
         foreach (var (source, vault) in wanted)
         {
             if (Find(policy.Id, source, vault) is not { } custody)
                 Custodies.Add(custody = new(policy, source, vault));
             custody.Policy = policy;
-            custody.IsPaused &= policy.Keep != Keep.All;
+            custody.IsPaused &= policy.KeepIn(vault) != Keep.All;
         }
 
         Confirm(policy);

@@ -29,5 +29,10 @@ internal sealed class Source(string name, SourceKind kind, string path)
 
     public DateTimeOffset UnreadableUntil { get; set; }
 
+    public bool IsEncrypted { get; set; }
+
+    /// <summary>Gets or sets whether an administrator has accepted its encryption.</summary>
+    public bool IsAccepted { get; set; }
+
     public override string ToString() => name;
 }

@@ -8,7 +8,7 @@ using Holdfast.Workers.Vaults;
 namespace Holdfast.Simulation.Protection.Product;
 
 /// <summary>Stands for <c>VaultLister</c> and the history database: the last listing of each vault.</summary>
-internal sealed class Catalog(World world)
+internal sealed class Catalog(World world, PresenceLists presence)
 {
     private readonly Dictionary<string, (VaultState State, List<SnapshotSeries> Series)> _listings = [];
     private readonly Dictionary<Snapshot, (SnapshotContent, SeriesSnapshot)> _rows = new(
@@ -18,6 +18,18 @@ internal sealed class Catalog(World world)
 
     /// <param name="isDue">False to use the last listing, as the service does for up to an hour.</param>
     public (VaultState State, List<SnapshotSeries> Series) Read(VaultSource source, bool isDue)
+    {
+        var (state, series) = ReadListing(source, isDue);
+        return (
+            state with
+            {
+                Expected = source.IsOfPolicy ? presence.Of(world.Locations[source.Location]) : null,
+            },
+            series
+        );
+    }
+
+    private (VaultState State, List<SnapshotSeries> Series) ReadListing(VaultSource source, bool isDue)
     {
         var vault = world.Locations[source.Location];
         var unlisted = new VaultState(source.Location, source.RegisteredName) { Aliases = source.Aliases };
@@ -43,6 +55,7 @@ internal sealed class Catalog(World world)
 
     private (VaultState, List<SnapshotSeries>) List(MemoryVault vault, VaultState state)
     {
+        presence.Compare(vault);
         vault.UnlistedLosses.Clear();
         Dictionary<SnapshotContent, List<SeriesSnapshot>> series = new(ReferenceEqualityComparer.Instance);
         foreach (var file in vault.Files.Where(file => !file.Backup.IsLog))

@@ -33,5 +33,7 @@ internal sealed class Job
 
     public bool IsLog => Options is DatabaseJob { Settings.Type: "log" };
 
+    public bool IsCopy => Options is CopyJob;
+
     public bool IsBackup => Options is BackupJob or DatabaseJob && !IsLog;
 }

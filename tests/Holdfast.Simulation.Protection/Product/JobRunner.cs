@@ -55,6 +55,7 @@ internal sealed class JobRunner(Site site)
         job.Options switch
         {
             PruneJob => Prune(job, vault, kill),
+            CopyJob => new CopyRunner(site, _view, job).Run(vault, kill, figures),
             _ when kill?.Next(2) == 0 => false,
             CheckJob => Check(vault, figures),
             _ when job.IsLog => SaveLog(job, vault, figures),
@@ -134,6 +135,7 @@ internal sealed class JobRunner(Site site)
         var forgotten = plan.Forget.Where(_ => kill?.Next(2) != 0).Select(snapshot => snapshot.Id).ToHashSet();
         var purged = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
         site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged);
+        site.CopyChecks.NoteExpiry(job, vault, forgotten);
         Forget(vault, forgotten, purged, plan.DeleteAfter);
         site.Counts.Expired += forgotten.Count;
         return true;

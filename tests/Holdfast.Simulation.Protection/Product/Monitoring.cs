@@ -28,7 +28,7 @@ internal sealed class Monitoring(Site site)
     );
 
     private readonly World _world = site.World;
-    private readonly Catalog _catalog = new(site.World);
+    private readonly Catalog _catalog = new(site.World, site.Presence);
     private DateTimeOffset _listed;
     private AlertState _alerts = AlertState.Empty;
     private (
@@ -126,7 +126,7 @@ internal sealed class Monitoring(Site site)
                 null,
                 Status: status
             ),
-            WalSaved = facts.IsWal ? runs.Max(facts.SavedBy) : null,
+            WalSaved = facts.LogOf is not null ? runs.Max(facts.SavedBy) : null,
             FailedCheck = check?.Figures[CheckJob.ErrorsFigure] > 0 ? check : null,
         };
     }
@@ -216,7 +216,7 @@ internal sealed class Monitoring(Site site)
             .. Tell(
                 new(CoverageSignals.Source, gaps)
                 {
-                    OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, coverage.Report),
+                    OutcomeOf = signal => CoverageSignals.OutcomeOf(signal, coverage.Report, coverage.AcceptedLosses),
                 }
             ),
             .. Tell(

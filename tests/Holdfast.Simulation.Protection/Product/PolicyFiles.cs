@@ -18,11 +18,18 @@ internal static class PolicyFiles
             Things = [.. policy.Sources.Select(source => ItemOf(source, node, policy.SavesLog))],
             Vaults = [.. policy.Vaults],
             Schedule = new() { When = policy.Schedule.Cron },
-            Retention = new()
-            {
-                Keep = policy.Keep.Write().ToImmutableSortedDictionary(),
-                Delay = policy.UsesTrash && policy.Keep != Keep.All ? "7d" : null,
-            },
+            Retention = RetentionOf(policy, policy.Keep),
+            Copies = policy.Copy is var (vault, keep)
+                ?
+                [
+                    new()
+                    {
+                        Vault = vault,
+                        Schedule = Schedule.Daily.Cron,
+                        Retention = RetentionOf(policy, keep),
+                    },
+                ]
+                : null,
             Rpo = policy.StatesRpo ? policy.Rpo : null,
         };
 
@@ -42,6 +49,13 @@ internal static class PolicyFiles
                 ),
             ]
         );
+
+    private static PolicyRetention RetentionOf(Intent policy, Keep keep) =>
+        new()
+        {
+            Keep = keep.Write().ToImmutableSortedDictionary(),
+            Delay = policy.UsesTrash && keep != Keep.All ? "7d" : null,
+        };
 
     private static PolicyThing ItemOf(Source source, string node, bool savesLog) =>
         source.Kind switch

@@ -17,6 +17,16 @@ internal sealed class PrunePlans(World world, Mistake mistake)
 {
     private readonly ConditionalWeakTable<ClusterView, Dictionary<string, IReadOnlyList<RetentionClaim>?>> _claims = [];
 
+    private readonly ConditionalWeakTable<ClusterView, Dictionary<string, PresenceContext>> _presence = [];
+
+    public PresenceContext PresenceIn(ClusterView view, string location)
+    {
+        var known = _presence.GetOrCreateValue(view);
+        return known.TryGetValue(location, out var context)
+            ? context
+            : known[location] = PresenceScope.ContextOf(view, location, expected: null, world.Now);
+    }
+
     public WorkerAssignment Assign(ClusterView view, Job job) =>
         new()
         {

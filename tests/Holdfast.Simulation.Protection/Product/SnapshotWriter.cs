@@ -4,6 +4,8 @@ using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Worlds;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Jobs;
 
@@ -49,11 +51,59 @@ internal sealed class SnapshotWriter(World world)
             Tags = job is null ? [] : [.. ItemTags(job), ReservedTags.Run + job.Run],
             Facts = job is null || backup.IsOfRelease ? facts : job.WithOrigin(facts),
         };
-        var position = vault.Files.FindLastIndex(file => file.Backup.Time <= backup.Time) + 1;
-        vault.Files.Insert(
-            position,
-            new(backup, snapshot) { Written = world.Now, Entry = database is null ? null : new(snapshot, database) }
+        var file = new SnapshotFile(backup, snapshot) { Written = world.Now };
+        vault.Add(database is null ? WithChanges(vault, file) : file with { Entry = new(snapshot, database) });
+    }
+
+    /// <summary>Does <c>vault accept-change</c>.</summary>
+    public void SaveAcceptance(MemoryVault vault, SnapshotFile newest)
+    {
+        var own = vault.Files.Where(file => !file.Backup.IsOfOtherCluster).Select(file => file.Snapshot).ToList();
+        var saved = SuspectSnapshots.Accept(newest.Snapshot.Id, own) with { Id = world.NewSnapshotId() };
+        var backup = newest.Backup with { Id = saved.Id, Time = saved.Time };
+        vault.Add(newest with { Backup = backup, Snapshot = saved, Written = world.Now });
+    }
+
+    /// <summary>Adds the figures of a file backup, and what the product concludes from them.</summary>
+    private static SnapshotFile WithChanges(MemoryVault vault, SnapshotFile file)
+    {
+        const int Files = 100;
+        var (backup, snapshot) = file;
+        if (backup.IsOfOtherCluster)
+            return file;
+        var earlier = vault.Files.FindAll(one =>
+            one.Snapshot.Hostname == snapshot.Hostname && one is { IsLive: true, Backup.IsOfOtherCluster: false }
         );
+        var parent = earlier.FindLast(one => one.Backup.Paths.SequenceEqual(backup.Paths));
+        var changed = parent is null || parent.Backup.IsEncrypted != backup.IsEncrypted ? Files : 1;
+        snapshot = snapshot with
+        {
+            Parent = BlobId.TryParse(parent?.Snapshot.Id, out var id) ? id : null,
+            Summary = new()
+            {
+                TotalFilesProcessed = Files,
+                TotalBytesProcessed = Files * 1000,
+                FilesUnmodified = Files - changed,
+                DataBlobs = changed,
+                DataAdded = changed * 1000,
+                DataAddedPacked = changed * (backup.IsEncrypted ? 1000 : 300),
+            },
+        };
+        if (backup.IsOfRelease || !backup.IsEncrypted)
+            return file with { Snapshot = snapshot };
+
+        // After a wrong clock, a plain backup may be the newest again and again, which then looks like a habit.
+        var isFirst = parent is not null && earlier.TrueForAll(one => !one.Backup.IsEncrypted);
+        return file with
+        {
+            Backup = backup with { IsSuspect = isFirst || earlier.Exists(one => one.Backup.IsSuspect) },
+            Snapshot = SuspectSnapshots.Mark(
+                snapshot,
+                earlier.Select(one => one.Snapshot),
+                judges: true,
+                accepts: false
+            ),
+        };
     }
 
     private static IEnumerable<string> ItemTags(WorkerAssignment job) =>

@@ -23,6 +23,7 @@ internal static class FaultSteps
         ),
         new("replace-source", 2, ReplaceSource),
         new("unreadable-files", 2, UnreadableFiles),
+        new("encrypt-source", 2, Encrypt),
         new("wrong-clock", 3, WrongClock),
         new("second-cluster", 3, SecondCluster),
     ];
@@ -61,7 +62,7 @@ internal static class FaultSteps
     {
         var (vault, days) = (random.PickVault(site), random.Next(1, 20));
         return new($"vault {vault.Name} is rolled back by {days} days", () =>
-            vault.Lose(file => file.Written > site.World.Now.AddDays(-days), site.World.Now)
+            vault.Lose(file => file.Written > site.World.Now.AddDays(-days))
         );
     }
 
@@ -69,9 +70,7 @@ internal static class FaultSteps
     {
         var vault = random.PickVault(site);
         return random.Pick(random.OneIn(2) ? vault.Files : vault.Files.TakeLast(4))?.Backup is { } lost
-            ? new($"vault {vault.Name} loses {lost}", () =>
-                vault.Lose(file => file.Backup.Id == lost.Id, site.World.Now)
-            )
+            ? new($"vault {vault.Name} loses {lost}", () => vault.Lose(file => file.Backup.Id == lost.Id))
             : null;
     }
 
@@ -96,6 +95,11 @@ internal static class FaultSteps
             source.UnreadableUntil = site.World.Now.AddDays(days)
         );
     }
+
+    private static PlannedStep? Encrypt(Site site, Random random) =>
+        random.Pick(site.World.Sources.Where(one => one is { IsDatabase: false, IsEncrypted: false })) is { } source
+            ? new($"the files of {source} are encrypted", () => source.IsEncrypted = true)
+            : null;
 
     private static PlannedStep WrongClock(Site site, Random random)
     {

@@ -3,6 +3,7 @@ using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Checks;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Product;
+using Holdfast.Simulation.Protection.Worlds;
 
 namespace Holdfast.Simulation.Protection.Steps;
 
@@ -15,7 +16,30 @@ internal static class HistorySteps
         new("expire-history", 3, Expire),
         new("back-up-by-hand", 4, BackUp),
         new("forget-by-hand", 3, Forget),
+        new("accept-loss", 2, (site, random) => AcceptLoss(site, random.PickVault(site))),
+        new("accept-change", 2, (site, random) => AcceptChange(site, random.PickVault(site))),
     ];
+
+    public static PlannedStep? AcceptLoss(Site site, MemoryVault vault) =>
+        site.Presence.Of(vault) is { } list
+        && (list.Points.Any(point => point.IsMissing) || list.Logs.Any(log => log.Loss is not null))
+            ? new($"accept the loss in vault {vault.Name}", () => site.Presence.Accept(vault))
+            : null;
+
+    private static PlannedStep? AcceptChange(Site site, MemoryVault vault)
+    {
+        var newest = vault
+            .Files.Where(file => file is { IsLive: true, Backup.IsOfOtherCluster: false })
+            .GroupBy(file => file.Snapshot.Hostname, (_, same) => same.Last())
+            .FirstOrDefault(file => file.Snapshot.Facts.Suspicion is not null && file.Backup.Time <= site.World.Now);
+        return newest is null || site.World.RunsRelease
+            ? null
+            : new($"accept the change of {newest.Backup.Source} in vault {vault.Name}", () =>
+            {
+                newest.Backup.Source.IsAccepted = true;
+                site.Writer.SaveAcceptance(vault, newest);
+            });
+    }
 
     private static PlannedStep? Adopt(Site site, Random random)
     {
@@ -26,7 +50,7 @@ internal static class HistorySteps
         var listed = site.Service.ListUnmanaged(vault);
         return random.Pick(
             from policy in site.Record.Policies
-            where policy.Vaults.Contains(vault.Name)
+            where policy.AllVaults.Contains(vault.Name)
             let matcher = new AdoptionMatcher(
                 site.Service.Compile(site.Service.Require(policy.Name)),
                 [site.World.Node]
@@ -71,7 +95,7 @@ internal static class HistorySteps
                     );
                 site.RetentionChecks.CheckExpiry(vault, forgotten);
                 var files = vault.Files.FindAll(file => forgotten.Contains(file.Backup.Id));
-                vault.NoteLoss(files, site.World.Now);
+                vault.UnlistedLosses.AddRange(files);
                 JobRunner.Forget(vault, forgotten, [], plan.DeleteAfter);
             }
             catch (HoldfastException refused) when (refused.Code == "history.needed")
@@ -98,7 +122,7 @@ internal static class HistorySteps
             return null;
         var since = site.World.Now.AddDays(random.OneIn(3) ? -365 : -random.Next(1, 10));
         return new($"forget by hand what vault {vault.Name} has of {source} since {Calendar.Describe(since)}", () =>
-            vault.Lose(file => file.Backup.Source == source && file.Backup.Time > since, site.World.Now)
+            vault.Lose(file => file.Backup.Source == source && file.Backup.Time > since)
         );
     }
 }

@@ -69,13 +69,14 @@ internal static class InstallationSteps
         {
             Files = isCopied ? [.. old.Files] : [],
             HasDamageRecord = isCopied && old.HasDamageRecord,
-            ChainBroken = isCopied ? old.ChainBroken : world.Now,
+            Lost = isCopied ? [.. old.Lost] : [],
+            HasUncomparedLoss = old.HasUncomparedLoss,
         };
         return new(
             isCopied
                 ? $"move vault {old.Name} to {vault.Location}"
                 : $"replace vault {old.Name} by an empty one at {vault.Location}",
-            () => Redirect(site, policy => policy.Vaults.Contains(old.Name), () => world.Register(vault))
+            () => Redirect(site, policy => policy.AllVaults.Contains(old.Name), () => world.Register(vault))
         );
     }
 
@@ -85,7 +86,7 @@ internal static class InstallationSteps
         return new($"change the password of vault {vault.Name}", () =>
             Redirect(
                 site,
-                policy => policy.Vaults.Contains(vault.Name),
+                policy => policy.AllVaults.Contains(vault.Name),
                 () => vault.PasswordFile = $"/etc/holdfast/{site.World.NextNumber()}.key"
             )
         );

@@ -34,6 +34,7 @@ internal static class PolicySteps
         Add,
         new("change-retention", 8, OnPolicy(ChangeRetention)),
         new("change-vaults", 2, OnPolicy(ChangeVaults)),
+        new("change-copy", 5, OnPolicy(ChangeCopy)),
         new("suspend-policy", 4, OnPolicy(Suspend)),
         new("rename-policy", 4, OnPolicy(Rename)),
         new("delete-policy", 4, OnPolicy(Delete)),
@@ -91,7 +92,15 @@ internal static class PolicySteps
         Applying(site, policy with { Keep = PickKeep(site, random, policy) });
 
     private static PlannedStep ChangeVaults(Site site, Random random, Intent policy) =>
-        Applying(site, policy with { Vaults = PickVaults(random) });
+        Applying(site, policy with { Vaults = PickVaults(random), Copy = null });
+
+    private static PlannedStep? ChangeCopy(Site site, Random random, Intent policy)
+    {
+        if (site.World.RunsRelease || World.VaultNames.Except(policy.Vaults).FirstOrDefault() is not { } vault)
+            return null;
+        var keep = PickKeep(site, random, policy with { SavesLog = policy.SavesLog && !random.OneIn(3) });
+        return Applying(site, policy with { Copy = policy.Copy is not null && random.OneIn(3) ? null : (vault, keep) });
+    }
 
     private static PlannedStep Suspend(Site site, Random random, Intent policy)
     {
@@ -145,7 +154,7 @@ internal static class PolicySteps
     {
         if (PickPruneJob(site, random) is not var (custody, job))
             return null;
-        var keep = custody.Policy.Keep with { Last = 60 };
+        var keep = custody.Policy.KeepIn(custody.Vault) with { Last = 60 };
         var keys = job.Resource.Properties.SetItem(
             "keep",
             PropertyValue.Of(keep.Write().ToImmutableSortedDictionary())

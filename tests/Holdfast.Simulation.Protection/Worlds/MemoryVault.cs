@@ -1,3 +1,5 @@
+using Holdfast.Simulation.Protection.Oracle;
+
 namespace Holdfast.Simulation.Protection.Worlds;
 
 /// <summary>The vault at one location.</summary>
@@ -17,8 +19,14 @@ internal sealed class MemoryVault(string name, string location, string id, strin
     /// <summary>Gets the files that were lost since the last listing, so that no view can know.</summary>
     public List<SnapshotFile> UnlistedLosses { get; } = [];
 
-    /// <summary>Gets or sets when it last lost a part of a database's chain.</summary>
-    public DateTimeOffset ChainBroken { get; set; }
+    /// <summary>Gets the IDs of the backups that it has ever lost.</summary>
+    public HashSet<string> Lost { get; init; } = [];
+
+    /// <summary>Gets or sets whether it has lost a file since it was last compared with its expected points.</summary>
+    public bool HasUncomparedLoss { get; set; }
+
+    /// <summary>Gets the file backups that expired since its last loss, each with the rules that did it.</summary>
+    public Dictionary<string, (Custody Custody, Keep Rules)> Expired { get; } = [];
 
     public bool HasDamageRecord { get; set; }
 
@@ -35,16 +43,16 @@ internal sealed class MemoryVault(string name, string location, string id, strin
     }
 
     /// <summary>Removes files behind the service's back.</summary>
-    public void Lose(Predicate<SnapshotFile> isLost, DateTimeOffset now)
+    public void Lose(Predicate<SnapshotFile> isLost)
     {
-        NoteLoss(Files.FindAll(isLost), now);
+        var lost = Files.FindAll(isLost);
+        UnlistedLosses.AddRange(lost);
+        Lost.UnionWith(lost.Select(file => file.Backup.Id));
+        HasUncomparedLoss |= lost.Count > 0;
+        Expired.Clear();
         Files.RemoveAll(isLost);
     }
 
-    public void NoteLoss(List<SnapshotFile> lost, DateTimeOffset now)
-    {
-        UnlistedLosses.AddRange(lost);
-        if (lost.Exists(file => file.Backup.Source.IsDatabase))
-            ChainBroken = now;
-    }
+    public void Add(SnapshotFile file) =>
+        Files.Insert(Files.FindLastIndex(other => other.Backup.Time <= file.Backup.Time) + 1, file);
 }

@@ -4,22 +4,16 @@ using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Model.Points;
 using Holdfast.Model.Retention;
-using Holdfast.Protection.Databases;
-using Holdfast.Protection.Databases.Postgres;
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Jobs;
+using static Holdfast.Workers.Tests.Jobs.SampleSnapshots;
 
 namespace Holdfast.Workers.Tests.Jobs;
 
-/// <summary>A base backup of day N starts in WAL segment N, and the log of day N is that segment.</summary>
 [Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class VaultRetentionTests
 {
-    private const string Database = "orders";
-    private const int Today = 100;
-    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly RetentionClaim Daily = OfDatabase("daily", "last=1");
     private static readonly RetentionClaim Archive = OfDatabase("archive", "last=2");
 
@@ -238,6 +232,14 @@ public sealed class VaultRetentionTests
     }
 
     [Fact]
+    public void A_copy_secures_nothing_past_a_gap_in_the_log()
+    {
+        var plan = PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Base(1, "gold"), Log(2), Log(4)], []);
+
+        Assert.Equal(TimeOf(1), plan.SecuredUntil(logSaved: TimeOf(20)));
+    }
+
+    [Fact]
     public void A_copied_log_without_a_base_backup_secures_nothing() =>
         Assert.Null(PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Log(2)], []).SecuredUntil(TimeOf(3)));
 
@@ -288,87 +290,6 @@ public sealed class VaultRetentionTests
     private static VaultRetention Read(Snapshot[] all, WorkerAssignment context) =>
         new([.. all.OrderBy(snapshot => snapshot.Time)], context, context.Due, TimeZoneInfo.Utc);
 
-    private static WorkerAssignment ContextOf(RetentionClaim[] claims) =>
-        new()
-        {
-            Job = "",
-            Run = "",
-            Due = TimeOf(Today),
-            Attempt = 1,
-            Epoch = "",
-            Node = "",
-            Claims = claims,
-            Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty,
-        };
-
     private static string IdsOf(ForgetPlan plan) =>
         string.Join(' ', plan.Forget.OrderBy(snapshot => snapshot.Time).Select(snapshot => snapshot.Id));
-
-    private static RetentionClaim OfFiles(string policy, string keep) =>
-        new(policy, $"{policy}-job")
-        {
-            PruneJob = $"{policy}-prune",
-            Keep = keep.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Select(rule => rule.Split('='))
-                .ToDictionary(rule => rule[0], rule => rule[1]),
-        };
-
-    private static RetentionClaim OfDatabase(string policy, string keep) =>
-        OfFiles(policy, keep) with
-        {
-            Host = Database,
-            IsDatabase = true,
-        };
-
-    private static DateTimeOffset TimeOf(int day) => Start.AddDays(day);
-
-    /// <param name="policy">Null for a snapshot of a release that recorded no owner.</param>
-    private static Snapshot Files(int day, string? policy = "gold") =>
-        new()
-        {
-            Id = $"files-{day}",
-            Time = TimeOf(day),
-            Tree = default(BlobId),
-            Paths = ["/a"],
-            Hostname = $"{policy ?? "gold"}-job",
-            Tags = [$"{ReservedTags.Run}{day}"],
-            Facts = new() { Owner = policy is null ? null : Owners.OfPolicy(policy) },
-        };
-
-    private static Snapshot Base(int day, string? policy = null)
-    {
-        var details = new Dictionary<string, string>
-        {
-            ["timeline"] = "1",
-            ["start"] = $"0/{Math.Max(day, 1):X}00028",
-            ["stop"] = $"0/{Math.Max(day, 1):X}00100",
-            ["stop-time"] = $"{TimeOf(day).UtcDateTime:O}",
-            ["segment-bytes"] = $"{1 << 20}",
-        };
-        return AsDatabase(Files(day, policy) with { Id = $"base-{day}" }, DatabaseBackupType.Full, [.. details]);
-    }
-
-    private static Snapshot Log(int day)
-    {
-        var log = new PostgresLog { SegmentBytes = 1 << 20, Segments = [new(1, (ulong)day)] };
-        var snapshot = Files(day, policy: null) with { Id = $"log-{day}", Paths = ["/wal"] };
-        return AsDatabase(snapshot, DatabaseBackupType.Log, [.. log.Format()]);
-    }
-
-    private static Snapshot AsDatabase(
-        Snapshot snapshot,
-        DatabaseBackupType type,
-        KeyValuePair<string, string>[] details
-    )
-    {
-        var facts = new DatabaseFacts
-        {
-            Engine = "postgresql",
-            Id = "7",
-            Name = Database,
-            Type = type,
-            Details = details,
-        };
-        return snapshot with { Hostname = Database, Facts = snapshot.Facts with { Unknown = facts.Format() } };
-    }
 }

@@ -45,6 +45,15 @@ public sealed record WorkerAssignment
     /// <summary>Gets the time up to which a copy job's source has every commit of the job's database.</summary>
     public DateTimeOffset? SourceLogSaved { get; init; }
 
+    /// <summary>Gets what the vault of a prune job should hold; null if that is not watched.</summary>
+    public PresenceContext? Presence { get; init; }
+
+    /// <summary>Gets what a copy job must not copy to its target again.</summary>
+    public PointSelection? Withheld { get; init; }
+
+    /// <summary>Gets what has vanished from the source of a copy job, which copies it back.</summary>
+    public PointSelection? CopyBack { get; init; }
+
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 

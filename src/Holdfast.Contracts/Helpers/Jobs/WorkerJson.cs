@@ -18,6 +18,8 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 [JsonSerializable(typeof(Vaults.ExpiryRequest))]
 [JsonSerializable(typeof(Policies.RetentionReport))]
 [JsonSerializable(typeof(Vaults.ExpiryCount))]
+[JsonSerializable(typeof(Vaults.PresenceRequest))]
+[JsonSerializable(typeof(Vaults.PresenceResult))]
 public sealed partial class WorkerJson : JsonSerializerContext
 {
     /// <summary>Reads the first line that a worker is told: its assignment, as the agent that started it wrote it, or within a <see cref="WorkerAnswer"/> of one that found it.</summary>

@@ -9,6 +9,9 @@ public static class RetentionHelpers
     public static HelperCall<RetentionPreviewRequest, RetentionReport> Preview =>
         new("preview-retention", WorkerJson.Default);
 
+    public static HelperCall<PresenceRequest, PresenceResult> ComparePoints =>
+        new("compare-points", WorkerJson.Default);
+
     public static HelperCall<ExpiryRequest, ExpiryCount> Expire => new("expire-history", WorkerJson.Default);
 
     public static HelperCall<SnapshotChangeRequest, SnapshotChange[]> AcceptChange =>
@@ -29,3 +32,9 @@ public sealed record ExpiryRequest(
 );
 
 public sealed record ExpiryCount(int Forgotten, DateTimeOffset? DeleteAfter);
+
+/// <param name="Context">With its <see cref="WorkerAssignment.Presence"/>.</param>
+public sealed record PresenceRequest(VaultTarget Vault, WorkerAssignment Context);
+
+/// <param name="Expected">The encoded list that replaces the last one.</param>
+public sealed record PresenceResult(byte[] Expected);

@@ -14,6 +14,9 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
     /// <summary>The figure of a policy's copy job with the number of gaps that expired before it copied them.</summary>
     public const string MissedFigure = "missed";
 
+    /// <summary>The figure with the number of snapshots that a policy's copy job restored to its source.</summary>
+    public const string CopiedBackFigure = "copiedBack";
+
     public static JobKind<CopyJob> Kind { get; } =
         new(
             "copy",

@@ -116,6 +116,22 @@ public sealed record DatabaseJob(
             ? DateTimeOffset.FromUnixTimeMilliseconds(until)
             : started;
 
+    /// <summary>
+    /// Returns the time up to which a run of a log or copy job has saved every commit in a vault. The new location of a
+    /// vault may hold an older copy, so a run at the former one proves nothing.
+    /// </summary>
+    public static DateTimeOffset? SavedBy(
+        Cluster.Jobs.JobState state,
+        DateTimeOffset? started,
+        IReadOnlyDictionary<string, long> figures,
+        JobVault vault
+    ) =>
+        state == Cluster.Jobs.JobState.Completed
+        && started is { } start
+        && (!figures.TryGetValue(VaultFigure, out var digest) || digest == vault.Digest())
+            ? DataTimeOf(start, figures)
+            : null;
+
     private static DatabaseJob Read(JobOptionsReader reader)
     {
         var settings = BackupSettings.Read(reader, "full", "differential", "incremental", "log");

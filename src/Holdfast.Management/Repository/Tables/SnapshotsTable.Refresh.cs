@@ -58,6 +58,22 @@ public sealed partial class SnapshotsTable
         }
     }
 
+    /// <summary>Returns a number that changes with the set of a vault's snapshots.</summary>
+    public async Task<long> DigestAsync(string vault, CancellationToken token)
+    {
+        var known = await _database.ReadAsync(connection => ReadKnownAsync(connection, vault, token), token);
+        return known.Ranges.Aggregate(0L, (digest, range) => digest ^ range.Digest);
+    }
+
+    /// <summary>Returns the ID that a snapshot had before it was tagged or copied; null if it is unknown.</summary>
+    /// <param name="id">Hexadecimal digits: its ID, or the start of it.</param>
+    public Task<string?> FindLastingIdAsync(string vault, string id, CancellationToken token)
+    {
+        const string Sql = "SELECT coalesce(original, id) FROM snapshots WHERE vault = @vault AND id LIKE @start";
+        var command = new CommandDefinition(Sql, new { vault, start = id + "%" }, cancellationToken: token);
+        return _database.ReadAsync(connection => connection.QueryFirstOrDefaultAsync<string?>(command), token);
+    }
+
     private static async Task<KnownSnapshots> ReadKnownAsync(
         DbConnection connection,
         string vault,

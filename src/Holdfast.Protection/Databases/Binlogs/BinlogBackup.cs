@@ -47,7 +47,7 @@ internal sealed class BinlogBackup(
         if (batch.Ranges.Count == 0)
             return known.FindOpenGap() is { } gap ? throw BinlogRules.Error(gap) : await EndIdleAsync(warning, token);
 
-        await _chain.BeginAppendAsync(token);
+        await _chain.BeginAppendAsync(batch.Ranges.Sum(range => range.To - range.Start.Offset), token);
         var root = await _writer.SaveTreesAsync(
             BinlogFacts.Directory,
             await _writer.SaveSlicesAsync(batch.Slices, token),
@@ -183,7 +183,7 @@ internal sealed class BinlogBackup(
                 : known.Bases.Exists(backup => BinlogFacts.StartOf(backup) is not null)
         )
         {
-            await _chain.BeginAppendAsync(token);
+            await _chain.BeginAppendAsync(bytes: 0, token);
             var empty = await new Tree([]).SaveAsync(vault, token);
             await vault.FlushAsync(token);
             await AppendAsync(empty.Id, [], token);

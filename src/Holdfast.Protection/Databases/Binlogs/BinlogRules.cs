@@ -16,6 +16,14 @@ internal sealed class BinlogRules : ILogRules
 
     public HoldfastException GapError(string gap) => Error(gap);
 
+    // Until the next log backup, the newest base backup may start in a file that the vault does not have yet.
+    public string? FindOpenGap(IReadOnlyList<DatabaseSnapshot> chain) =>
+        new BinlogChain(chain) is { Bases: [.., var newest], Head: { } head } log
+        && chain.All(BinlogFacts.IsKnown)
+        && ChainSequence.Of(head.Entry) > ChainSequence.Of(newest)
+            ? log.FindOpenGap()
+            : null;
+
     public string DescribePosition(DatabaseSnapshot entry)
     {
         if (entry.IsBase || !BinlogFacts.IsKnown(entry))

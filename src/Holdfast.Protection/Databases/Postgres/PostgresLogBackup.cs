@@ -80,10 +80,10 @@ public sealed class PostgresLogBackup(
             names.Any(name => WalFiles.HistoryOf(name) is not null)
             || Own().Exists(entry => WalConflicts.NamesIn(entry, names).Any())
         )
-            await chain.ListAsync(token);
+            await chain.LoadAsync(token);
 
         var start = time.GetLocalNow();
-        await chain.BeginAppendAsync(token);
+        await chain.BeginAppendAsync(batch.Paths.Count * contents.Log.SegmentBytes, token);
         var result = await SaveFilesAsync(batch, Own(), token);
         var facts = new DatabaseFacts
         {

@@ -26,6 +26,10 @@ internal sealed class WalRules : ILogRules
     public IReadOnlyList<ClosedLogGap> FindClosedGaps(IReadOnlyList<DatabaseSnapshot> chain) =>
         ClosedWalGap.FindAll(chain);
 
+    // A damaged record cannot be restored, so it counts as missing.
+    public string? FindOpenGap(IReadOnlyList<DatabaseSnapshot> chain) =>
+        WalGaps.FindInVault([.. chain.Where(entry => WalRange.TryIn(entry) is not null)]);
+
     public HoldfastException GapError(string gap) => WalGaps.Error(gap);
 
     /// <remarks>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Protection.Databases;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Healing;
 
@@ -16,7 +17,7 @@ internal sealed class CheckOutcome(Action<string> log)
 
     public WorkerMessage.Result Report(HealReport report, TimeSpan elapsed, DateTimeOffset? readUntil)
     {
-        var (before, after, errors) = (report.Before, report.After, report.After.Errors());
+        var (before, after, errors) = (report.Before, report.After.WithLogGaps(), report.After.Errors());
         var problems = after.Problems.Select(problem => problem.ToString());
         foreach (var line in report.Lines().Concat(problems).Concat(after.Losses.SelectMany(loss => loss.Lines())))
             log(line);
@@ -40,8 +41,11 @@ internal sealed class CheckOutcome(Action<string> log)
             figures["snapshotsAffected"] = after.Losses.Count;
         }
 
+        var gaps = after.LogGaps();
+        if (gaps.Count > 0)
+            figures["logGaps"] = gaps.Count;
         WorkerMessage.Result result = after.IsSound
-            ? new(Completed: true, Summarize(report))
+            ? new(Completed: true, Summarize(report) + (gaps is [var first, ..] ? $". {first.Message}" : ""))
             : new(Completed: false, Summarize(errors), ErrorClass.Permanent);
         return result with { Figures = figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
     }

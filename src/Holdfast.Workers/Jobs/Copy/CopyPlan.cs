@@ -2,6 +2,7 @@ using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Model.Points;
+using Holdfast.Model.Presence;
 using Holdfast.Model.Retention;
 using Holdfast.Protection.Databases;
 using Holdfast.Vault.Snapshots;
@@ -17,13 +18,15 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
     /// <summary>Chooses what the target's retention would keep, so that nothing is fetched only to expire.</summary>
     /// <param name="source">All snapshots of the source, the oldest first.</param>
     /// <param name="target">The same of the target.</param>
+    /// <param name="withheld">What the target had, and must not get again.</param>
     public static CopyPlan Of(
         CopyJob job,
         WorkerAssignment context,
         IReadOnlyList<Snapshot> source,
         IReadOnlyList<Snapshot> target,
         DateTimeOffset now,
-        TimeZoneInfo zone
+        TimeZoneInfo zone,
+        PointSelection? withheld = null
     )
     {
         // A paused prune job would otherwise bring back what it has removed.
@@ -40,7 +43,10 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
 
         var (offered, present) = (OfItem(source), OfItem(target));
         var copied = target.Select(snapshot => snapshot.LastingId).ToHashSet();
-        var missing = offered.FindAll(snapshot => !copied.Contains(snapshot.LastingId));
+        var barred = (withheld?.Ids ?? []).ToHashSet();
+        var missing = offered.FindAll(snapshot =>
+            !copied.Contains(snapshot.LastingId) && !barred.Contains(ExpectedPoint.IdOf(snapshot.LastingId))
+        );
         if (missing.Count == 0)
             return new([], present, []);
         var both = new VaultRetention([.. target.Concat(missing).OrderBy(one => one.Time)], context, now, zone);
@@ -71,19 +77,36 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
         }
     }
 
+    /// <summary>Returns the target's snapshots that have vanished from the source.</summary>
+    public List<Snapshot> ToCopyBack(PointSelection vanished, IEnumerable<Snapshot> source)
+    {
+        var (ids, present) = (vanished.Ids.ToHashSet(), source.Select(snapshot => snapshot.LastingId).ToHashSet());
+        return Present.FindAll(snapshot =>
+            !present.Contains(snapshot.LastingId)
+            && (ids.Contains(ExpectedPoint.IdOf(snapshot.LastingId)) || IsLostLog(snapshot))
+        );
+
+        // The target may have merged the last of the lost log with later log.
+        bool IsLostLog(Snapshot snapshot) =>
+            snapshot.Time > vanished.LogFrom
+            && DatabaseFacts.Of(snapshot) is { Type: DatabaseBackupType.Log } facts
+            && (MergedLogs.SinceOf(new(snapshot, facts)) ?? snapshot.Time) <= vanished.LogUntil;
+    }
+
     /// <summary>Returns the time of the newest data that the target has once the plan is carried out.</summary>
     /// <param name="logSaved">Up to when the source had every commit. An idle database saves no log snapshots.</param>
     public DateTimeOffset? SecuredUntil(DateTimeOffset? logSaved)
     {
-        var all = Present.Concat(Wanted).Where(snapshot => !SnapshotSelector.LacksData(snapshot)).ToList();
-        var databases = DatabaseCatalog.Of(all);
-        if (databases.Count == 0)
+        var all = Present
+            .Concat(Wanted)
+            .Where(one => !SnapshotSelector.LacksData(one))
+            .OrderBy(one => one.Time)
+            .ToList();
+        if (DatabaseCatalog.Of(all) is not [_, ..] databases)
             return all.Max(snapshot => (DateTimeOffset?)snapshot.Time);
-
-        // A log restores nothing without a base backup of the same database.
-        var restorable = databases.Where(entry => entry.IsBase).Select(entry => entry.Facts.Id).ToHashSet();
-        var usable = databases.Where(entry => restorable.Contains(entry.Facts.Id)).ToList();
-        var newest = usable.Max(entry => (DateTimeOffset?)(entry.DataTime ?? entry.Snapshot.Time));
-        return usable.Contains(databases.MaxBy(entry => entry.Snapshot.Time)!) && logSaved > newest ? logSaved : newest;
+        if (LogHead.Of(databases) is not { } head)
+            return null;
+        var isCurrent = head.IsReached || (head.Gap is null && !databases[^1].Equals(head.LastLog));
+        return isCurrent && logSaved > head.RestorableUntil ? logSaved : head.RestorableUntil;
     }
 }

@@ -34,10 +34,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
                 time,
                 source.Working
             );
-            var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time)
-            {
-                ConfirmsPacks = true,
-            };
+            var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, report, time);
             var inTarget = 0;
             var (copied, damage) = await target.WhileLockedAsync(() => copy.RunAsync(snapshots, Note, target.Working));
             var result = report.Completed(

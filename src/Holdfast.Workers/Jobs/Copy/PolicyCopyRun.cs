@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Vault.Copying;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -10,7 +11,7 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
 {
     private readonly WorkerReport _report = new(talk, time);
 
-    /// <exception cref="HoldfastException">Also if a damaged snapshot was passed over.</exception>
+    /// <exception cref="HoldfastException">Also if a damaged or unreadable snapshot was passed over.</exception>
     public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
     {
         var (result, hasCopied) = await CopyAsync(stop);
@@ -41,23 +42,21 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
     private async Task<(WorkerMessage.Result, bool HasCopied)> CopyAsync(WorkerVault source, WorkerVault target)
     {
         var token = source.Working;
-        var (offered, _) = await SnapshotCopy.ListAsync(source.Repository, _report.Warn, token);
+        var (offered, incomplete) = await SnapshotCopy.ListAsync(source.Repository, _report.Warn, token);
         var (present, _) = await SnapshotCopy.ListAsync(target.Repository, _report.Warn, token);
-        var plan = CopyPlan.Of(job, assignment, offered, present, time.GetUtcNow(), time.LocalTimeZone);
+        var withheld = IfOf(target, assignment.Withheld);
+        var plan = CopyPlan.Of(job, assignment, offered, present, time.GetUtcNow(), time.LocalTimeZone, withheld);
         foreach (var next in plan.AfterGaps)
-            _report.Warn($"Backups before {TimeOf(next)} expired in the first vault before they were copied.");
+            _report.Warn(
+                $"Backups before {TimeText.Of(next.Time)} expired in the first vault before they were copied."
+            );
 
-        IReadOnlyList<Vault.Copying.CopyOutcome> copied = [];
-        if (plan.Wanted.Count > 0)
-        {
-            var copy = new SnapshotCopy(source.Repository, target.Repository, target.Lock, _report, time)
-            {
-                WarnsOfChunker = false,
-            };
-            (copied, var damage) = await copy.RunAsync(plan.Wanted, one => talk.Log(SnapshotCopy.Describe(one)), token);
-            if (damage is not null)
-                throw damage;
-        }
+        var (copied, damage) = await TransferAsync(plan.Wanted, source, target, token);
+        var returned = IfOf(source, assignment.CopyBack) is { } vanished
+            ? await CopyBackAsync(plan.ToCopyBack(vanished, offered), source, target, token)
+            : 0;
+        if ((damage ?? incomplete) is { } error)
+            throw error;
 
         var secured = plan.SecuredUntil(assignment.SourceLogSaved);
         var result = _report.Completed(
@@ -65,12 +64,52 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
             ("copied", copied.Count),
             ("addedBytes", copied.Sum(outcome => outcome.AddedBytes)),
             (CopyJob.MissedFigure, plan.AfterGaps.Count),
+            (CopyJob.CopiedBackFigure, returned),
             (DatabaseJob.SecuredUntilFigure, secured?.ToUnixTimeMilliseconds() ?? 0),
             (DatabaseJob.VaultFigure, job.Vault.Digest())
         );
         return (result, copied.Count > 0);
     }
 
-    private static string TimeOf(Snapshot snapshot) =>
-        FormattableString.Invariant($"{snapshot.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss}Z");
+    // A first vault that is full or read-only must not fail the copy, which is then needed most.
+    private async Task<int> CopyBackAsync(
+        List<Snapshot> vanished,
+        WorkerVault source,
+        WorkerVault target,
+        CancellationToken token
+    )
+    {
+        if (vanished.Count == 0)
+            return 0;
+        try
+        {
+            if (!source.IsLocked)
+                throw new HoldfastException(ErrorKind.Forbidden, "vault.read-only", "It cannot be written to.");
+            var (returned, _) = await TransferAsync(vanished, from: target, to: source, token);
+            if (returned.Count > 0)
+                _report.Warn($"Copied {Plural.Of(returned.Count, "missing snapshot")} back to the first vault.");
+            return returned.Count;
+        }
+        catch (HoldfastException error)
+        {
+            _report.Warn($"The missing snapshots were not copied back to the first vault. {error.Message}");
+            return 0;
+        }
+    }
+
+    private async Task<(IReadOnlyList<CopyOutcome> Copied, HoldfastException? Damage)> TransferAsync(
+        List<Snapshot> snapshots,
+        WorkerVault from,
+        WorkerVault to,
+        CancellationToken token
+    )
+    {
+        if (snapshots.Count == 0)
+            return ([], null);
+        var copy = new SnapshotCopy(from.Repository, to.Repository, to.Lock, _report, time) { WarnsOfChunker = false };
+        return await copy.RunAsync(snapshots, one => talk.Log(SnapshotCopy.Describe(one)), token);
+    }
+
+    private static PointSelection? IfOf(WorkerVault vault, PointSelection? points) =>
+        points?.VaultId == vault.Repository.Config.Id ? points : null;
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
 using Holdfast.Model.Retention;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Pruning;
@@ -68,6 +69,12 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             .Add("purged", plan.Purge.Count);
         if (assignment.PrunedBy is { } later)
             return Result($"{summary}; job {later} prunes the vault", figures.Add("bytesFreed", 0));
+        if (FindHold(assignment, opened.Repository.Config.Id, all) is { } hold)
+        {
+            Warn(hold);
+            return Result($"{summary}. {hold.TrimEnd('.')}", figures.Add("bytesFreed", 0));
+        }
+
         var prune = new VaultPrune(opened.Repository, talk.Log, Warn, time);
         var done = await prune.RunAsync(PruneSettings.OptionsOf(job), new Stages(talk), stop);
         summary += $", {SizeText.Format(done.Freed)} freed";
@@ -86,6 +93,20 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
 
         WorkerMessage.Result Result(string reason, ImmutableSortedDictionary<string, long> known) =>
             new(true, reason, Figures: known.Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds));
+    }
+
+    /// <summary>Says why the vault's unused data must stay; null if it need not.</summary>
+    private string? FindHold(WorkerAssignment assignment, string vaultId, IReadOnlyList<Snapshot> all)
+    {
+        if (assignment.Presence is not { } known)
+            return null;
+        var now = time.GetUtcNow();
+        var check = new PresenceCheck(known, assignment, now, time.LocalTimeZone);
+        return
+            check.Compare(ExpectedPointsDocument.Decode(known.Expected), vaultId, all).DataKeptUntil(now) is { } until
+            ? $"No space is freed before {TimeText.Of(until)}, because restore points were removed outside Holdfast. "
+                + "Restore them, or run 'holdfast vault accept-loss VAULT'."
+            : null;
     }
 
     private static string Describe(Snapshot one, bool isInTrash) =>

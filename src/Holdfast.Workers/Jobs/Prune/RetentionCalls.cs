@@ -2,7 +2,9 @@ using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Presence;
 using Holdfast.Protection.Backups;
+using Holdfast.Vault.Backends;
 using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Snapshots;
@@ -16,6 +18,7 @@ internal static class RetentionCalls
     public static HelperHandler[] Handlers() =>
         [
             RetentionHelpers.Preview.HandledBy(PreviewAsync),
+            RetentionHelpers.ComparePoints.HandledBy(CompareAsync),
             RetentionHelpers.Expire.HandledBy(ExpireAsync),
             RetentionHelpers.AcceptChange.HandledBy(AcceptAsync),
         ];
@@ -46,6 +49,37 @@ internal static class RetentionCalls
         );
         var plan = await forgetter.PlanAsync(stop);
         return RetentionReports.OfRun(Read(forgetter.Inventory, request.Context, helper), plan);
+    }
+
+    private static async Task<PresenceResult> CompareAsync(
+        PresenceRequest request,
+        HelperContext helper,
+        CancellationToken stop
+    )
+    {
+        await using var vault = await new HelperVaults(helper).OpenAsync(request.Vault, stop);
+        var (known, context) = (request.Context.Presence!, request.Context);
+        var before = ExpectedPointsDocument.Decode(known.Expected);
+        var check = new PresenceCheck(known, context, context.Due, helper.Time.LocalTimeZone);
+        var after = await ListAsync();
+
+        // Without a lock, a listing can miss both a snapshot and the one that replaces it.
+        if (
+            after.Points.Any(point => point.IsMissing && point.Since == context.Due)
+            || after.Logs.Any(log => log.Gap?.Since == context.Due)
+        )
+            after = await ListAsync();
+        return new(ExpectedPointsDocument.Encode(after));
+
+        async Task<ExpectedPoints> ListAsync() =>
+            check.Compare(
+                before,
+                vault.Repository.Config.Id,
+                await SnapshotFiles.ListAsync(vault.Repository, ThrowUnlessGone, stop)
+            );
+
+        // A damaged file is a matter for the check, which can heal it.
+        static void ThrowUnlessGone(VaultFile file, HoldfastException error) => throw error;
     }
 
     private static async Task<ExpiryCount> ExpireAsync(

@@ -36,6 +36,9 @@ internal sealed class VaultRetention
 
     public IReadOnlyList<RestorePoint> Points { get; }
 
+    /// <summary>Gets the cluster's own snapshots of databases, the oldest first.</summary>
+    public IEnumerable<DatabaseSnapshot> Databases => _chains.Databases.Where(entry => Own.Matches(entry.Snapshot));
+
     public IReadOnlyList<RetentionClaim> Claims => _context.Claims ?? [];
 
     public Snapshot this[RestorePoint point] => _byId[point.Id];

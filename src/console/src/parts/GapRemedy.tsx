@@ -8,6 +8,8 @@ import type { CoverageItem } from '../api/management';
 import { Act } from './Act';
 import { ConfirmDialog } from './ConfirmDialog';
 import { AcceptChange } from './retention/AcceptChange';
+import { AcceptFleetChange } from './retention/AcceptFleetChange';
+import { AcceptLoss } from './retention/AcceptLoss';
 import { go, Link } from './router';
 import { tell } from './toasts';
 import { told } from './told';
@@ -20,11 +22,13 @@ const retryLabels: Partial<Record<string, string>> = {
 
 /** The next step that closes a coverage gap. */
 export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem['gaps'][number] }) {
+  if (item.kind === 'fleet-machine' && gap.kind === 'suspect-change') return <AcceptFleetChange name={item.name} />;
   if (item.kind === 'fleet-machine')
     return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
   if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
   if (gap.suspect) return <AcceptChange item={item.id} snapshot={gap.suspect} />;
   if (gap.kind === 'suspect-change') return <Code>{gap.command}</Code>;
+  if (gap.kind === 'point-missing' && gap.missingIn) return <AcceptLoss vault={gap.missingIn} />;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;
   const retry = retryLabels[gap.kind];
@@ -68,7 +72,8 @@ function Protect({ item, vault }: { item: string; vault: string }) {
         >
           <Text size="sm">
             A new policy backs it up to vault {vault} every 24 hours, checks the vault daily, and keeps snapshots for 30
-            days, with an undo period of 7 days. The gap stays open until the first backup completes.
+            days, with an undo period of 7 days. If such a policy already backs it up to another vault, that policy gets
+            a copy in {vault} instead. The gap stays open until the first backup or copy completes.
           </Text>
         </ConfirmDialog>
       )}

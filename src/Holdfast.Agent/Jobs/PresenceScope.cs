@@ -1,0 +1,117 @@
+using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Helpers.Jobs;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Presence;
+using Holdfast.Model.Retention;
+
+namespace Holdfast.Agent.Jobs;
+
+/// <summary>Tells a worker or a helper which restore points a vault should have (ADR 166). Pure.</summary>
+internal static class PresenceScope
+{
+    // More would not fit into an assignment. A job then keeps the data of only the first items' vanished points.
+    private const int MaxClaims = 2000;
+
+    // The management service lists a vault at least hourly.
+    private static readonly TimeSpan RecentForget = TimeSpan.FromHours(2);
+
+    /// <summary>Returns the locations whose lists <see cref="AddTo"/> needs for a job.</summary>
+    public static IEnumerable<string> VaultsOf(JobOptions? job) =>
+        job switch
+        {
+            PruneJob prune => [prune.Vault.Location],
+            CopyJob { Host: not null } copy => [copy.Vault.Location, copy.Source.Location],
+            _ => [],
+        };
+
+    /// <param name="lists">The encoded list of each of <see cref="VaultsOf"/>, or null.</param>
+    public static WorkerAssignment AddTo(
+        WorkerAssignment assignment,
+        JobOptions? job,
+        ClusterView view,
+        IReadOnlyList<byte[]?> lists,
+        DateTimeOffset now
+    )
+    {
+        if (job is PruneJob prune && lists[0] is { } expected)
+        {
+            var known = ContextOf(view, prune.Vault.Location, expected, now);
+            return assignment with { Presence = known with { Claims = [.. known.Claims.Take(MaxClaims)] } };
+        }
+
+        if (job is not CopyJob { Host: { } host })
+            return assignment;
+        var lastCopy = RunsOf(view, assignment.Job)
+            .Where(run => run.State == JobState.Completed)
+            .Max(run => run.Started);
+        var (target, source) = (ExpectedPointsDocument.Decode(lists[0]), ExpectedPointsDocument.Decode(lists[1]));
+        return ForCopy(assignment, host, target, source, lastCopy);
+    }
+
+    /// <param name="lastCopy">The start of the job's last completed run.</param>
+    public static WorkerAssignment ForCopy(
+        WorkerAssignment assignment,
+        string host,
+        ExpectedPoints? target,
+        ExpectedPoints? source,
+        DateTimeOffset? lastCopy
+    )
+    {
+        var log = source?.Logs.FirstOrDefault(one => one.Host == host);
+        var loss = lastCopy > log?.Loss?.Since ? null : log?.Loss;
+        return assignment with
+        {
+            // A loss that was not noticed yet waits too, or it would be repaired without a report.
+            Withheld = target is null ? null : new(target.VaultId, IdsOf(target, isMissing: false)),
+            CopyBack = source is null
+                ? null
+                : new(source.VaultId, IdsOf(source, isMissing: true), loss?.Base, loss?.Since),
+            SourceLogSaved = log?.Gap is null ? assignment.SourceLogSaved : null,
+        };
+
+        List<string> IdsOf(ExpectedPoints list, bool isMissing) =>
+            [
+                .. from point in list.Points
+                where point.Traits.Host == host && (point.State == PresenceState.Missing) == isMissing
+                select point.Id,
+            ];
+    }
+
+    public static PresenceContext ContextOf(ClusterView view, string vault, byte[]? expected, DateTimeOffset now)
+    {
+        var digest = new JobVault(vault, "").Digest();
+        var jobs = (
+            from role in view.Roles.Values
+            let resource = PolicyJobKeys.JobOf(role.Value)
+            where resource?.Text("vault") is { } location && new JobVault(location, "").Digest() == digest
+            let name = role.Value.Name.Value
+            select (Options: JobKinds.OptionsOf(name, resource), Runs: RunsOf(view, name), Keys: resource.Properties)
+        ).ToList();
+        var forgets =
+            from job in jobs
+            where job.Keys.ContainsKey("remove-after") && job.Runs.Any(run => !(now - run.Ended > RecentForget))
+            let prune = job.Options as PruneJob
+            where prune is not null
+            select new RetentionClaim(null, prune.Host) { Keep = prune.Keep };
+        var logs =
+            from job in jobs
+            where job.Options is DatabaseJob { Settings.Type: "log" }
+            from run in job.Runs
+            where run is { State: JobState.Completed, Snapshot: not null, Started: not null }
+            where run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == digest
+            group run.Started!.Value by ((DatabaseJob)job.Options!).Name;
+        return new(
+            expected,
+            [.. RetentionScope.ClaimsIn(view, vault), .. forgets],
+            logs.ToDictionary(same => same.Key, same => same.Max()),
+            [.. view.Ledgers.Values.SelectMany(ledger => ledger.Value.FindLate())]
+        );
+    }
+
+    private static IReadOnlyList<JobRun> RunsOf(ClusterView view, string job) =>
+        view.Ledgers.GetValueOrDefault(new RoleName(job)).Value?.Runs ?? [];
+}
