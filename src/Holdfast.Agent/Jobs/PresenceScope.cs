@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
@@ -112,6 +113,6 @@ internal static class PresenceScope
         );
     }
 
-    private static IReadOnlyList<JobRun> RunsOf(ClusterView view, string job) =>
+    private static ImmutableArray<JobRun> RunsOf(ClusterView view, string job) =>
         view.Ledgers.GetValueOrDefault(new RoleName(job)).Value?.Runs ?? [];
 }

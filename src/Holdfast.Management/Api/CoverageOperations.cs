@@ -178,14 +178,15 @@ internal sealed class CoverageOperations(
         CancellationToken token
     )
     {
-        var own = vaults.ForPolicies.Select(first => ProtectionPolicy.For(item, first, asRoot: false).Name).ToList();
-        if (
-            policies.All.FirstOrDefault(one => own.Contains(one.Name) && !one.Suspended) is not { } policy
-            || !await format.IsReachedAsync(token, PolicyJobKeys.SinceFormat)
-        )
+        var own = policies.All.Where(one => one is { Description: ProtectionPolicy.Description, Suspended: false });
+        if (!own.Any() || !await format.IsReachedAsync(token, PolicyJobKeys.SinceFormat))
             return null;
-        var copies = (await watch.ReportAsync(token)).Items.FirstOrDefault(one => one.Id == item.Id)?.Copies ?? [];
-        if (!copies.Any(copy => copy.Vault == policy.Vaults[0] && !copy.Stale))
+        var covered = (await watch.ReportAsync(token)).Items.FirstOrDefault(one => one.Id == item.Id);
+        var policy = own.FirstOrDefault(one =>
+            covered?.Policies.Contains(one.Name) == true
+            && covered.Copies.Any(copy => !copy.Stale && copy.Vault == one.Vaults.FirstOrDefault())
+        );
+        if (policy is null)
             return null;
 
         var message = $"Policy {policy.Name} already uses vault {vault.Name}.";

@@ -11,6 +11,7 @@ internal static class ProtectionPolicy
 {
     public const string KeepWithin = "30d";
     public const string UndoPeriod = "7d";
+    public const string Description = "Created by 'holdfast coverage protect'.";
     private const int HashDigits = 6;
 
     /// <summary>Items with the same selection, such as the disks of a role, get the same policy.</summary>
@@ -27,7 +28,7 @@ internal static class ProtectionPolicy
         return new()
         {
             Name = ShortName(Path.GetFileName(item.Selection[0].Name.TrimEnd('/', '*')), $"{selection}\n{vault.Name}"),
-            Description = "Created by 'holdfast coverage protect'.",
+            Description = Description,
             User = asRoot ? "root" : null,
             Things = [.. item.Selection],
             Vaults = [vault.Name],

@@ -35,7 +35,12 @@ public static class SuspectChange
                 : after.UnmodifiedFiles <= before.Files / 2
         )
         && after.NewBlobs >= before.Files / 2
-        && IsIncompressible(after);
+        && IsIncompressible(after)
+        && !IsFirstRotation(before, after);
+
+    /// <summary>Each log was emptied beside a much smaller archive. Encryption keeps a file's size.</summary>
+    private static bool IsFirstRotation(BackupFigures before, BackupFigures after) =>
+        after.Files >= before.Files * 1.5 && after.AddedBytes * 4 < before.Bytes - (after.Bytes - after.AddedBytes);
 
     private static bool IsIncompressible(BackupFigures backup) =>
         backup.AddedBytes > 0 && backup.PackedBytes >= backup.AddedBytes * IncompressibleRatio;

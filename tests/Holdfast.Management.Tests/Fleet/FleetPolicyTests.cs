@@ -57,6 +57,21 @@ public sealed class FleetPolicyTests
     }
 
     [Fact]
+    public void A_copy_reaches_the_fleet_server_with_its_own_rules()
+    {
+        const string Copies = "copies: [{ vault: far, window: 22:00-06:00, retention: { keep: { monthly: 12 } } }]";
+        var policy = Read(PolicyText.Write(Read(Header + Home + Copies)));
+
+        var job = Assert.Single(Compile(policy).Jobs);
+
+        var rules = Assert.Single(job.CopyRules!);
+        Assert.Equal(Assert.Single(job.Copies!).Location, rules.Location);
+        Assert.Equal(("12", "window"), (rules.Retention.Keep["monthly"], Assert.Single(rules.Schedule.Keys)));
+        var wrong = PolicyText.Check(Header + Home + Copies.Replace("22:00-", ""), "p.yaml", PolicySamples.Schema);
+        Assert.NotEmpty(wrong.Item2);
+    }
+
+    [Fact]
     public void An_edit_changes_the_revision_but_not_the_name_under_which_snapshots_are_retained()
     {
         var before = Compile(Read(Header + Home));

@@ -94,6 +94,25 @@ public sealed class CoverageServiceTests(DevService dev) : IClassFixture<DevServ
     }
 
     [Fact]
+    [Slow]
+    public async Task Protecting_an_item_in_a_second_vault_copies_its_backup()
+    {
+        await using var first = await KnownVault.CreateAsync(dev, "first");
+        await using var second = await KnownVault.CreateAsync(dev, "second");
+
+        await dev.RunAsync(0, ["coverage", "protect", "cluster:dev", "--vault", "first"]);
+        Assert.Contains(
+            "now copies",
+            await dev.RunAsync(0, ["coverage", "protect", "cluster:dev", "--vault", "second"])
+        );
+
+        var copy = JsonElement.Parse(await second.RunAsync("snapshots", "--json"))[0];
+        Assert.Contains(copy.Text("original"), (await first.ListAsync()).Select(row => row.Text("id")));
+        var policy = Assert.Single((await dev.Admin.GetAsync("policies")).EnumerateArray());
+        await dev.RunAsync(0, ["policy", "delete", policy.Text("name")!, "--yes"]);
+    }
+
+    [Fact]
     public async Task Invalid_acceptances_are_refused()
     {
         using var viewer = await dev.WithTokenAsync("viewer");

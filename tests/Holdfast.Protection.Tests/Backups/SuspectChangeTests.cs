@@ -83,6 +83,21 @@ public sealed class SuspectChangeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_first_rotation_of_idle_logs_is_not_suspect()
+    {
+        Write("log", () => [.. Text().Take(3000), .. new byte[30_000]]);
+        await BackUpAsync();
+
+        foreach (var file in Directory.GetFiles(Data))
+        {
+            await File.WriteAllBytesAsync($"{file}.1.gz", Noise(5000));
+            await File.WriteAllBytesAsync(file, []);
+        }
+
+        Assert.Null((await BackUpAsync()).Facts.Suspicion);
+    }
+
+    [Fact]
     public async Task Compressed_dumps_that_are_replaced_every_night_are_not_suspect()
     {
         for (var night = 0; night < 4; night++)

@@ -58,6 +58,19 @@ public sealed class WalAppendTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_long_chain_is_continued_without_its_index_but_still_refuses_another_version_of_a_segment()
+    {
+        await _lab.StoreAsync([.. Enumerable.Range(5, 50)]);
+
+        await _lab.StoreAsync([55], "after-failover");
+        Assert.InRange(_lab.Calls.Count, 50, 100);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => _lab.StoreAsync([55], "clone", seed: 100));
+        Assert.Equal("database.log-differs", error.Code);
+        await _lab.StoreAsync([55], "retry");
+    }
+
+    [Fact]
     public async Task A_run_that_cannot_read_the_data_directory_warns_and_stores_the_spool()
     {
         await _lab.AddBaseAsync(5, KeyValuePair.Create(ArchiveHealth.DataFolderFact, _lab.PathOf("data")));
@@ -140,7 +153,7 @@ public sealed class WalAppendTests : IAsyncLifetime
         await using var vault = await _lab.OpenAsync();
         await vault.LoadIndexAsync(default);
 
-        await (await OpenChainAsync(vault)).BeginAppendAsync(default);
+        await (await OpenChainAsync(vault)).BeginAppendAsync(bytes: 0, default);
 
         Assert.True((await vault.SaveAsync(BlobKind.Data, WalLab.Segment(2), default)).IsNew);
     }

@@ -43,14 +43,15 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
 
         var (offered, present) = (OfItem(source), OfItem(target));
         var copied = target.Select(snapshot => snapshot.LastingId).ToHashSet();
-        var barred = (withheld?.Ids ?? []).ToHashSet();
-        var missing = offered.FindAll(snapshot =>
-            !copied.Contains(snapshot.LastingId) && !barred.Contains(ExpectedPoint.IdOf(snapshot.LastingId))
-        );
+        var missing = offered.FindAll(snapshot => !copied.Contains(snapshot.LastingId));
         if (missing.Count == 0)
             return new([], present, []);
         var both = new VaultRetention([.. target.Concat(missing).OrderBy(one => one.Time)], context, now, zone);
         var expired = both.FindExpired(claims);
+
+        // Only now, so that no older snapshot is fetched in the place of one that is withheld.
+        var barred = (withheld?.Ids ?? []).ToHashSet();
+        missing.RemoveAll(snapshot => barred.Contains(ExpectedPoint.IdOf(snapshot.LastingId)));
 
         copied.UnionWith(source.SelectMany(snapshot => (string[])[snapshot.Id, snapshot.LastingId]));
         var newest = present.Max(snapshot => (DateTimeOffset?)snapshot.Time);
