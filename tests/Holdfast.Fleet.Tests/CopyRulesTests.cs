@@ -32,13 +32,22 @@ public sealed class CopyRulesTests : OffsiteTest
     {
         var (opens, closes) = (Now.AddHours(6).UtcDateTime, Now.AddHours(18).UtcDateTime);
         await PutJobsAsync(WithRules(await DeclareDirectoryAsync(), daily: 1, $"{opens:HH:mm}-{closes:HH:mm}"));
-        var snapshot = await (await EnrollAsync()).BackUpAsync("data");
+        var machine = await EnrollAsync();
+        var snapshot = await machine.BackUpAsync("data");
 
         Advance(days: 0.01);
         await Server.Maintenance.CopyAsync(default);
         Assert.False(Directory.Exists(Folder[Copies]));
 
         Advance(days: 0.5);
+        await Server.Maintenance.CopyAsync(default);
+        Assert.Equal([snapshot], await CopiedAsync());
+
+        // The daily check is followed by a copy, which waits too.
+        Advance(days: 0.5);
+        await machine.BackUpAsync("later");
+        await Admin.CallAsync(FleetApi.Check.At("pc"), default);
+        await Server.Maintenance.CopyAsync(default);
         await Server.Maintenance.CopyAsync(default);
         Assert.Equal([snapshot], await CopiedAsync());
     }

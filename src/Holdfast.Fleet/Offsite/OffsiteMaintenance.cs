@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
+using Holdfast.Protection.Databases;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Healing;
 using Holdfast.Vault.Keeping;
@@ -41,13 +42,16 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
             if (report.DamagedSnapshots.Count > 0 && await new OffsiteCopy(fleet, machine, target).RunAsync(stop))
                 report = await HealAsync(vault, new(), stop);
 
-            // The copy compares all snapshots, and replaces any that the off-site vault has lost.
+            // The copy compares all snapshots, and replaces any that the off-site vault has lost. A request would not
+            // wait for the copy's window.
+            var hasRules = fleet.Jobs.RulesAt(machine, target).Exists(rules => rules is not null);
             machine.UpdateCopy(target, record =>
                 record with
                 {
                     IsDamaged = !report.IsSound,
                     ReadUntil = now,
-                    IsCopyRequested = true,
+                    IsCopyRequested = record.IsCopyRequested || !hasRules,
+                    Revision = hasRules ? null : record.Revision,
                 }
             );
             return VaultCheck.ErrorOf(report) is { } error ? throw Unhealed(vault, error) : (vault, report);
@@ -93,7 +97,8 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
         };
         try
         {
-            if ((await forgetter.RunAsync(stop)).Forget.Count > 0 || report.UnusedBlobs != 0 || hasDamage)
+            var removed = (await forgetter.RunAsync(stop)).Forget.Count + await MergeLogsAsync(vault, stop);
+            if (removed > 0 || report.UnusedBlobs != 0 || hasDamage)
                 await new Pruner(vault, TimeProvider.System) { Warn = Log }.PruneAsync(new(), stop);
         }
         catch (HoldfastException error) when (error.Code == "vault.read-only")
@@ -102,10 +107,25 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
         }
     }
 
+    private async Task<int> MergeLogsAsync(VaultRepository vault, CancellationToken stop)
+    {
+        var (plan, present) = (OffsitePlan.Of(fleet, machine, target), OnServer());
+        var merge = new LogMerge(vault, Log, TimeProvider.System)
+        {
+            MayMerge = copy => CopyStamp.Read(copy, machine.Record.Id) is { } stamp && plan.MayMerge(stamp, present),
+        };
+        var parts = (await merge.RunAsync(stop)).Removed;
+        if (parts > 0)
+            Log($"Merged {Plural.Of(parts, "log snapshot")}.");
+        return parts;
+    }
+
+    private HashSet<string> OnServer() => [.. machine.ReadArrivals().Select(arrival => arrival.LastingId)];
+
     private ForgetPlan PlanForget(IReadOnlyList<Snapshot> copies)
     {
         var stamps = copies.Select(copy => CopyStamp.Read(copy, machine.Record.Id)).OfType<Arrival>().ToList();
-        var present = machine.ReadArrivals().Select(arrival => arrival.LastingId).ToHashSet();
+        var present = OnServer();
         var plan = OffsitePlan.Of(fleet, machine, target);
         if (plan.CountExempt(stamps, present) is > 0 and var exempt)
         {

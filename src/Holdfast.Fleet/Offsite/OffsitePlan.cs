@@ -48,6 +48,10 @@ internal sealed class OffsitePlan(
                 .Select(one => one.Id),
         ];
 
+    /// <summary>Whether a copy of archived WAL may be merged. A repair needs those that the server has by ID.</summary>
+    public bool MayMerge(Arrival stamp, IReadOnlySet<string> onServer) =>
+        stamp.State is null && HasOwnRules(stamp) && IsJudged(stamp) && !onServer.Contains(stamp.Id);
+
     /// <summary>Counts the copies to which no rule applies, and which the server no longer has.</summary>
     public int CountExempt(IEnumerable<Arrival> stamps, IReadOnlySet<string> onServer) =>
         Reported(stamps).Count(stamp => !onServer.Contains(stamp.Id) && !IsJudged(stamp));

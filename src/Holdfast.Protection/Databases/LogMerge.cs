@@ -18,6 +18,9 @@ public sealed class LogMerge(VaultRepository vault, Action<string> warn, TimePro
     /// <summary>Gets the name of the only database to merge; null for all.</summary>
     public string? Database { get; init; }
 
+    /// <summary>Gets the test for the log snapshots that may be merged; null for all.</summary>
+    public Predicate<Snapshot>? MayMerge { get; init; }
+
     /// <summary>Gets the number of snapshots below which nothing is merged.</summary>
     public int MinimumParts { get; init; } = 1;
 
@@ -58,6 +61,7 @@ public sealed class LogMerge(VaultRepository vault, Action<string> warn, TimePro
     {
         var databases = (await DatabaseCatalog.ListAsync(vault, token))
             .Where(entry => Database is null || entry.Facts.Name == Database)
+            .Where(entry => entry.IsBase || MayMerge?.Invoke(entry.Snapshot) != false)
             .Select(entry => entry.Snapshot)
             .ExceptBy(gone.Select(snapshot => snapshot.Id), snapshot => snapshot.Id)
             .ToList();

@@ -60,7 +60,7 @@ public sealed class WalAppendTests : IAsyncLifetime
     [Fact]
     public async Task A_long_chain_is_continued_without_its_index_but_still_refuses_another_version_of_a_segment()
     {
-        await _lab.StoreAsync([.. Enumerable.Range(5, 50)]);
+        await _lab.StoreAsync([.. Enumerable.Range(5, 50).Select(number => (ulong)number)]);
 
         await _lab.StoreAsync([55], "after-failover");
         Assert.InRange(_lab.Calls.Count, 50, 100);
