@@ -69,7 +69,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
         await Expect(_window.Page.Locator("[data-label=Size]")).ToContainTextAsync("B");
         await _window.CheckLayoutAsync("retention-unmanaged");
         await _window.Page.GetByText("Adopt…").ClickAsync();
-        await Expect(Dialog).ToContainTextAsync("continues 3 snapshots");
+        await Expect(Dialog).ToContainTextAsync("Adopt 3 snapshots");
         await ConfirmAsync("retention-adopt", "Adopt");
         await _window.SeesAsync("Every snapshot is under a retention rule.");
 

@@ -306,11 +306,19 @@ internal sealed class CoverageRules
             .FirstOrDefault()
         let suspicion = newest.source?.Series.Content.Facts.Suspicion
         where suspicion is not null
+        let good = own.SelectMany(source => source.Series.Snapshots)
+            .Where(one => !one.IsInTrash && (one.Time - suspicion.Since).Duration() < TimeSpan.FromMilliseconds(1))
+            .Select(one => one.Id[..8])
+            .FirstOrDefault()
+        let fate = good is null
+            ? "This vault does not have that snapshot."
+            : $"Retention keeps that snapshot{(good == suspicion.LastGood ? "" : $", which is {good} there,")} "
+                + "until you accept the change."
         select (
             CoverageGap.SuspectChange,
             ControlCharacters.EscapeLine(
-                $"In vault {newest.source.Vault.Name}, {suspicion}. Retention keeps that snapshot until you accept "
-                    + "the change. Check the files first, and restore them if necessary."
+                $"In vault {newest.source.Vault.Name}, {suspicion}. {fate} "
+                    + "Check the files first, and restore them if necessary."
             ),
             ClosingCommands.AcceptChange(newest.source.Vault, newest.snapshot.Id)
         );

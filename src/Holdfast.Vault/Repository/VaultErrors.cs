@@ -12,7 +12,8 @@ public static class VaultErrors
     public static bool IsLoss(HoldfastException error) => error.Kind is ErrorKind.Conflict or ErrorKind.NotFound;
 
     public static HoldfastException NotOne(IVaultBackend backend, Exception? inner = null) =>
-        new(ErrorKind.NotFound, "vault.not-one", $"There is no vault at {backend.Location}.", "Check the location, or create a vault: holdfast vault init", inner);
+        new(ErrorKind.NotFound, "vault.not-one", $"There is no vault at {backend.Location}.",
+            "Check the location, and that its disk is mounted. Only a new vault needs: holdfast vault init", inner);
 
     public static HoldfastException IsOne(IVaultBackend backend) =>
         new(ErrorKind.Conflict, "vault.exists", $"A vault already exists at {backend.Location}.", "Use it, or choose another location.");

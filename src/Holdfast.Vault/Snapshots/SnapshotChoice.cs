@@ -39,13 +39,22 @@ public sealed record SnapshotChoice(string Name, string Path)
         return found switch
         {
             [var one] => one,
-            [] => throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", $"The vault has no snapshot '{Name}'.", "List the snapshots: holdfast snapshots"),
+            [] => throw NotFound(snapshots),
             _ => throw Ambiguous(),
         };
     }
 
     internal static bool CanBeLatest(Snapshot snapshot, SnapshotFilter filter) =>
         filter.Matches(snapshot) && !snapshot.Facts.IsSafetyCopy;
+
+    private HoldfastException NotFound(IEnumerable<Snapshot> snapshots)
+    {
+        var copies = snapshots.Where(snapshot => Names(snapshot.LastingId)).Take(2).ToList();
+        var hint = copies is [var copy]
+            ? $"A copy or a change of tags gives a snapshot a new ID. Here it is {copy.ShortId}."
+            : "List the snapshots: holdfast snapshots";
+        return new(ErrorKind.NotFound, "snapshot.not-found", $"The vault has no snapshot '{Name}'.", hint);
+    }
 
     internal HoldfastException Ambiguous() =>
         new(ErrorKind.Conflict, "snapshot.ambiguous", $"Several snapshot IDs begin with '{Name}'.", "Give more digits.");

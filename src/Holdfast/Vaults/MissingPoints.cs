@@ -85,7 +85,7 @@ internal static class MissingPoints
                 ErrorKind.Conflict,
                 "prune.points-missing",
                 $"Restore points were removed from vault {report.Vault} outside Holdfast. "
-                    + $"Their data stays until {Phrases.Instant(until)}, so nothing was pruned.",
+                    + $"Their data stays until {Phrases.Instant(until)}, so nothing can be pruned.",
                 $"Restore them, or run 'holdfast vault accept-loss {report.Vault}'."
             );
     }

@@ -37,7 +37,7 @@ internal static class PruneCommand
     public static async Task<PruneStatistics> RunAsync(
         Invocation run, OpenedVault vault, PruneOptions options, Snapshot[] gone, bool dryRun, CancellationToken token)
     {
-        if (!dryRun) await MissingPoints.RequireNoneAsync(run, vault.Repository, token);
+        await MissingPoints.RequireNoneAsync(run, vault.Repository, token);
         PruneStatistics done = null!;
         var prune = new VaultPrune(vault.Repository, run.Report.Info, run.Report.Warn, run.Surroundings.Time);
         await ProgressView.RunAsync(run.Report, "Pruning", async say => done = dryRun

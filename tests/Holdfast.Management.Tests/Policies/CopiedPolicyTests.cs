@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -24,21 +25,7 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
                 Path.Join(Data, $"{number}.txt"),
                 Enumerable.Range(number, 3000).Select(line => $"{line}")
             );
-        await dev.RunAsync(
-            0,
-            ["apply", "-f", "-", "--yes"],
-            $$"""
-            kind: Policy
-            name: {{_name}}
-            user: {{Environment.UserName}}
-            items: [{ directory: {{Data}} }]
-            vaults: [{{_first.Name}}]
-            copies: [{ vault: {{_far.Name}}, schedule: 0 3 29 2 *, rpo: 2d, retention: { keep: { last: 2 } } }]
-            schedule: 0 2 29 2 *
-            retention: { keep: { last: 3 } }
-            rpo: 26h
-            """
-        );
+        await ApplyAsync(last: 3);
     }
 
     public async Task DisposeAsync()
@@ -145,6 +132,20 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
     }
 
     [Fact]
+    public async Task What_a_prune_expired_is_not_missing_when_retention_is_raised_at_once()
+    {
+        await BackUpAsync(3);
+        Assert.Empty(await GapsAsync("point-missing"));
+
+        await ApplyAsync(last: 1);
+        await RunJobAsync("prune", _first);
+        await ApplyAsync(last: 20);
+
+        Assert.Single(await TimesAsync(_first));
+        Assert.Empty(await GapsAsync("point-missing"));
+    }
+
+    [Fact]
     public async Task The_backups_before_an_encryption_stay_in_both_vaults_until_the_change_is_accepted()
     {
         await BackUpAsync(2);
@@ -156,9 +157,13 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
 
         Assert.Equal(good, (await TimesAsync(_first))[..2]);
         Assert.Equal(good, (await TimesAsync(_far))[..2]);
-        var command = Assert.Single(await GapsAsync("suspect-change")).GetProperty("command").GetString()!.Split(' ')[
-            1..
-        ];
+        var gap = Assert.Single(await GapsAsync("suspect-change"));
+        Assert.Contains("Retention keeps that snapshot", gap.Text("reason"));
+        var named = Regex.Match(gap.Text("reason")!, "after snapshot ([0-9a-f]{8})").Groups[1].Value;
+        var copied = JsonElement.Parse(await _far.RunAsync("snapshots", "--json"))[1].Text("id")![..8];
+        Assert.Contains($"Here it is {copied}", await dev.RunAsync(3, ["ls", named, "--vault", _far.Name, "--json"]));
+
+        var command = gap.Text("command")!.Split(' ')[1..];
         Assert.Contains("3 restore points", await dev.RunAsync(0, [.. command, "--dry-run"]));
         Assert.Single(await GapsAsync("suspect-change"));
 
@@ -182,6 +187,23 @@ public sealed class CopiedPolicyTests(DevService dev) : IClassFixture<DevService
         var newest = JsonElement.Parse(await vault.RunAsync("snapshots", "--json")).EnumerateArray().Last();
         File.Delete(Path.Join(vault.Location, "snapshots", newest.GetProperty("id").GetString()));
     }
+
+    private async Task ApplyAsync(int last) =>
+        await dev.RunAsync(
+            0,
+            ["apply", "-f", "-", "--yes"],
+            $$"""
+            kind: Policy
+            name: {{_name}}
+            user: {{Environment.UserName}}
+            items: [{ directory: {{Data}} }]
+            vaults: [{{_first.Name}}]
+            copies: [{ vault: {{_far.Name}}, schedule: 0 3 29 2 *, rpo: 2d, retention: { keep: { last: 2 } } }]
+            schedule: 0 2 29 2 *
+            retention: { keep: { last: {{last}} } }
+            rpo: 26h
+            """
+        );
 
     private async Task BackUpAsync(int times)
     {

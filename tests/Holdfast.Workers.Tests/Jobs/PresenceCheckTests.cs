@@ -72,6 +72,19 @@ public sealed class PresenceCheckTests
     }
 
     [Fact]
+    public void A_loss_holds_the_prune_for_two_weeks_also_if_its_policy_is_deleted()
+    {
+        Compare(Files(1), Files(2));
+        Compare(Files(2));
+        _claims = [];
+
+        Assert.Equal("files-1 Missing", Compare(Files(2)));
+        Assert.Equal(TimeOf(Today + 14), _list!.DataKeptUntil(_now));
+        _now = TimeOf(Today + 14);
+        Assert.Equal("", Compare(Files(2)));
+    }
+
+    [Fact]
     public void A_held_point_is_missed_whatever_the_rules_say()
     {
         Compare(Files(1) with { Tags = [ReservedTags.Hold] }, Files(2), Files(3));

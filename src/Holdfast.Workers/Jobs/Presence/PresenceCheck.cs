@@ -117,8 +117,15 @@ internal sealed class PresenceCheck
             return [];
         var snapshots = all.Where(snapshot => snapshot.DeleteAfter() is null).Concat(gone.Select(ToSnapshot));
         var whole = new VaultRetention([.. snapshots.OrderBy(one => one.Time)], _context, _now, _zone);
-        var kept = CountedIn(whole).Select(point => point.Id).Except(whole.FindExpired(_claims)).ToHashSet();
-        var suspects = gone.FindAll(point => kept.Contains(point.Id));
+        var counted = CountedIn(whole).Select(point => point.Id).ToHashSet();
+        var kept = counted.Except(whole.FindExpired(_claims)).ToHashSet();
+
+        // Deleting a policy does not accept its losses.
+        var suspects = gone.FindAll(point =>
+            counted.Contains(point.Id)
+                ? kept.Contains(point.Id)
+                : point.IsMissing && _now < point.Since + ExpectedPoints.HoldPeriod
+        );
         if (!suspects.Exists(point => point.IsPresent))
             return suspects;
 

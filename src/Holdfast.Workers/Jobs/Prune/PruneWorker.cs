@@ -105,7 +105,7 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         return
             check.Compare(ExpectedPointsDocument.Decode(known.Expected), vaultId, all).DataKeptUntil(now) is { } until
             ? $"No space is freed before {TimeText.Of(until)}, because restore points were removed outside Holdfast. "
-                + "Restore them, or run 'holdfast vault accept-loss VAULT'."
+                + "Restore them, or give them up with 'holdfast vault accept-loss'."
             : null;
     }
 

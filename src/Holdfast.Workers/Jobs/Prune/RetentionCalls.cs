@@ -75,11 +75,11 @@ internal static class RetentionCalls
             check.Compare(
                 before,
                 vault.Repository.Config.Id,
-                await SnapshotFiles.ListAsync(vault.Repository, ThrowUnlessGone, stop)
+                await SnapshotFiles.ListAsync(vault.Repository, Rethrow, stop)
             );
 
-        // A damaged file is a matter for the check, which can heal it.
-        static void ThrowUnlessGone(VaultFile file, HoldfastException error) => throw error;
+        // A damaged file is a matter for the check. Without a callback, one that was just forgotten would throw too.
+        static void Rethrow(VaultFile file, HoldfastException error) => throw error;
     }
 
     private static async Task<ExpiryCount> ExpireAsync(
