@@ -15,7 +15,13 @@ public sealed class OffsiteTests : OffsiteTest
     {
         await using var server = await StartAsync(isAppendOnly);
         var machine = await EnrollAsync();
-        var snapshots = await BackUpAsync(machine, days: 3);
+        List<string> snapshots = [];
+        for (var day = 0; day < 3; day++)
+        {
+            snapshots.Add(await machine.BackUpAsync($"day {day}"));
+            Advance(days: 1);
+            await Server.Maintenance.CopyAsync(default); // Snapshots that are copied together share their packs.
+        }
 
         await PruneAsync();
         await Server.Maintenance.CopyAsync(default);

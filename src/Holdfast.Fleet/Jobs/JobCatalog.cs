@@ -60,6 +60,8 @@ internal sealed class JobCatalog
                 .Select(job => job.Offsite.GetValueOrDefault(vault.Location)),
         ];
 
+    public bool HasRulesAt(Machine machine, JobVault vault) => RulesAt(machine, vault).Exists(one => one is not null);
+
     public void Replace(FleetJobList list)
     {
         var jobs = Validate(list);

@@ -84,7 +84,7 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
         await using var held = await VaultLock.ShareAsync(vault, TimeProvider.System, stop);
         await vault.LoadIndexAsync(stop);
         vault.ConfirmPacks(warn: null, fleet.Options.Time);
-        var hasRules = fleet.Jobs.RulesAt(machine, target).Exists(rules => rules is not null);
+        var hasRules = fleet.Jobs.HasRulesAt(machine, target);
         var stamps = hasRules ? await CopyStamp.ListAsync(vault, machine.Record.Id, stop) : [];
 
         // Only now, so that waiting for the off-site vault delays no prune or repair.

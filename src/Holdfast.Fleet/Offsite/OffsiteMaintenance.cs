@@ -44,7 +44,7 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
 
             // The copy compares all snapshots, and replaces any that the off-site vault has lost. A request would not
             // wait for the copy's window.
-            var hasRules = fleet.Jobs.RulesAt(machine, target).Exists(rules => rules is not null);
+            var hasRules = fleet.Jobs.HasRulesAt(machine, target);
             machine.UpdateCopy(target, record =>
                 record with
                 {
@@ -109,6 +109,8 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
 
     private async Task<int> MergeLogsAsync(VaultRepository vault, CancellationToken stop)
     {
+        if (!fleet.Jobs.HasRulesAt(machine, target))
+            return 0;
         var (plan, present) = (OffsitePlan.Of(fleet, machine, target), OnServer());
         var merge = new LogMerge(vault, Log, TimeProvider.System)
         {

@@ -71,8 +71,6 @@ public static class SnapshotFiles
         var named = damaged.FirstOrDefault(one => choice.Names(one.File.Name)).Error;
         if (named is not null && !all.Any(snapshot => choice.Names(snapshot.Id))) throw named;
         foreach (var (file, error) in damaged) unreadable(file, error);
-        if (!choice.IsLatest && !all.Any(snapshot => choice.Names(snapshot.Id)))
-            return choice.Find(await ListAsync(vault, (_, _) => { }, cancellationToken), filter); // Names its copy.
         return choice.Find(all, filter);
     }
 
