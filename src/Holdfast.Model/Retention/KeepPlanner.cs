@@ -23,7 +23,7 @@ public static class KeepPlanner
         if (rules.IsEmpty)
             return [.. all.Select(point => new PointDecision(point, ["policy is empty"]))];
 
-        var counted = DecideCounted(all.FindAll(point => WhyUncounted(point) is null), rules);
+        var counted = DecideCounted(all.FindAll(point => WhyUncounted(point) is null), rules, FindOpenChanges(all));
         var next = 0;
         return [.. all.Select(point => WhyUncounted(point) is { } reason ? new(point, [reason]) : counted[next++])];
 
@@ -42,19 +42,30 @@ public static class KeepPlanner
             yield return "legal hold";
     }
 
+    private static HashSet<Suspicion?> FindOpenChanges(List<RestorePoint> points)
+    {
+        var accepted = points.Max(point => point.AcceptedChange);
+        return [.. points.Select(point => point.Suspicion).Where(change => change?.IsOpen(accepted) == true)];
+    }
+
     /// <param name="points">The newest first.</param>
-    private static List<PointDecision> DecideCounted(List<RestorePoint> points, KeepRules rules)
+    private static List<PointDecision> DecideCounted(
+        List<RestorePoint> points,
+        KeepRules rules,
+        HashSet<Suspicion?> openChanges
+    )
     {
         var matches = Match(points, rules);
         var reasons = matches.ConvertAll(match => match.ToList());
         KeepAmong(point => !point.LacksData, "last complete snapshot", "among complete ones");
         KeepAmong(point => point.IsSound, "last undamaged snapshot", "among undamaged ones");
-        var accepted = points.Max(point => point.AcceptedChange);
-        KeepAmong(
-            point => point.IsSound && point.Suspicion?.IsOpen(accepted) != true,
-            "last snapshot before a suspect change",
-            "among those before a suspect change"
-        );
+        foreach (var change in openChanges)
+            KeepBefore(change!);
+        if (
+            points.Max(point => point.AcceptedChange) is { } accepted
+            && points.Exists(one => one.Suspicion is not null)
+        )
+            KeepOne(point => point.AcceptedChange == accepted, "records an accepted change");
 
         // Also per source: with one file that is never readable, or one source that is gone, no point is complete.
         foreach (var source in points.SelectMany(point => point.MissedSources).Distinct())
@@ -84,6 +95,31 @@ public static class KeepPlanner
 
         List<int> Where(Predicate<RestorePoint> isGood) =>
             [.. Enumerable.Range(0, points.Count).Where(number => isGood(points[number]))];
+
+        // A later point has no mark if it was adopted or made by restic, and may be encrypted all the same.
+        void KeepBefore(Suspicion change)
+        {
+            // Known damage only adds to what is kept, so that a copy or a listing, which lack it, never expect more.
+            foreach (var isGood in (Predicate<RestorePoint>[])[point => !point.LacksData, point => point.IsSound])
+            {
+                bool IsUnmarked(RestorePoint point) => isGood(point) && !openChanges.Contains(point.Suspicion);
+                var oldest = points.FindLast(IsUnmarked);
+                KeepAmong(
+                    point => IsUnmarked(point) && (point.Time <= change.Since || point.Id == oldest!.Id),
+                    "last snapshot before a suspect change",
+                    "among those before a suspect change"
+                );
+            }
+
+            KeepOne(point => point.Suspicion == change, "records a suspect change");
+        }
+
+        // Only snapshots record a change or its acceptance, and the next run must know of them too.
+        void KeepOne(Predicate<RestorePoint> isRecord, string reason)
+        {
+            if (Where(isRecord) is [var newest, ..] all && all.TrueForAll(number => reasons[number].Count == 0))
+                reasons[newest].Add(reason);
+        }
 
         // Applies the rules to the good points alone, and keeps the newest of them if a worse one follows it.
         void KeepAmong(Predicate<RestorePoint> isGood, string lastReason, string qualifier)

@@ -147,7 +147,9 @@ public sealed class RetentionPlanner
         foreach (var path in past.SelectMany(point => point.Paths).Except(past.FirstOrDefault()?.Paths ?? []))
         {
             var having = past.FindAll(point => point.Paths.Contains(path));
-            reasons.TryAdd((having.Find(point => point.IsSound) ?? having[0]).Id, $"last snapshot of {path}");
+            var complete = having.Find(point => !point.LacksData) ?? having[0];
+            reasons.TryAdd(complete.Id, $"last snapshot of {path}");
+            reasons.TryAdd((having.Find(point => point.IsSound) ?? complete).Id, $"last undamaged snapshot of {path}");
         }
 
         return new PointGroup(data, KeepPlanner.Decide(points, rules, _now)).AlsoKeep(point =>
