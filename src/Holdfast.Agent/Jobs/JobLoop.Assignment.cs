@@ -57,7 +57,7 @@ internal sealed partial class JobLoop
         foreach (var name in PresenceScope.VaultsOf(options).Select(ExpectedPointsDocument.NameOf))
             lists.Add(ExpectedPointsDocument.DataOf(await _desk.Jobs.FindDocumentAsync(name, _abandoned.Token)));
         return _desk.Feed.Current is { } state
-            ? PresenceScope.AddTo(assignment, options, state.View, lists, _desk.Time.GetUtcNow())
+            ? PresenceScope.AddTo(assignment, options, state.View, lists)
             : assignment;
     }
 

@@ -7,7 +7,6 @@ using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Model.Presence;
-using Holdfast.Model.Retention;
 
 namespace Holdfast.Agent.Jobs;
 
@@ -16,9 +15,6 @@ internal static class PresenceScope
 {
     // More would not fit into an assignment. A job then keeps the data of only the first items' vanished points.
     private const int MaxClaims = 2000;
-
-    // The management service lists a vault at least hourly.
-    private static readonly TimeSpan RecentForget = TimeSpan.FromHours(2);
 
     /// <summary>Returns the locations whose lists <see cref="AddTo"/> needs for a job.</summary>
     public static IEnumerable<string> VaultsOf(JobOptions? job) =>
@@ -34,23 +30,36 @@ internal static class PresenceScope
         WorkerAssignment assignment,
         JobOptions? job,
         ClusterView view,
-        IReadOnlyList<byte[]?> lists,
-        DateTimeOffset now
+        IReadOnlyList<byte[]?> lists
     )
     {
         if (job is PruneJob prune && lists[0] is { } expected)
         {
-            var known = ContextOf(view, prune.Vault.Location, expected, now);
-            return assignment with { Presence = known with { Claims = [.. known.Claims.Take(MaxClaims)] } };
+            var known = ContextOf(view, prune.Vault.Location, expected);
+            return assignment with
+            {
+                Presence = known with
+                {
+                    Claims = [.. known.Claims.Take(MaxClaims)],
+                    Forgotten = [.. known.Forgotten.Take(JobLedger.MaxForgotten)],
+                },
+            };
         }
 
-        if (job is not CopyJob { Host: { } host })
+        if (job is not CopyJob { Host: { } host } copy)
             return assignment;
         var lastCopy = RunsOf(view, assignment.Job)
             .Where(run => run.State == JobState.Completed)
             .Max(run => run.Started);
         var (target, source) = (ExpectedPointsDocument.Decode(lists[0]), ExpectedPointsDocument.Decode(lists[1]));
-        return ForCopy(assignment, host, target, source, lastCopy);
+        var bases =
+            from backup in JobsIn(view, copy.Source.Location)
+            where backup.Options is DatabaseJob { Settings.Type: not "log" } database && database.Name == host
+            where backup.Policy == PolicyJobKeys.PolicyIdOf(assignment.Properties)
+            from run in backup.Ledger.Runs
+            where run.Snapshot is not null && run.Ended > lastCopy
+            select run.Snapshot!;
+        return ForCopy(assignment with { NewBaseBackups = [.. bases] }, host, target, source, lastCopy);
     }
 
     /// <param name="lastCopy">The start of the job's last completed run.</param>
@@ -82,35 +91,43 @@ internal static class PresenceScope
             ];
     }
 
-    public static PresenceContext ContextOf(ClusterView view, string vault, byte[]? expected, DateTimeOffset now)
+    public static PresenceContext ContextOf(ClusterView view, string vault, byte[]? expected)
     {
         var digest = new JobVault(vault, "").Digest();
-        var jobs = (
-            from role in view.Roles.Values
-            let resource = PolicyJobKeys.JobOf(role.Value)
-            where resource?.Text("vault") is { } location && new JobVault(location, "").Digest() == digest
-            let name = role.Value.Name.Value
-            select (Options: JobKinds.OptionsOf(name, resource), Runs: RunsOf(view, name), Keys: resource.Properties)
-        ).ToList();
-        var forgets =
-            from job in jobs
-            where job.Keys.ContainsKey("remove-after") && job.Runs.Any(run => !(now - run.Ended > RecentForget))
-            let prune = job.Options as PruneJob
-            where prune is not null
-            select new RetentionClaim(null, prune.Host) { Keep = prune.Keep };
+        var jobs = JobsIn(view, vault).ToList();
+        var listed = ExpectedPointsDocument.Decode(expected)?.Points.Select(point => point.Id) ?? [];
         var logs =
             from job in jobs
             where job.Options is DatabaseJob { Settings.Type: "log" }
-            from run in job.Runs
+            from run in job.Ledger.Runs
             where run is { State: JobState.Completed, Snapshot: not null, Started: not null }
             where run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == digest
             group run.Started!.Value by ((DatabaseJob)job.Options!).Name;
         return new(
             expected,
-            [.. RetentionScope.ClaimsIn(view, vault), .. forgets],
+            [.. RetentionScope.ClaimsIn(view, vault)],
             logs.ToDictionary(same => same.Key, same => same.Max()),
-            [.. view.Ledgers.Values.SelectMany(ledger => ledger.Value.FindLate())]
+            [.. view.Ledgers.Values.SelectMany(ledger => ledger.Value.FindLate())],
+            [.. jobs.SelectMany(job => job.Ledger.Forgotten).Intersect(listed)]
         );
+    }
+
+    private static IEnumerable<(JobOptions? Options, string? Policy, JobLedger Ledger)> JobsIn(
+        ClusterView view,
+        string vault
+    )
+    {
+        var digest = new JobVault(vault, "").Digest();
+        return from role in view.Roles.Values
+            let resource = PolicyJobKeys.JobOf(role.Value)
+            where resource?.Text("vault") is { } location && new JobVault(location, "").Digest() == digest
+            let ledger = view.Ledgers.GetValueOrDefault(role.Value.Name).Value
+            where ledger is not null
+            select (
+                JobKinds.OptionsOf(ledger.Job.Value, resource),
+                PolicyJobKeys.PolicyIdOf(resource.Properties),
+                ledger
+            );
     }
 
     private static ImmutableArray<JobRun> RunsOf(ClusterView view, string job) =>

@@ -172,6 +172,11 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
             case WorkerMessage.Claim claim:
                 await ClaimAsync(claim.Snapshot, abandoned);
                 break;
+            case WorkerMessage.Forget forget:
+                var refusal = await RecordAsync(
+                    now => desk.Jobs.ForgetAsync(job, owner, run, attempt, forget.Points, now, abandoned), abandoned);
+                Answer(new WorkerAnswer(null, Granted: refusal is null, refusal, forget.Number));
+                break;
             case WorkerMessage.Party { Name: var name }:
                 var cluster = desk.Feed.Current?.View.Settings?.Id;
                 var ended = await LockOwners.FindEndedAsync(name, cluster, desk.Jobs, desk.Time, abandoned);
@@ -205,17 +210,29 @@ internal sealed class WorkerRun(JobDeskContext desk, RoleName job, JobOwner owne
 
     private async Task ClaimAsync(string snapshot, CancellationToken abandoned)
     {
+        var refusal = await RecordAsync(
+            now => desk.Jobs.ClaimAsync(job, owner, run, attempt, snapshot, now, abandoned), abandoned);
+        if (refusal is not null)
+        {
+            var text = $"Attempt {attempt.Number} of run {run} of job {job} is not allowed to write snapshot "
+                + $"{snapshot}: {refusal}";
+            desk.Journal.Add("job.claim-refused", text, job.Value, epoch: attempt.Epoch.ToString());
+        }
+
+        Answer(new WorkerAnswer(snapshot, Granted: refusal is null, refusal));
+    }
+
+    /// <returns>Why the change was refused; null if it was recorded.</returns>
+    private async Task<string?> RecordAsync(Func<DateTimeOffset, Task<JobOutcome>> change, CancellationToken abandoned)
+    {
         while (true)
         {
-            switch (await desk.Jobs.ClaimAsync(job, owner, run, attempt, snapshot, desk.Time.GetUtcNow(), abandoned))
+            switch (await change(desk.Time.GetUtcNow()))
             {
                 case JobOutcome.Recorded:
-                    Answer(new WorkerAnswer(snapshot, Granted: true));
-                    return;
+                    return null;
                 case JobOutcome.Refused refused:
-                    desk.Journal.Add("job.claim-refused", $"Attempt {attempt.Number} of run {run} of job {job} is not allowed to write snapshot {snapshot}: {refused.Reason}", job.Value, epoch: attempt.Epoch.ToString());
-                    Answer(new WorkerAnswer(snapshot, Granted: false, refused.Reason));
-                    return;
+                    return refused.Reason;
             }
 
             await Task.Delay(AskAgain, desk.Time, abandoned); // Nobody knows; the worker waits as long as its lease lives.

@@ -134,7 +134,7 @@ internal sealed class NodeLook(
         var context = RetentionScope.ContextOf(cluster, Vault.Location, job: null, now) with
         {
             Claims = null,
-            Presence = PresenceScope.ContextOf(cluster, Vault.Location, look.Expected, now),
+            Presence = PresenceScope.ContextOf(cluster, Vault.Location, look.Expected),
         };
         return CallAsync(RetentionHelpers.ComparePoints, new(Vault, context));
     }

@@ -15,6 +15,12 @@ public sealed record JobLedger
     /// <summary>How many requests may wait.</summary>
     public const int RequestsKept = 10;
 
+    /// <summary>How many forgotten restore points one run records.</summary>
+    public const int MaxForgotten = 5000;
+
+    // Those of earlier runs matter only while their vault is not listed.
+    private const int EarlierForgotten = 100;
+
     /// <summary>Gets the job.</summary>
     public required RoleName Job { get; init; }
 
@@ -33,6 +39,10 @@ public sealed record JobLedger
     /// <summary>Gets the rows, newest first, at most <see cref="RowsKept"/>.</summary>
     public ImmutableArray<JobRun> Runs { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets the short IDs of the restore points that its last runs set out to forget (ADR 166).</summary>
+    [Upgrades.SinceFormat(5)]
+    public ImmutableArray<string> Forgotten { get; init => field = value.IsDefault ? [] : value; } = [];
+
     /// <summary>Gets the run that is not over; null when there is none. There is never more than one.</summary>
     public JobRun? Open => Runs.FirstOrDefault(run => run.IsOpen);
 
@@ -45,13 +55,17 @@ public sealed record JobLedger
     /// <summary>The ledger of a job that nothing is known of: it is due from now on.</summary>
     public static JobLedger New(RoleName job, DateTimeOffset now) => new() { Job = job, Handled = now };
 
+    public JobLedger WithForgotten(IReadOnlyList<string> points) =>
+        this with { Forgotten = [.. Forgotten.Except(points).TakeLast(EarlierForgotten), .. points] };
+
     /// <summary>Finds a run.</summary>
     public JobRun? Find(string id) => Runs.FirstOrDefault(run => run.Id == id);
 
     /// <inheritdoc/>
     public bool Equals(JobLedger? other) =>
         other is not null && Job == other.Job && Handled == other.Handled && Hold == other.Hold && Cancelled == other.Cancelled
-        && Requests.SequenceEqual(other.Requests) && Runs.SequenceEqual(other.Runs);
+        && Requests.SequenceEqual(other.Requests) && Runs.SequenceEqual(other.Runs)
+        && Forgotten.SequenceEqual(other.Forgotten);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Job, Handled, Runs.Length);

@@ -48,6 +48,14 @@ public static class LedgerRules
         return Changed(ledger, row with { Claimed = snapshot, Superseded = superseded });
     }
 
+    /// <summary>An attempt is about to forget restore points.</summary>
+    public static LedgerVerdict Forget(
+        this JobLedger ledger, string id, RunAttempt attempt, IReadOnlyList<string> points)
+    {
+        if (WhyNot(ledger, id, attempt, out _) is { } refusal) return refusal;
+        return new LedgerVerdict.Changed(ledger.WithForgotten(points));
+    }
+
     /// <summary>An attempt ended with a result.</summary>
     public static LedgerVerdict Finish(this JobLedger ledger, string id, RunAttempt attempt, JobResult result, RetryPolicy retries, DateTimeOffset now)
     {

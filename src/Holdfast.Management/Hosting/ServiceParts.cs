@@ -70,11 +70,10 @@ internal sealed class ServiceParts : IAsyncDisposable
         // What is protected.
         var vaults = new VaultDesk(agent, documents, _follower, _repository, time);
         var format = new FormatGuard(agent);
-        var presence = new PresenceStore(documents, vaults, format, time);
         var probes = new VaultWatch(agent, vaults, _follower, format, time);
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
         var policies = _policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format,
-            presence, schema);
+            schema);
         var policyJobs = new PolicyJobService(agent, policies, vaults, format, _fleet, _repository);
         var keeper = new PolicyKeeper(policies, policyJobs, time, loggers.CreateLogger<PolicyKeeper>());
         var expiry = new Histories.RetentionPreviews(agent, policies, vaults, probes, _follower, format, time);
@@ -108,6 +107,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
         var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());
         var acceptances = new AcceptanceStore(documents);
+        var presence = new PresenceStore(documents, vaults, format, time);
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
         var coverage = _coverage = new CoverageWatch(agent, topology,
             new VaultLister(vaults, probes, presence, _repository, time), policies, vaults, fleetWatch, acceptances,

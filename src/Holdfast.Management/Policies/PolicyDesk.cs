@@ -19,7 +19,7 @@ namespace Holdfast.Management.Policies;
 
 /// <summary>The policies: kept as documents, and as the jobs that they are compiled into. The jobs are roles of the cluster, so protection goes on without this service.</summary>
 internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFollower follower, MachineWatch machines,
-    VaultDesk vaults, FleetLink fleet, Recoveries.FormatGuard format, PresenceStore presence, IDeclarationSchema schema)
+    VaultDesk vaults, FleetLink fleet, Recoveries.FormatGuard format, IDeclarationSchema schema)
     : IDisposable
 {
     public const string Document = "policies";
@@ -253,20 +253,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var changesFleet = batch.Policies.Concat(All.Where(policy => ids.Contains(policy.Identity)))
             .Any(policy => policy.Fleet is not null);
         var names = string.Join(", ", batch.Policies.Select(policy => policy.Name).Order(StringComparer.Ordinal));
-        await presence.CompareBeforeChangeAsync(VaultsWithNewRules(batch), cancellationToken);
         await StoreAsync(batch, by.Did($"set policy {names}"), cancellationToken);
         await SaveAsync(batch.Histories, audit: null, cancellationToken);
         var applied = batch.Declaration.Length == 0 ? new ApplyResponse([]) : await ApplyAsync(batch.Declaration, dryRun: false, by.Caller, cancellationToken);
         await RetireAsync(batch.Retiring, by, cancellationToken);
         return (applied, changesFleet ? FleetPolicyReport.Delay(await fleet.SyncAsync(cancellationToken)) : null);
     }
-
-    private IEnumerable<string> VaultsWithNewRules(PolicyBatch batch) =>
-        from before in All
-        join after in batch.Policies on before.Identity equals after.Identity
-        from vault in before.AllVaults
-        where !before.RetentionIn(vault).Keep.SequenceEqual(after.RetentionIn(vault).Keep)
-        select vault;
 
     private async Task RequireFormatAsync(PolicyBatch batch, CancellationToken cancellationToken)
     {

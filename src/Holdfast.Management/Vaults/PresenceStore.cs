@@ -14,8 +14,6 @@ internal sealed class PresenceStore(Documents documents, VaultDesk vaults, Forma
     // New points alone are saved at most at this rate, because every node receives each change of the store.
     private const double BytesPerSecond = 5000;
 
-    private static readonly TimeSpan ChangeDelay = TimeSpan.FromSeconds(10);
-
     private readonly ConcurrentDictionary<string, Entry> _entries = new();
 
     /// <summary>Returns the list of the last comparison; null if there was none.</summary>
@@ -39,27 +37,6 @@ internal sealed class PresenceStore(Documents documents, VaultDesk vaults, Forma
             var result = await vaults.LookAsync(RetentionHelpers.ComparePoints, vault, node: null, request, token);
             entry.Fingerprint = fingerprint;
             return result.Expected;
-        }
-    }
-
-    /// <summary>
-    /// Compares the vaults whose rules are about to change. Otherwise, what a prune has expired under rules that no
-    /// listing saw would count as missing. It waits only briefly, and a vault that is away does not stop the change.
-    /// </summary>
-    public async Task CompareBeforeChangeAsync(IEnumerable<string> names, CancellationToken token)
-    {
-        using var limit = new CancellationTokenSource(ChangeDelay, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, token);
-        try
-        {
-            var watched = vaults.All.Where(vault => names.Contains(vault.Name) && Of(vault) is not null).ToList();
-            watched.ForEach(vault => EntryOf(vault).Saved = default);
-            await Task.WhenAll(watched.Select(vault => CompareAsync(vault, fingerprint: null, either.Token)));
-        }
-        catch (Exception error)
-            when (error is HoldfastException or OperationCanceledException && !token.IsCancellationRequested)
-        {
-            // The next listing reports the vault's problem.
         }
     }
 

@@ -35,20 +35,28 @@ public sealed record DatabaseFacts
     /// <summary>Reads them; null when the snapshot is of no database, or of a type that this version does not know.</summary>
     public static DatabaseFacts? Of(Snapshot snapshot)
     {
-        Dictionary<string, string> own = new(StringComparer.Ordinal);
+        if (snapshot.Facts.Unknown.Count == 0) return null;
+        string? engine = null, id = null, name = null, typeText = null, version = null;
         List<KeyValuePair<string, string>> details = [];
-        foreach (var entry in snapshot.Facts.Unknown.Where(entry => entry.StartsWith(Prefix, StringComparison.Ordinal)))
+        foreach (var entry in snapshot.Facts.Unknown)
         {
             var equals = entry.IndexOf('=', StringComparison.Ordinal);
-            if (equals < 0) continue;
-            var key = entry[Prefix.Length..equals];
-            var value = Uri.UnescapeDataString(entry[(equals + 1)..]);
-            if (key is "engine" or "id" or "name" or "type" or "version") own[key] = value;
-            else details.Add(new(key, value));
+            if (equals < 0 || !entry.StartsWith(Prefix, StringComparison.Ordinal)) continue;
+            var value = Uri.UnescapeDataString(entry.AsSpan(equals + 1));
+            switch (entry.AsSpan(Prefix.Length..equals))
+            {
+                case "engine": engine = value; break;
+                case "id": id = value; break;
+                case "name": name = value; break;
+                case "type": typeText = value; break;
+                case "version": version = value; break;
+                case var key: details.Add(new(key.ToString(), value)); break;
+            }
         }
 
-        return own.TryGetValue("engine", out var engine) && own.TryGetValue("id", out var id) && own.TryGetValue("name", out var name) && TypeOf(own.GetValueOrDefault("type")) is { } type
-            ? new() { Engine = engine, Id = id, Name = name, Type = type, Version = own.GetValueOrDefault("version", ""), Details = details } : null;
+        return engine is not null && id is not null && name is not null && TypeOf(typeText) is { } type
+            ? new() { Engine = engine, Id = id, Name = name, Type = type, Version = version ?? "", Details = details }
+            : null;
     }
 
     /// <summary>As entries of a snapshot's facts.</summary>

@@ -35,6 +35,11 @@ public sealed class JobRegistry(ClusterRegistry registry)
     public Task<JobOutcome> ClaimAsync(RoleName job, JobOwner owner, string run, RunAttempt attempt, string snapshot, DateTimeOffset now, CancellationToken cancellationToken) =>
         ChangeAsync(job, owner, now, ledger => ledger.Claim(run, attempt, snapshot), null, cancellationToken);
 
+    /// <summary>Records the restore points that an attempt is about to forget.</summary>
+    public Task<JobOutcome> ForgetAsync(RoleName job, JobOwner owner, string run, RunAttempt attempt,
+        IReadOnlyList<string> points, DateTimeOffset now, CancellationToken cancellationToken) =>
+        ChangeAsync(job, owner, now, ledger => ledger.Forget(run, attempt, points), null, cancellationToken);
+
     /// <summary>Remembers how far an attempt is.</summary>
     public Task<JobOutcome> CheckpointAsync(RoleName job, JobOwner owner, JobCheckpoint checkpoint, CancellationToken cancellationToken) =>
         ChangeAsync(job, owner, checkpoint.At, ledger => ledger.Find(checkpoint.Run) is { IsOpen: true } row && row.Attempt == checkpoint.Attempt ? new LedgerVerdict.Already()

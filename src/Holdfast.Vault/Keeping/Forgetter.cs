@@ -23,7 +23,7 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     public bool ToleratesDamage { get; init; }
 
     /// <summary>Gets the callback for the first decision of a run, before anything is removed.</summary>
-    public Action<SnapshotInventory>? OnPlanned { get; init; }
+    public Func<SnapshotInventory, ForgetPlan, Task>? OnPlanned { get; init; }
 
     /// <summary>Gets the callback for each snapshot that was removed, and whether it went to the trash.</summary>
     public Action<Snapshot, bool>? OnRemoved { get; init; }
@@ -47,7 +47,8 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     {
         vault.Locking.RequireEnabled();
         var plan = await PlanAsync(token);
-        OnPlanned?.Invoke(Inventory);
+        if (OnPlanned is { } planned)
+            await planned(Inventory, plan);
         try
         {
             while (RemovalsOf(plan).Any(IsPending))

@@ -71,10 +71,18 @@ internal sealed class WorkerTalk(WorkerEnvironment environment)
 
     /// <summary>Tells how far it is and waits until that is recorded, however long the store is away: what was only told may be lost with the node.</summary>
     /// <exception cref="HoldfastException">Code <c>worker.late</c>: another attempt is at the run.</exception>
-    public async Task CheckpointAsync(JsonElement data, CancellationToken stop)
+    public Task CheckpointAsync(JsonElement data, CancellationToken stop) =>
+        RecordAsync(number => new WorkerMessage.Checkpoint(data, number), stop);
+
+    /// <summary>Reports the restore points that it is about to forget, and waits until they are recorded.</summary>
+    /// <exception cref="HoldfastException">Code <c>worker.late</c>: another attempt is at the run.</exception>
+    public Task ForgetAsync(IReadOnlyList<string> points, CancellationToken stop) =>
+        RecordAsync(number => new WorkerMessage.Forget(number, points), stop);
+
+    private async Task RecordAsync(Func<int, WorkerMessage> message, CancellationToken stop)
     {
         var number = Interlocked.Increment(ref _told);
-        Say(new WorkerMessage.Checkpoint(data, number));
+        Say(message(number));
         await UntilAsync(() => _late is { } reason ? throw Late("Nothing more was saved", reason) : _recorded >= number || _isOver, stop);
     }
 

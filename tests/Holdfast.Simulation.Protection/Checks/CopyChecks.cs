@@ -17,9 +17,12 @@ internal sealed class CopyChecks(World world, Record record)
             vault.Expired[id] = (custody, custody.Rules);
     }
 
-    public void CheckCopied(Job job, MemoryVault target, List<SnapshotFile> copied)
+    public void CheckCopied(Job job, MemoryVault source, MemoryVault target, List<SnapshotFile> copied)
     {
+        // After a loss in the first vault, an encryption can make an expired backup the last good one there.
         var custody = CustodyOf(job, target);
+        if (custody?.Source.IsEncrypted == true && source.Lost.Count > 0)
+            copied = copied.FindAll(file => file.Backup.IsEncrypted);
         if (
             copied.Find(file => target.Expired.GetValueOrDefault(file.Backup.Id) == (custody, custody?.Rules))
                 is { } again

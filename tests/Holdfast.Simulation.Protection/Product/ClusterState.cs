@@ -16,6 +16,7 @@ internal sealed class ClusterState(World world)
     private const int RunsKept = 5;
 
     private readonly Dictionary<string, ImmutableArray<RunInfo>> _runs = [];
+    private readonly Dictionary<RoleName, JobLedger> _forgotten = [];
 
     public CachingSchema Schema { get; } = new();
 
@@ -40,6 +41,12 @@ internal sealed class ClusterState(World world)
 
     public void AddRun(string job, RunInfo run) => _runs[job] = [run, .. RunsOf(job).Take(RunsKept - 1)];
 
+    public JobLedger LedgerOf(Job job) =>
+        _forgotten.GetValueOrDefault(job.Role.Name) ?? JobLedger.New(job.Role.Name, world.Now);
+
+    public void AddForgotten(Job job, List<string> points) =>
+        _forgotten[job.Role.Name] = LedgerOf(job).WithForgotten(points);
+
     public void Apply(string yaml)
     {
         if (yaml.Length == 0)
@@ -61,6 +68,7 @@ internal sealed class ClusterState(World world)
     public void Delete(IEnumerable<string> jobs)
     {
         var names = jobs.Select(job => new RoleName(job)).ToList();
+        names.ForEach(name => _forgotten.Remove(name));
         names.ForEach(name => _runs.Remove(name.Value));
         View = View with
         {

@@ -28,7 +28,7 @@ internal sealed class CopyRunner(Site site, ClusterView view, Job job)
         var plan = CopyPlan.Of(_options, assignment, offered, present, _world.Now, TimeZoneInfo.Utc, withheld);
         var wanted = plan.Wanted.Take(kill?.Next(plan.Wanted.Count) ?? plan.Wanted.Count).ToList();
         var copied = Transfer(wanted, source, target);
-        site.CopyChecks.CheckCopied(job, target, copied);
+        site.CopyChecks.CheckCopied(job, source, target, copied);
         site.Counts.Copied += copied.Count;
         if (assignment.CopyBack is { } vanished && vanished.VaultId == source.Id)
         {

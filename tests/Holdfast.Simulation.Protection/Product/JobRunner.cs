@@ -3,10 +3,12 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Worlds;
 using Holdfast.Vault.Keeping;
+using Holdfast.Workers.Jobs;
 
 namespace Holdfast.Simulation.Protection.Product;
 
@@ -98,13 +100,8 @@ internal sealed class JobRunner(Site site)
         var entries = vault.Files.Where(file => file.IsLive).Select(file => file.Entry).OfType<DatabaseSnapshot>();
         if (new LogBackupResult(null, [], null).With([.. entries], damage: null).SecuredUntil is { } until)
             figures[DatabaseJob.SecuredUntilFigure] = until.ToUnixTimeMilliseconds();
-        var chain = vault
-            .Files.Where(file => file.IsLive && !file.Backup.IsOfOtherCluster)
-            .Select(file => file.Backup)
-            .Where(backup => backup.Source == source && backup.Generation == source.Generation)
-            .ToLookup(backup => backup.IsLog);
-        return chain[false].MaxBy(backup => backup.LastSegment) is not { } newest
-            || LogReplay.Reach([newest], chain[true]).Contains(log);
+        return WalGaps.FindInVault([.. entries.Where(entry => entry.Facts.Id == SnapshotWriter.SystemIdOf(log))])
+            is null;
     }
 
     private static bool Check(MemoryVault vault, Dictionary<string, long> figures)
@@ -132,6 +129,8 @@ internal sealed class JobRunner(Site site)
     {
         var snapshots = vault.Files.ConvertAll(file => file.Snapshot);
         var plan = site.Prunes.Plan(_view, job, snapshots, _world.RunsRelease);
+        if (site.Presence.Of(vault) is not null && PresenceCheck.ForgottenBy(plan) is [_, ..] points)
+            site.Cluster.AddForgotten(job, points);
         var forgotten = plan.Forget.Where(_ => kill?.Next(2) != 0).Select(snapshot => snapshot.Id).ToHashSet();
         var purged = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
         site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged);

@@ -31,6 +31,12 @@ internal sealed class PresenceLists(Site site)
         var known = site.Prunes.PresenceIn(view, vault.Location) with
         {
             LogsSaved = saved.ToDictionary(same => same.Key, same => same.Max()),
+            Forgotten =
+            [
+                .. site
+                    .Cluster.Jobs.Where(job => job.Location == vault.Location)
+                    .SelectMany(job => site.Cluster.LedgerOf(job).Forgotten),
+            ],
         };
         var context = RetentionScope.ContextOf(Cluster.Planning.ClusterView.Empty, vault.Location, job: null, now) with
         {

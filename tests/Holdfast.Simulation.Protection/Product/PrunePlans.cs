@@ -24,7 +24,7 @@ internal sealed class PrunePlans(World world, Mistake mistake)
         var known = _presence.GetOrCreateValue(view);
         return known.TryGetValue(location, out var context)
             ? context
-            : known[location] = PresenceScope.ContextOf(view, location, expected: null, world.Now);
+            : known[location] = PresenceScope.ContextOf(view, location, expected: null);
     }
 
     public WorkerAssignment Assign(ClusterView view, Job job) =>

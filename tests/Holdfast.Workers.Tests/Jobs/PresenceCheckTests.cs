@@ -17,6 +17,7 @@ public sealed class PresenceCheckTests
     private RetentionClaim[] _claims = [OfFiles("gold", "last=2")];
     private Dictionary<string, DateTimeOffset> _logsSaved = [];
     private DateTimeOffset _now = TimeOf(Today);
+    private List<string> _forgotten = [];
     private ExpectedPoints? _list;
 
     [Fact]
@@ -59,7 +60,7 @@ public sealed class PresenceCheckTests
     }
 
     [Fact]
-    public void The_trash_and_a_recent_forget_are_no_loss_but_a_declared_prune_job_explains_nothing()
+    public void The_trash_and_a_recorded_forget_are_no_loss_but_a_declared_prune_job_explains_nothing()
     {
         var rules = OfFiles("gold", "last=1") with { Policy = null };
         _claims = [OfFiles("gold", "last=9"), rules];
@@ -67,7 +68,7 @@ public sealed class PresenceCheckTests
         var trashed = ForgetPlanner.ToTrash(Files(3), _now) with { Id = "files-3" };
         Assert.Equal("files-1 Missing, files-3 Accepted", Compare(Files(2), trashed, Files(4)));
 
-        _claims = [_claims[0], rules with { PruneJob = null }];
+        _forgotten = PresenceCheck.ForgottenBy(new([], [Files(2)], [], DeleteAfter: null));
         Assert.Equal("files-1 Missing, files-3 Accepted", Compare(Files(4)));
     }
 
@@ -82,6 +83,17 @@ public sealed class PresenceCheckTests
         Assert.Equal(TimeOf(Today + 14), _list!.DataKeptUntil(_now));
         _now = TimeOf(Today + 14);
         Assert.Equal("", Compare(Files(2)));
+    }
+
+    [Fact]
+    public void A_deleted_prune_job_explains_all_but_the_newest_point_once()
+    {
+        _claims = [OfFiles("gold", "last=9")];
+        Compare(Files(1), Files(2), Files(3));
+        _claims = [OfFiles("gold", "") with { PruneJob = null }];
+
+        Assert.Equal("files-3 Missing", Compare(Files(2)));
+        Assert.Equal("files-2 Missing, files-3 Missing", Compare());
     }
 
     [Fact]
@@ -157,7 +169,7 @@ public sealed class PresenceCheckTests
     private string Compare(params Snapshot[] all)
     {
         var check = new PresenceCheck(
-            new PresenceContext(null, _claims, _logsSaved, []),
+            new PresenceContext(null, _claims, _logsSaved, [], _forgotten),
             ContextOf([]),
             _now,
             TimeZoneInfo.Utc

@@ -232,6 +232,20 @@ public sealed class VaultRetentionTests
     }
 
     [Fact]
+    public void A_copy_reports_a_full_base_backup_that_expired_before_it_was_copied()
+    {
+        var trashed = ForgetPlanner.ToTrash(Base(2, "gold"), TimeOf(Today + 1)) with { Id = "base-2" };
+
+        Assert.Empty(AfterGaps(Base(2, "gold"), Base(3, "gold")));
+        Assert.Equal(["base-3"], AfterGaps(Base(3, "gold")));
+        Assert.Equal(["base-3"], AfterGaps(trashed, Base(3, "gold")));
+
+        static IEnumerable<string> AfterGaps(params Snapshot[] source) =>
+            PlanCopy(OfDatabase("gold", ""), source, [Base(1, "gold")], ["base-2", "base-3"])
+                .AfterGaps.Select(one => one.Id);
+    }
+
+    [Fact]
     public void A_copy_secures_nothing_past_a_gap_in_the_log()
     {
         var plan = PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Base(1, "gold"), Log(2), Log(4)], []);
@@ -252,12 +266,36 @@ public sealed class VaultRetentionTests
         Assert.Equal("files-40 files-41", Forgotten(all, OfFiles("gold", "last=1"), copy));
     }
 
-    private static CopyPlan PlanCopy(RetentionClaim claim, Snapshot[] source, Snapshot[] target)
+    [Fact]
+    public void A_later_point_without_a_mark_displaces_neither_the_last_good_one_nor_the_record_of_the_change()
+    {
+        Snapshot[] all = [Files(1), Files(2), Suspect(3, since: 2), Suspect(4, since: 2), Files(5), Files(6)];
+
+        Assert.Equal("files-1 files-3 files-5", Forgotten(all, OfFiles("gold", "last=1")));
+    }
+
+    [Fact]
+    public void An_acceptance_stays_while_suspect_points_still_arrive()
+    {
+        var acceptance = Files(3) with { Facts = Files(3).Facts with { AcceptedChange = TimeOf(1) } };
+        Snapshot[] all = [Files(1), Suspect(2, since: 1), acceptance, Suspect(4, since: 1)];
+
+        Assert.Equal("files-1 files-2", Forgotten(all, OfFiles("gold", "last=1")));
+    }
+
+    private static Snapshot Suspect(int day, int since) =>
+        Files(day) with
+        {
+            Facts = Files(day).Facts with { Suspicion = new(TimeOf(since), $"files-{since}") },
+        };
+
+    private static CopyPlan PlanCopy(RetentionClaim claim, Snapshot[] source, Snapshot[] target, string[]? bases = null)
     {
         var context = ContextOf([claim]);
         context = context with
         {
             Job = "gold",
+            NewBaseBackups = bases,
             Properties = context.Properties.Add("policy", PropertyValue.Of("gold")),
         };
         var job = new Contracts.Jobs.CopyJob(new("/far", ""), new("/near", ""), []) { Host = Database };

@@ -4,16 +4,16 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 
 /// <summary>What the cluster knows that a vault should hold (ADR 166).</summary>
 /// <param name="Expected">The encoded list of the last comparison; null if there was none.</param>
-/// <param name="Claims">
-/// Every claim on the vault. One with neither a policy nor a prune job is a recent forget by an administrator.
-/// </param>
+/// <param name="Claims">Every claim on the vault.</param>
 /// <param name="LogsSaved">For each database, the start of the last run that stored log in the vault.</param>
 /// <param name="Removed">The snapshots that came too late for their run, which jobs remove by themselves.</param>
+/// <param name="Forgotten">The short IDs of the listed points that prune jobs have set out to forget.</param>
 public sealed record PresenceContext(
     byte[]? Expected,
     IReadOnlyList<RetentionClaim> Claims,
     IReadOnlyDictionary<string, DateTimeOffset> LogsSaved,
-    IReadOnlyList<string> Removed
+    IReadOnlyList<string> Removed,
+    IReadOnlyList<string> Forgotten
 );
 
 /// <summary>Some of an item's snapshots in one vault.</summary>

@@ -45,6 +45,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the time up to which a copy job's source has every commit of the job's database.</summary>
     public DateTimeOffset? SourceLogSaved { get; init; }
 
+    /// <summary>Gets the IDs of the base backups that a copy job's source got since the job last completed.</summary>
+    public IReadOnlyList<string>? NewBaseBackups { get; init; }
+
     /// <summary>Gets what the vault of a prune job should hold; null if that is not watched.</summary>
     public PresenceContext? Presence { get; init; }
 

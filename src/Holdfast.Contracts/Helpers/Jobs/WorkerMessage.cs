@@ -11,6 +11,7 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 [JsonDerivedType(typeof(Progress), "progress")]
 [JsonDerivedType(typeof(Checkpoint), "checkpoint")]
 [JsonDerivedType(typeof(Claim), "claim")]
+[JsonDerivedType(typeof(Forget), "forget")]
 [JsonDerivedType(typeof(Result), "result")]
 [JsonDerivedType(typeof(Log), "log")]
 [JsonDerivedType(typeof(Phase), "phase")]
@@ -38,6 +39,10 @@ public abstract record WorkerMessage
 
     /// <summary>It wants to write this snapshot, and waits for the <c>WorkerAnswer</c> before it does.</summary>
     public sealed record Claim(string Snapshot) : WorkerMessage;
+
+    /// <summary>It is about to forget restore points, and waits until the job's ledger has their short IDs.</summary>
+    /// <param name="Number">It is numbered and answered like a <see cref="Checkpoint"/>.</param>
+    public sealed record Forget(int Number, IReadOnlyList<string> Points) : WorkerMessage;
 
     /// <summary>The vault is locked by another attempt, of whatever job: it asks whether that one is over for good, and waits a little for the <c>WorkerAnswer</c>.</summary>
     /// <param name="Name">What the lock says of it: the <c>WorkerAssignment.Party</c> that it was told.</param>

@@ -53,13 +53,16 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
         var barred = (withheld?.Ids ?? []).ToHashSet();
         missing.RemoveAll(snapshot => barred.Contains(ExpectedPoint.IdOf(snapshot.LastingId)));
 
-        copied.UnionWith(source.SelectMany(snapshot => (string[])[snapshot.Id, snapshot.LastingId]));
+        var live = source.Where(snapshot => snapshot.DeleteAfter() is null);
+        copied.UnionWith(live.SelectMany(snapshot => (string[])[snapshot.Id, snapshot.LastingId]));
         var newest = present.Max(snapshot => (DateTimeOffset?)snapshot.Time);
-        return new(
-            missing.FindAll(snapshot => !expired.Contains(snapshot.Id)),
-            present,
-            missing.FindAll(one => one.Time > newest && one.Parent is { } parent && !copied.Contains($"{parent}"))
-        );
+        var later = missing.FindAll(one => one.Time > newest);
+        var afterGaps = later.FindAll(one => one.Parent is { } parent && !copied.Contains($"{parent}"));
+
+        // A full base backup names no parent.
+        if (afterGaps.Count == 0 && context.NewBaseBackups is { } bases && !copied.IsSupersetOf(bases))
+            afterGaps.AddRange(later.Where(one => bases.Contains(one.LastingId)).TakeLast(1));
+        return new(missing.FindAll(snapshot => !expired.Contains(snapshot.Id)), present, afterGaps);
 
         bool IsOwn(RetentionClaim claim) =>
             claim.Policy == PolicyJobKeys.PolicyIdOf(context.Properties)

@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Model.Points;
 using Holdfast.Model.Presence;
 using Holdfast.Model.Retention;
+using Holdfast.Protection.Databases;
+using Holdfast.Vault.Keeping;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Jobs;
@@ -33,6 +36,15 @@ internal sealed class PresenceCheck
         // Only the rules count. An append-only server applies them while the prune job is stopped.
         _claims = [.. known.Claims.Select(claim => claim with { IsPaused = false, FailedTests = [] })];
     }
+
+    /// <summary>Returns what a prune job records before it forgets, so that no comparison misses it.</summary>
+    public static List<string> ForgottenBy(ForgetPlan plan) =>
+        [
+            .. plan
+                .Forget.Where(snapshot => DatabaseFacts.Of(snapshot) is not { Type: DatabaseBackupType.Log })
+                .Take(JobLedger.MaxForgotten)
+                .Select(IdOf),
+        ];
 
     /// <param name="before">The result of the last comparison.</param>
     /// <param name="all">All snapshots of the vault, the oldest first.</param>
@@ -126,25 +138,21 @@ internal sealed class PresenceCheck
                 ? kept.Contains(point.Id)
                 : point.IsMissing && _now < point.Since + ExpectedPoints.HoldPeriod
         );
+        var forgotten = _known.Forgotten.ToHashSet();
+        suspects.RemoveAll(point => point.IsPresent && forgotten.Contains(point.Id));
         if (!suspects.Exists(point => point.IsPresent))
             return suspects;
 
-        HashSet<string> explained = [.. whole.FindExpired(formerClaims), .. ExpiredByOthers(whole)];
+        var explained = whole.FindExpired([.. formerClaims.Select(AssumeWorst)]);
         return suspects.FindAll(point => !point.IsPresent || !explained.Contains(point.Id));
     }
 
-    /// <summary>What declared prune jobs and an administrator's recent forget may have removed.</summary>
-    private IEnumerable<string> ExpiredByOthers(VaultRetention whole)
-    {
-        var planner = whole.PlannerFor(_claims);
-        return from claim in _claims
-            where claim.Policy is null
-            let points = whole.Points.Where(one => one.Type != PointType.Log && one.Host == (claim.Host ?? one.Host))
-            from same in points
-                .GroupBy(point => point.Host)
-                .Concat(points.GroupBy(point => string.Join('\0', point.Paths.Prepend(point.Host))))
-            from decision in KeepPlanner.Decide(same, claim.ReadRules(_zone), _now)
-            where !decision.Keep && (claim.PruneJob is null || planner.WhyKeptByPolicy(decision.Point) is null)
-            select decision.Point.Id;
-    }
+    /// <summary>A deleted prune job has taken its record with it, and its last rules may have been any.</summary>
+    private RetentionClaim AssumeWorst(RetentionClaim former) =>
+        former.PruneJob is null || _claims.Exists(claim => claim.PruneJob == former.PruneJob)
+            ? former
+            : former with
+            {
+                Keep = new Dictionary<string, string> { ["last"] = "1" },
+            };
 }

@@ -44,10 +44,12 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         await using var opened = await WorkerVault.OpenAsync(job.Vault, assignment, VaultUse.None, talk, time, stop);
         var forgetter = new Forgetter(opened.Repository, Decide, time)
         {
-            OnPlanned = found =>
+            OnPlanned = async (found, first) =>
             {
                 if (ClusterSelection.CoversOtherClusters(assignment, found.Readable))
                     Warn(CoversAllClusters);
+                if (assignment.Presence is not null && PresenceCheck.ForgottenBy(first) is [_, ..] points)
+                    await talk.ForgetAsync(points, stop);
             },
             OnRemoved = (snapshot, isInTrash) => talk.Log(Describe(snapshot, isInTrash)),
         };
