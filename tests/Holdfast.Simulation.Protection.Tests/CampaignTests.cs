@@ -23,6 +23,7 @@ public sealed class CampaignTests
     [Theory]
     [InlineData(191)] // A vault is replaced before the upgrade, and two policies share a database in it.
     [InlineData(295)] // A log job is redirected to an older copy of its vault.
+    [InlineData(411)] // A copy is rolled back before a listing has seen its newest log.
     [InlineData(639)] // Counted rules were written into the prune job of a database before the upgrade.
     [Slow]
     public void A_rare_sequence_of_steps_breaks_no_invariant(int seed) =>

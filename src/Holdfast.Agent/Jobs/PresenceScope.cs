@@ -93,24 +93,42 @@ internal static class PresenceScope
 
     public static PresenceContext ContextOf(ClusterView view, string vault, byte[]? expected)
     {
-        var digest = new JobVault(vault, "").Digest();
         var jobs = JobsIn(view, vault).ToList();
         var listed = ExpectedPointsDocument.Decode(expected)?.Points.Select(point => point.Id) ?? [];
-        var logs =
-            from job in jobs
-            where job.Options is DatabaseJob { Settings.Type: "log" }
-            from run in job.Ledger.Runs
-            where run is { State: JobState.Completed, Snapshot: not null, Started: not null }
-            where run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == digest
-            group run.Started!.Value by ((DatabaseJob)job.Options!).Name;
         return new(
             expected,
             [.. RetentionScope.ClaimsIn(view, vault)],
-            logs.ToDictionary(same => same.Key, same => same.Max()),
+            LogsSavedBy(jobs.SelectMany(job => job.Ledger.Runs, (job, run) => (job.Options, run))),
             [.. view.Ledgers.Values.SelectMany(ledger => ledger.Value.FindLate())],
             [.. jobs.SelectMany(job => job.Ledger.Forgotten).Intersect(listed)]
         );
     }
+
+    /// <summary>Returns, for each database, a time from which on the jobs' vault must have a log snapshot.</summary>
+    public static Dictionary<string, DateTimeOffset> LogsSavedBy(IEnumerable<(JobOptions? Job, JobRun Run)> runs)
+    {
+        var logs =
+            from one in runs
+            where
+                one is { Job: VaultJob job, Run.State: JobState.Completed }
+                && one.Run.Figures.GetValueOrDefault(DatabaseJob.VaultFigure) == job.Vault.Digest()
+            let log = LastLogOf(one.Job, one.Run)
+            where log is not null
+            group log!.Value.Time by log!.Value.Host;
+        return logs.ToDictionary(same => same.Key, same => same.Max());
+    }
+
+    private static (string Host, DateTimeOffset Time)? LastLogOf(JobOptions? job, JobRun run) =>
+        job switch
+        {
+            DatabaseJob { Settings.Type: "log" } log when run is { Snapshot: not null, Started: { } started } => (
+                log.Name,
+                started
+            ),
+            CopyJob { Host: { } host } when run.Figures.GetValueOrDefault(CopyJob.LastLogFigure) is > 0 and var time =>
+                (host, DateTimeOffset.FromUnixTimeMilliseconds(time)),
+            _ => null,
+        };
 
     private static IEnumerable<(JobOptions? Options, string? Policy, JobLedger Ledger)> JobsIn(
         ClusterView view,

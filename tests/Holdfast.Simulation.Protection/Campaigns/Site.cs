@@ -88,12 +88,14 @@ internal sealed class Site
     }
 
     /// <summary>Changes the configuration, lets the jobs follow, and checks the change against its previews.</summary>
-    public void Change(Func<List<RetentionReport>> change)
+    /// <param name="countsLogs">False if only the checks of recovery windows judge the log that it frees.</param>
+    public void Change(Func<List<RetentionReport>> change, bool countsLogs = true)
     {
         var (before, wasRelease) = (Cluster.View, World.RunsRelease);
         var previews = change();
         Service.Reconcile();
         Monitoring.NoteChange();
+        JobChecks.ForgetDeleted(Cluster.Jobs);
         if (World.RunsRelease)
             return;
 
@@ -111,7 +113,7 @@ internal sealed class Site
                 vault,
                 added,
                 [.. preview?.Expiring.Select(one => one.Id) ?? []],
-                preview?.LogSnapshots ?? 0
+                countsLogs ? preview?.LogSnapshots ?? 0 : int.MaxValue
             );
             Counts.Previewed += added.Count;
             RetentionChecks.CheckUnmanaged(
@@ -124,12 +126,15 @@ internal sealed class Site
     }
 
     /// <summary>Makes a change that has no preview, and so must expire nothing.</summary>
-    public void Change(Action change) =>
-        Change(() =>
-        {
-            change();
-            return [];
-        });
+    public void Change(Action change, bool countsLogs = true) =>
+        Change(
+            () =>
+            {
+                change();
+                return [];
+            },
+            countsLogs
+        );
 
     public void Apply(params Intent[] policies) =>
         Change(() =>

@@ -22,11 +22,14 @@ internal sealed class JobChecks(World world, Record record)
     /// <summary>A directory on a node with another name may be another vault.</summary>
     public void ForgetVaults() => _vaultIds.Clear();
 
-    public void CheckJobs(IReadOnlyList<Job> jobs)
+    public void ForgetDeleted(IReadOnlyList<Job> jobs)
     {
         foreach (var name in _vaultIds.Keys.Except(jobs.Where(IsConfirmed).Select(job => job.Name)).ToList())
             _vaultIds.Remove(name);
+    }
 
+    public void CheckJobs(IReadOnlyList<Job> jobs)
+    {
         foreach (var job in jobs.Where(IsConfirmed))
         {
             var vault = world.Registered[world.Locations[job.Location].Name];

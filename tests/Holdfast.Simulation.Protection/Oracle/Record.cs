@@ -4,6 +4,7 @@ namespace Holdfast.Simulation.Protection.Oracle;
 internal sealed class Record
 {
     private readonly HashSet<(string Policy, string Backup)> _everAdopted = [];
+    private readonly List<(Custody Custody, Backup Newest)> _adoptions = [];
 
     public List<Intent> Policies { get; } = [];
 
@@ -51,6 +52,7 @@ internal sealed class Record
         Policies.Remove(policy);
         Custodies.RemoveAll(custody => custody.Policy.Id == policy.Id);
         Unconfirmed.Remove(policy.Id);
+        _adoptions.RemoveAll(adoption => adoption.Custody.Policy.Id == policy.Id);
         _everAdopted.RemoveWhere(adoption => adoption.Policy == policy.Id);
     }
 
@@ -61,11 +63,22 @@ internal sealed class Record
             Custodies[index] = new(custody.Policy, custody.Source, custody.Vault);
     }
 
-    public void Adopt(Custody custody, string backup)
+    /// <param name="backups">One history, the oldest first.</param>
+    public void Adopt(Custody custody, List<Backup> backups)
     {
-        custody.Adopted.Add(backup);
-        _everAdopted.Add((custody.Policy.Id, backup));
+        custody.Adopted.UnionWith(backups.Select(backup => backup.Id));
+        _everAdopted.UnionWith(backups.Select(backup => (custody.Policy.Id, backup.Id)));
+        _adoptions.Add((custody, backups[^1]));
     }
+
+    /// <summary>A history is adopted up to a time, with the older backups that a copy brings later.</summary>
+    public void NoteCopy(Backup backup, string vault) =>
+        _everAdopted.UnionWith(
+            from one in _adoptions
+            where one.Custody.Vault == vault && one.Newest.Policy == backup.Policy
+            where backup.Time <= one.Newest.Time && backup.Paths.SequenceEqual(one.Newest.Paths)
+            select (one.Custody.Policy.Id, backup.Id)
+        );
 
     /// <summary>Whether a policy may apply its rules to a backup: it made or adopted it, now or earlier.</summary>
     public bool MayCount(Custody custody, Backup backup) =>

@@ -36,6 +36,17 @@ internal sealed class ClusterState(World world)
 
     public IReadOnlyList<RoleSpec> Roles => [.. Jobs.Select(job => job.Role)];
 
+    public static JobRun RowOf(RunInfo run) =>
+        new()
+        {
+            Id = run.Id,
+            Due = run.Due,
+            State = run.State,
+            Reason = run.Reason,
+            Started = run.Started,
+            Ended = run.Ended,
+        };
+
     /// <summary>Returns a job's runs, the newest first.</summary>
     public ImmutableArray<RunInfo> RunsOf(string job) => _runs.GetValueOrDefault(job, []);
 

@@ -41,6 +41,7 @@ internal sealed class CopyRunner(Site site, ClusterView view, Job job)
         site.CopyChecks.CheckCompleted(job, source, target);
         var secured = plan.SecuredUntil(assignment.SourceLogSaved);
         figures[DatabaseJob.SecuredUntilFigure] = secured?.ToUnixTimeMilliseconds() ?? 0;
+        figures[CopyJob.LastLogFigure] = plan.LastLog();
         figures[DatabaseJob.VaultFigure] = _options.Vault.Digest();
         return true;
     }
@@ -79,7 +80,10 @@ internal sealed class CopyRunner(Site site, ClusterView view, Job job)
         foreach (var file in files)
         {
             var backup = file.Backup;
-            var custody = backup.Custody is null ? null : site.Record.Find(job.Policy, backup.Source, to.Name);
+            var custody = site.Record.Custodies.Contains(backup.Custody!)
+                ? site.Record.Find(job.Policy, backup.Source, to.Name)
+                : null;
+            site.Record.NoteCopy(backup, to.Name);
             to.Add(file with { Backup = backup with { Custody = custody }, Written = _world.Now });
         }
 

@@ -154,7 +154,7 @@ internal sealed class Monitoring(Site site)
                 vault,
                 backup,
                 [.. SnapshotsOf(runs)],
-                [.. runs.Select(Describe)],
+                [.. runs.Select(ClusterState.RowOf)],
                 jobs[backup].Next,
                 null,
                 false
@@ -167,17 +167,6 @@ internal sealed class Monitoring(Site site)
                 }
                 : copy;
         }
-
-        static JobRun Describe(RunInfo run) =>
-            new()
-            {
-                Id = run.Id,
-                Due = run.Due,
-                State = run.State,
-                Reason = run.Reason,
-                Started = run.Started,
-                Ended = run.Ended,
-            };
     }
 
     private static IEnumerable<TakenSnapshot> SnapshotsOf(ImmutableArray<RunInfo> runs) =>

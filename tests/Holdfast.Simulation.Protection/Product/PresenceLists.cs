@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Agent.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Model.Presence;
@@ -22,15 +23,21 @@ internal sealed class PresenceLists(Site site)
         if (!IsWatched(vault))
             return;
         var (view, now, before) = (site.Cluster.View, site.World.Now, Of(vault));
-        var saved =
+        var runs =
             from job in site.Cluster.Jobs
-            where job.IsLog && job.Location == vault.Location
+            where (job.IsLog || job.IsCopy) && job.Location == vault.Location
             from run in site.Cluster.RunsOf(job.Name)
-            where DatabaseJob.SavedBy(run.State, run.Started, run.Figures, job.Options.Vault) is not null
-            group run.Started!.Value by job.Options.SnapshotHost()!;
+            select (
+                (JobOptions?)job.Options,
+                ClusterState.RowOf(run) with
+                {
+                    Snapshot = run.Id,
+                    Figures = run.Figures.ToImmutableSortedDictionary(),
+                }
+            );
         var known = site.Prunes.PresenceIn(view, vault.Location) with
         {
-            LogsSaved = saved.ToDictionary(same => same.Key, same => same.Max()),
+            LogsSaved = PresenceScope.LogsSavedBy(runs),
             Forgotten =
             [
                 .. site

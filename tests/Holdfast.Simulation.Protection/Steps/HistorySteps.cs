@@ -68,7 +68,7 @@ internal static class HistorySteps
                     var custody = site.Record.Find(policy.Id, site.World.SourceIn(item.Key)!, vault.Name)!;
                     if (backups.Find(backup => backup.Source != custody.Source) is { } other)
                         throw new ViolationException(Invariant.KeptStays, $"{item.Key} was proposed to adopt {other}.");
-                    backups.ForEach(backup => site.Record.Adopt(custody, backup.Id));
+                    site.Record.Adopt(custody, backups);
                     site.Change(() => site.Service.Adopt(policy.Name, item, history));
                 }
             )

@@ -42,6 +42,7 @@ internal static class InstallationSteps
         void RepairAll()
         {
             vault.HasDamageRecord = false;
+            vault.Expired.Clear(); // The rules now keep older backups in place of those that lost data.
             vault.Change(file =>
                 file.Snapshot.IsDamaged
                     ? file with

@@ -163,7 +163,9 @@ internal static class PolicySteps
         {
             custody.EditedKeep = keep;
             site.Record.Unconfirmed.Add(custody.Policy.Id);
-            site.Change(() => site.Cluster.Write([JobDigest.WithKeys(job.Role, keys)]));
+
+            // A base backup that now stays may be nearer to a window's start, and so free the log before it.
+            site.Change(() => site.Cluster.Write([JobDigest.WithKeys(job.Role, keys)]), countsLogs: false);
         });
     }
 

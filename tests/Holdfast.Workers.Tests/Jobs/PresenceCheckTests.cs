@@ -147,6 +147,30 @@ public sealed class PresenceCheckTests
     }
 
     [Fact]
+    public void The_log_of_a_database_that_was_created_again_is_a_gap_but_no_loss()
+    {
+        _claims = [Logged];
+        Compare(Base(1, "gold"), Log(2));
+        var facts = Protection.Databases.DatabaseFacts.Of(Log(3))! with { Id = "8" };
+
+        Compare(Base(1, "gold"), Log(2), Log(3) with { Facts = new() { Unknown = facts.Format() } });
+
+        Assert.Equal((TimeOf(1), null), (_list!.Logs[0].Gap!.RestorableUntil, _list.Logs[0].Loss));
+    }
+
+    [Fact]
+    public void A_gap_that_a_base_backup_from_the_future_hid_from_the_log_job_is_no_loss()
+    {
+        _claims = [Logged];
+        Compare(Base(1, "gold"), Log(2));
+        _logsSaved = new() { [Database] = TimeOf(5) };
+
+        Compare(Base(1, "gold"), Log(2), Log(5), Base(4, "gold") with { Time = TimeOf(Today + 1) });
+
+        Assert.Equal((TimeOf(1), null), (_list!.Logs[0].Gap!.RestorableUntil, _list.Logs[0].Loss));
+    }
+
+    [Fact]
     public void A_list_that_is_too_long_keeps_the_newest_points_of_each_host()
     {
         var random = new Random(1);

@@ -5,7 +5,7 @@ namespace Holdfast.Contracts.Helpers.Jobs;
 /// <summary>What the cluster knows that a vault should hold (ADR 166).</summary>
 /// <param name="Expected">The encoded list of the last comparison; null if there was none.</param>
 /// <param name="Claims">Every claim on the vault.</param>
-/// <param name="LogsSaved">For each database, the start of the last run that stored log in the vault.</param>
+/// <param name="LogsSaved">For each database, a time from which on the vault must have a log snapshot.</param>
 /// <param name="Removed">The snapshots that came too late for their run, which jobs remove by themselves.</param>
 /// <param name="Forgotten">The short IDs of the listed points that prune jobs have set out to forget.</param>
 public sealed record PresenceContext(

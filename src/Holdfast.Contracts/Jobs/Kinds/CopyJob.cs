@@ -17,6 +17,9 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
     /// <summary>The figure with the number of snapshots that a policy's copy job restored to its source.</summary>
     public const string CopiedBackFigure = "copiedBack";
 
+    /// <summary>The time of the newest log snapshot in the target after a run, in Unix milliseconds.</summary>
+    public const string LastLogFigure = "lastLog";
+
     public static JobKind<CopyJob> Kind { get; } =
         new(
             "copy",

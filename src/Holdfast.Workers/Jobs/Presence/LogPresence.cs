@@ -6,7 +6,7 @@ namespace Holdfast.Workers.Jobs;
 
 /// <summary>Compares the log after each database's newest base backup with how far it should reach. Pure.</summary>
 /// <param name="databases">The oldest first.</param>
-/// <param name="saved">For each database, the start of the last run that stored log.</param>
+/// <param name="saved">For each database, a time from which on the vault must have a log snapshot.</param>
 internal sealed class LogPresence(
     IEnumerable<DatabaseSnapshot> databases,
     IReadOnlyDictionary<string, DateTimeOffset> saved,
@@ -16,6 +16,13 @@ internal sealed class LogPresence(
     private readonly ILookup<string, DatabaseSnapshot> _byHost = databases
         .Where(entry => entry.Snapshot.Time <= now + Eligibility.VerdictSkew)
         .ToLookup(entry => entry.Snapshot.Hostname);
+
+    private readonly HashSet<string> _withFutureBase =
+    [
+        .. from entry in databases
+        where entry.IsBase && entry.Snapshot.Time > now + Eligibility.VerdictSkew
+        select entry.Snapshot.Hostname,
+    ];
 
     /// <param name="hasLostBase">Whether a base backup of the database is missing.</param>
     /// <returns>Null without a base backup.</returns>
@@ -32,15 +39,21 @@ internal sealed class LogPresence(
                 isCut
                     ? $"The log of '{host}' after {TimeText.Of(head.RestorableUntil)} is gone, "
                         + "so later commits cannot be restored."
-                    : null
+                : !head.IsReached && last > head.BaseEnd
+                    ? $"The newest base backup of '{host}' is of another database than its log, "
+                        + "so later commits cannot be restored."
+                : null
             );
         var hasSameBase = before?.Base == start;
         var since = (hasSameBase ? before!.Gap?.Since : null) ?? now;
 
         // A gap in what the server archived, or before a base backup that was forgotten, is no loss from the vault.
         var loss = before?.Loss is { } earlier && Persists(host, earlier) ? earlier : null;
-        if (before is { Gap: null } && reason is not null && (hasSameBase || hasLostBase) && expected is { } until)
-            loss ??= Reaches(host, start, until) ? null : new(now, start, until);
+
+        // A log job that follows a base backup from the future does not vouch for the log after this one.
+        var reached = !isCut && _withFutureBase.Contains(host) ? before?.Until : expected;
+        if (before is { Gap: null } && reason is not null && (hasSameBase || hasLostBase) && reached is { } until)
+            loss ??= until <= head.BaseEnd || Reaches(host, start, until) ? null : new(now, start, until);
         return new(host, start, isCut ? expected : last)
         {
             Gap = reason is null ? null : new(since, head.RestorableUntil, reason),
