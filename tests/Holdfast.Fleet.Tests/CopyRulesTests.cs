@@ -28,6 +28,21 @@ public sealed class CopyRulesTests : OffsiteTest
     }
 
     [Fact]
+    public async Task Copies_that_vanish_are_copied_again_and_reported()
+    {
+        await PutJobsAsync(WithRules(await DeclareDirectoryAsync(), daily: 7));
+        var snapshots = await BackUpAsync(await EnrollAsync(), days: 2);
+        Assert.Empty((await StatusAsync()).Vault?.Repairs ?? []);
+        Array.ForEach(Directory.GetFiles(Folder[$"{Copies}/snapshots"]), File.Delete);
+
+        await Admin.CallAsync(FleetApi.Copy.At("pc"), default);
+        await Server.Maintenance.CopyAsync(default);
+
+        Assert.Equal(snapshots, await CopiedAsync());
+        Assert.Contains("removed outside Holdfast", Assert.Single((await StatusAsync()).Vault!.Repairs));
+    }
+
+    [Fact]
     public async Task A_copy_waits_for_its_window()
     {
         var (opens, closes) = (Now.AddHours(6).UtcDateTime, Now.AddHours(18).UtcDateTime);
@@ -84,6 +99,12 @@ public sealed class CopyRulesTests : OffsiteTest
         await PruneAndCopyAsync();
 
         Assert.Equal([good, newest], await CopiedAsync());
+        await using (var vault = await OpenAsync(Copies))
+        {
+            var copies = await Vault.Snapshots.SnapshotFiles.ListAsync(vault, null, default);
+            Assert.Equal([null, good[..8]], copies.Select(copy => copy.Facts.Suspicion?.LastGood));
+        }
+
         Assert.Contains(good[..8], Assert.Single((await StatusAsync()).Errors));
         Assert.Equal(1, (await Admin.CallAsync(FleetApi.GetMachine.At("pc"), default)).KeptBySuspicion);
 

@@ -117,9 +117,17 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
                 var others = machine.ReadArrivals().RemoveAll(arrival => arrival.Id == id);
                 if (figures is not null)
                     machine.Update(record => SuspectArrivals.Judge(record, run.Job!, figures, others));
+                var suspicion = machine.Record.Jobs.GetValueOrDefault(run.Job ?? "")?.Suspicion;
                 machine.UpdateArrivals(arrivals =>
                     arrivals.ConvertAll(one =>
-                        one.Id == id ? one with { State = outcome.State, Figures = figures } : one
+                        one.Id == id
+                            ? one with
+                            {
+                                State = outcome.State,
+                                Figures = figures,
+                                Suspicion = suspicion,
+                            }
+                            : one
                     )
                 );
             }

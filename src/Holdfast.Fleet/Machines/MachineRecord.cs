@@ -173,7 +173,8 @@ internal sealed record Arrival(
     bool IsRecovered = false,
     string? Original = null,
     bool IsDamaged = false,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupFigures? Figures = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupFigures? Figures = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Suspicion? Suspicion = null
 )
 {
     /// <summary>Gets the ID by which the off-site vaults know it.</summary>

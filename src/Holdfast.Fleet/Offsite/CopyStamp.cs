@@ -11,18 +11,18 @@ internal static class CopyStamp
 {
     private const string Prefix = "hf:fleet=";
 
-    /// <summary>Also removes the machine's reserved tags, and marks a backup whose run did not complete.</summary>
+    /// <summary>Also removes the machine's reserved tags, and marks a backup that is incomplete or suspect.</summary>
     public static Snapshot Apply(Snapshot snapshot, Arrival arrival, string machineId) =>
         snapshot with
         {
             Time = arrival.Time,
             Original = BlobId.TryParse(arrival.Original ?? "", out var original) ? original : null,
-            Facts = arrival.State is FleetRunState.Incomplete or FleetRunState.Failed
-                ? snapshot.Facts with
-                {
-                    IsIncomplete = true,
-                }
-                : snapshot.Facts,
+            Facts = snapshot.Facts with
+            {
+                IsIncomplete =
+                    snapshot.Facts.IsIncomplete || arrival.State is FleetRunState.Incomplete or FleetRunState.Failed,
+                Suspicion = arrival.Suspicion ?? snapshot.Facts.Suspicion,
+            },
             Tags = [.. Remove(snapshot).Tags, $"{OwnerOf(machineId)}/{arrival.State}/{arrival.Run?.Job}"],
         };
 

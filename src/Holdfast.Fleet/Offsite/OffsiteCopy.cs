@@ -108,6 +108,7 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
         var copier = new Copier(source, vault) { OnDamaged = (snapshot, error) => Skip(arrivals[snapshot.Id], error) };
         var outcomes = await copier.CopyAsync(snapshots, held, stop).ToListAsync(stop);
         await RecordReplacementsAsync(vault, outcomes, stop);
+        NoteLosses(outcomes.Where(outcome => !outcome.WasThere).Select(outcome => arrivals[outcome.Source.Id]));
         var backups = outcomes
             .Select(outcome => arrivals[outcome.Source.Id])
             .Where(arrival => arrival is { State: FleetRunState.Completed, Run.Job: not null })
@@ -122,6 +123,20 @@ internal sealed class OffsiteCopy(FleetServices fleet, Machine machine, JobVault
                     : record.LastCopy,
             }
         );
+    }
+
+    // Only the newest copy is sure not to have expired. A rollback or an emptied directory takes that one too.
+    private void NoteLosses(IEnumerable<Arrival> copied)
+    {
+        var newest = machine.CopyAt(target).Backups;
+        machine.NoteRepair([
+            .. from arrival in copied
+            where
+                arrival is { State: FleetRunState.Completed, Run: { Job: { } job } run }
+                && newest?.GetValueOrDefault(job) == run.Started
+            select $"In {target.Location}: the copy of snapshot {arrival.Id[..8]} was damaged or removed outside "
+                + "Holdfast. It was copied again, with any others that were missing.",
+        ]);
     }
 
     // One damaged snapshot must not stop the others. Known damage is reported by the check.
