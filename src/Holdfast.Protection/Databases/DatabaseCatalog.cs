@@ -32,8 +32,15 @@ public static class DatabaseCatalog
         {
             1 => named,
             0 => throw new HoldfastException(ErrorKind.NotFound, "database.not-found", $"The vault has no backup of a database '{name}'{(id is null ? "" : $" with the identifier {id}")}.", "List the backups: holdfast database list"),
-            _ => throw new HoldfastException(ErrorKind.Conflict, "database.ambiguous", $"{ids.Count} databases were backed up as '{name}': {string.Join(", ", ids.Select(each => each.Id))}.", "Choose one with --id."),
+            _ => throw new HoldfastException(ErrorKind.Conflict, "database.ambiguous",
+                $"{ids.Count} databases were backed up as '{name}': {string.Join(", ", Periods())}.",
+                "Choose one with --id."),
         };
+
+        IEnumerable<string> Periods() =>
+            from entry in named
+            group entry.Snapshot.Time by entry.Facts.Id into times
+            select $"{times.Key} ({times.Min().UtcDateTime:u} to {times.Max().UtcDateTime:u})";
     }
 
     /// <summary>The chain as it was when a snapshot was its newest; all of it when no snapshot is named.</summary>

@@ -42,6 +42,25 @@ public sealed class PostgresBackupTests : IAsyncLifetime
 
     [Fact]
     [Slow]
+    public async Task An_empty_spool_secures_nothing_of_a_database_that_was_created_again()
+    {
+        await _lab.BackupAsync("orders");
+        _lab.Server.Stop();
+        await _lab.StoreWalAsync("orders", _lab.Server);
+        using var other = PostgresServer.Create();
+        other.Stop();
+        Directory.Move(_lab.Server.Data, _lab.Server.Data + ".old");
+        PostgresServer.Run("cp", "-a", other.Data, _lab.Server.Data);
+
+        var idle = await _lab.StoreWalAsync("orders", _lab.Server);
+
+        Assert.Null(idle.Stored);
+        Assert.Contains("Take a new base backup", idle.Warning, StringComparison.Ordinal);
+        Assert.Equal((await _lab.ChainAsync("orders")).Max(entry => entry.DataTime), idle.SecuredUntil);
+    }
+
+    [Fact]
+    [Slow]
     public async Task A_commit_is_stored_without_archive_timeout_and_an_idle_server_is_left_alone()
     {
         await _lab.BackupAsync("orders");

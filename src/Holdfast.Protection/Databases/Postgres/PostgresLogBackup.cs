@@ -58,7 +58,13 @@ public sealed class PostgresLogBackup(
         }
 
         if (chain.Entries.FindLast(entry => entry.IsBase && entry.Facts.Id == control.SystemId) is not { } backup)
-            return null;
+        {
+            return chain.Entries.Exists(entry => entry.IsBase)
+                ? $"'{data}' now holds another database than the backups of '{chain.Name}', so its commits cannot be "
+                    + "restored. Take a new base backup."
+                : null;
+        }
+
         PostgresOptions server = new()
         {
             Name = chain.Name,

@@ -59,5 +59,6 @@ internal sealed record SpoolContents(string SystemId, PostgresLog Log)
         new(ErrorKind.Conflict, "database.log-damaged", $"'{path}' cannot be stored: {what}.", "Nothing was removed. Move the file out of the spool and take a base backup, because the WAL has a gap there.");
 
     private static HoldfastException Foreign(WalSpool spool, string what) =>
-        new(ErrorKind.Conflict, "database.log-foreign", $"'{spool.Folder}' cannot be stored: {what}.", "Give each database its own spool and name.");
+        new(ErrorKind.Conflict, "database.log-foreign", $"'{spool.Folder}' cannot be stored: {what}.",
+            "If the database was created again, take a base backup. Otherwise give each its own spool and name.");
 }
