@@ -104,18 +104,20 @@ internal static class MissingPoints
             return null;
         using var limit = new CancellationTokenSource(Limit, run.Surroundings.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
-        string? name = null;
+        var hasManagement = false;
         try
         {
+            var cluster = await run.Agent.CallAsync(ClusterApi.Get, either.Token);
+            hasManagement = cluster.Roles.Any(role => role.Name == ManagementRole.Name.Value);
             var all = await run.Agent.CallAsync(VaultApi.List, either.Token);
-            name = all.FirstOrDefault(one => Normalize(one.Location) == Normalize(vault.Backend.Location))?.Name;
+            var name = all.FirstOrDefault(one => Normalize(one.Location) == Normalize(vault.Backend.Location))?.Name;
             return name is null ? null : await ask(name, either.Token);
         }
         catch (Exception error)
             when (error is HoldfastException or OperationCanceledException && !stop.IsCancellationRequested)
         {
             // Without a management service, no vault is watched.
-            if (name is not null)
+            if (hasManagement)
                 run.Report.Warn($"{consequence} {error.Message}");
             return null;
         }
