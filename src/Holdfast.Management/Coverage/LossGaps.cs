@@ -83,7 +83,7 @@ internal sealed class LossGaps(CoverageInput input)
         if (points is [.., var newest])
             lost.Add($"{Plural.Of(points.Count, "restore point")}, the newest from {Words.Time(newest.Time)}");
         if (log?.Loss is { } loss)
-            lost.Add($"log from between {Words.Time(loss.Base)} and {Words.Time(loss.Until)}");
+            lost.Add($"log between {loss.Base.UtcDateTime:u} and {loss.Until.UtcDateTime:u}");
         var host = log?.Host ?? points[0].Traits.Host;
         var copier =
             log is not null || points.Exists(point => point.State == PresenceState.Missing)
@@ -91,7 +91,7 @@ internal sealed class LossGaps(CoverageInput input)
                 : null;
         return $"Removed from vault {vault.Name} outside Holdfast, although retention keeps it: "
             + $"{string.Join(", and ", lost)}."
-            + (copier is null ? "" : $" Job {copier.Name} copies back once what the other vault has.")
+            + (copier is null ? "" : $" Job {copier.Name} will copy it back, if the other vault has it.")
             + (
                 vault.Expected!.DataKeptUntil(input.Now) is { } until
                     ? $" Until {Words.Time(until)}, a prune frees no space there, unless you accept the loss."

@@ -265,6 +265,25 @@ public sealed class JobDeskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task What_a_worker_forgets_is_in_the_ledger_before_it_may_go_on()
+    {
+        await _world.PlaceAsync("a", 1);
+        await _world.TakeUpAsync(1);
+        await _world.AskAsync("by-hand");
+        var (start, _) = await _world.WorkerAsync();
+
+        JobWorld.Say(start, new WorkerMessage.Forget(1, ["p1", "p2"]));
+        var granted = await _world.ReadAsync(start);
+        await _world.PlaceAsync("b", 2);
+        JobWorld.Say(start, new WorkerMessage.Forget(2, ["p3"]));
+        var refused = await _world.ReadAsync(start);
+
+        Assert.Contains("\"granted\":true", granted, StringComparison.Ordinal);
+        Assert.Contains("\"granted\":false", refused, StringComparison.Ordinal);
+        Assert.Equal("p1 p2", string.Join(' ', (await _world.LedgerAsync(one => one.Forgotten.Any())).Forgotten));
+    }
+
+    [Fact]
     public async Task A_worker_that_leaves_no_result_is_tried_again_and_then_the_run_failed()
     {
         await _world.PlaceAsync("a", 1);

@@ -80,6 +80,9 @@ internal sealed class JobWorld : IAsyncDisposable
         (RegistryKeys.Role(Role.Name), RegistryJson.Encode(Role, RegistryJson.Default.RoleSpec)),
         (RegistryKeys.Placement(Role.Name), RegistryJson.Encode(Placement.Unplaced(Role.Name) with { Phase = PlacementPhase.Assigned, Epoch = new Epoch(1, epoch), Owner = new NodeName(node), OwnerIncarnation = 1 }, RegistryJson.Default.Placement)));
 
+    public Task SetLeaseAsync(Cluster.Leases.LeaseRecord lease) =>
+        CommitAsync((RegistryKeys.Lease(lease.Node), RegistryJson.Encode(lease, RegistryJson.Default.LeaseRecord)));
+
     public Task SetClusterAsync(string id) => CommitAsync((RegistryKeys.Settings, RegistryJson.Encode(new ClusterSettings { Id = id, Name = "test", Profile = "lan", Generation = 1 }, RegistryJson.Default.ClusterSettings)));
 
     /// <summary>Another role, which its owner says is online, and which leaves when its phase says so.</summary>

@@ -251,6 +251,7 @@ public sealed class VaultRetentionTests
         var plan = PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Base(1, "gold"), Log(2), Log(4)], []);
 
         Assert.Equal(TimeOf(1), plan.SecuredUntil(logSaved: TimeOf(20)));
+        Assert.Equal(0, plan.LastLog());
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed record CopyJob(JobVault Vault, JobVault Source, IReadOnlyList<stri
     /// <summary>The figure with the number of snapshots that a policy's copy job restored to its source.</summary>
     public const string CopiedBackFigure = "copiedBack";
 
-    /// <summary>The time of the newest log snapshot in the target after a run, in Unix milliseconds.</summary>
+    /// <summary>The time of the target's newest log snapshot in Unix milliseconds; 0 if a gap precedes it.</summary>
     public const string LastLogFigure = "lastLog";
 
     public static JobKind<CopyJob> Kind { get; } =

@@ -99,12 +99,9 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
 
     /// <summary>Returns the value of <see cref="CopyJob.LastLogFigure"/> once the plan is carried out.</summary>
     public long LastLog() =>
-        Present
-            .Concat(Wanted)
-            .OrderByDescending(snapshot => snapshot.Time)
-            .FirstOrDefault(snapshot => DatabaseFacts.Of(snapshot) is { Type: DatabaseBackupType.Log })
-            ?.Time.ToUnixTimeMilliseconds()
-        ?? 0;
+        LogHead.Of(DatabaseCatalog.Of(Present.Concat(Wanted).OrderBy(one => one.Time))) is { IsReached: true } head
+            ? head.LastLog!.Snapshot.Time.ToUnixTimeMilliseconds()
+            : 0;
 
     /// <summary>Returns the time of the newest data that the target has once the plan is carried out.</summary>
     /// <param name="logSaved">Up to when the source had every commit. An idle database saves no log snapshots.</param>
