@@ -32,14 +32,17 @@ public sealed class CopyRulesTests : OffsiteTest
     {
         await PutJobsAsync(WithRules(await DeclareDirectoryAsync(), daily: 7));
         var snapshots = await BackUpAsync(await EnrollAsync(), days: 2);
-        Assert.Empty((await StatusAsync()).Vault?.Repairs ?? []);
+        Assert.Empty(await RepairsAsync());
         Array.ForEach(Directory.GetFiles(Folder[$"{Copies}/snapshots"]), File.Delete);
 
         await Admin.CallAsync(FleetApi.Copy.At("pc"), default);
         await Server.Maintenance.CopyAsync(default);
 
         Assert.Equal(snapshots, await CopiedAsync());
-        Assert.Contains("removed outside Holdfast", Assert.Single((await StatusAsync()).Vault!.Repairs));
+        Assert.Contains("removed outside Holdfast", Assert.Single(await RepairsAsync()));
+
+        async Task<IReadOnlyList<string>> RepairsAsync() =>
+            (await Admin.CallAsync(FleetApi.GetMachine.At("pc"), default)).Vault!.Repairs;
     }
 
     [Fact]
