@@ -70,6 +70,9 @@ public sealed class PresenceCheckTests
 
         _forgotten = PresenceCheck.ForgottenBy(new([], [Files(2)], [], DeleteAfter: null));
         Assert.Equal("files-1 Missing, files-3 Accepted", Compare(Files(4)));
+
+        _forgotten = ["files-1", "files-3"];
+        Assert.Equal("files-3 Accepted", Compare(Files(4)));
     }
 
     [Fact]

@@ -138,8 +138,10 @@ internal sealed class PresenceCheck
                 ? kept.Contains(point.Id)
                 : point.IsMissing && _now < point.Since + ExpectedPoints.HoldPeriod
         );
+
+        // Also if it is missing already: a prune may have begun during the last listing.
         var forgotten = _known.Forgotten.ToHashSet();
-        suspects.RemoveAll(point => point.IsPresent && forgotten.Contains(point.Id));
+        suspects.RemoveAll(point => point.State != PresenceState.Accepted && forgotten.Contains(point.Id));
         if (!suspects.Exists(point => point.IsPresent))
             return suspects;
 
