@@ -91,7 +91,10 @@ internal sealed class AnyTree : IDisposable
         var file = Any(there, NodeType.File);
         var thing = Any(there, null);
         var fresh = Fresh(there);
-        return _random.Next(30) switch
+
+        // A name may be taken by now. Opening a FIFO would block, and a device node may be a real disk's.
+        var guard = $"""for f in {file} {fresh}; do [[ -p $f || -b $f ]] && rm "$f"; done; """;
+        return guard + _random.Next(30) switch
         {
             <= 4 => $"{Content(_random.Next(2_000))} > {fresh}",
             5 => $"{Content(_random.Next(524_200, 524_400))} > {fresh}", // About the shortest chunk.
