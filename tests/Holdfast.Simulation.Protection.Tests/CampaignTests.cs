@@ -22,6 +22,7 @@ public sealed class CampaignTests
 
     [Theory]
     [InlineData(191)] // A vault is replaced before the upgrade, and two policies share a database in it.
+    [InlineData(241)] // A base backup with a wrong time is copied behind a manual one.
     [InlineData(295)] // A log job is redirected to an older copy of its vault.
     [InlineData(411)] // A copy is rolled back before a listing has seen its newest log.
     [InlineData(639)] // Counted rules were written into the prune job of a database before the upgrade.

@@ -41,7 +41,7 @@ internal sealed class CopyRunner(Site site, ClusterView view, Job job)
         site.CopyChecks.CheckCompleted(job, source, target);
         var secured = plan.SecuredUntil(assignment.SourceLogSaved);
         figures[DatabaseJob.SecuredUntilFigure] = secured?.ToUnixTimeMilliseconds() ?? 0;
-        figures[CopyJob.LastLogFigure] = plan.LastLog();
+        figures[CopyJob.LastLogFigure] = plan.LastLog(_options, present);
         figures[DatabaseJob.VaultFigure] = _options.Vault.Digest();
         return true;
     }

@@ -16,6 +16,10 @@ public sealed class VaultRetentionTests
 {
     private static readonly RetentionClaim Daily = OfDatabase("daily", "last=1");
     private static readonly RetentionClaim Archive = OfDatabase("archive", "last=2");
+    private static readonly Contracts.Jobs.CopyJob Copy = new(new("/far", ""), new("/near", ""), [])
+    {
+        Host = Database,
+    };
 
     [Fact]
     public void A_policy_counts_and_expires_only_its_own_base_backups()
@@ -251,7 +255,17 @@ public sealed class VaultRetentionTests
         var plan = PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [Base(1, "gold"), Log(2), Log(4)], []);
 
         Assert.Equal(TimeOf(1), plan.SecuredUntil(logSaved: TimeOf(20)));
-        Assert.Equal(0, plan.LastLog());
+        Assert.Equal(0, plan.LastLog(Copy, []));
+    }
+
+    [Fact]
+    public void A_copy_does_not_vouch_for_log_that_the_targets_newest_base_backup_cannot_reach()
+    {
+        var backdated = Base(9, "gold") with { Time = TimeOf(1) };
+        var plan = PlanCopy(OfDatabase("gold", "") with { HasLogs = true }, [backdated, Log(9), Log(10)], []);
+
+        Assert.Equal(TimeOf(10).ToUnixTimeMilliseconds(), plan.LastLog(Copy, []));
+        Assert.Equal(0, plan.LastLog(Copy, [Base(5, "other")]));
     }
 
     [Fact]
@@ -299,8 +313,7 @@ public sealed class VaultRetentionTests
             NewBaseBackups = bases,
             Properties = context.Properties.Add("policy", PropertyValue.Of("gold")),
         };
-        var job = new Contracts.Jobs.CopyJob(new("/far", ""), new("/near", ""), []) { Host = Database };
-        return CopyPlan.Of(job, context, source, target, context.Due, TimeZoneInfo.Utc);
+        return CopyPlan.Of(Copy, context, source, target, context.Due, TimeZoneInfo.Utc);
     }
 
     /// <summary>Runs the prune job of the first claim.</summary>

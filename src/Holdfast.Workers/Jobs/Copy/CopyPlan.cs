@@ -98,10 +98,14 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
     }
 
     /// <summary>Returns the value of <see cref="CopyJob.LastLogFigure"/> once the plan is carried out.</summary>
-    public long LastLog() =>
-        LogHead.Of(DatabaseCatalog.Of(Present.Concat(Wanted).OrderBy(one => one.Time))) is { IsReached: true } head
+    /// <param name="target">All of its snapshots, because a comparison begins at anyone's newest base backup.</param>
+    public long LastLog(CopyJob job, IEnumerable<Snapshot> target)
+    {
+        var named = target.Where(one => one.Hostname == job.Host).Concat(Wanted).OrderBy(one => one.Time);
+        return LogHead.Of(DatabaseCatalog.Of(named)) is { IsReached: true } head
             ? head.LastLog!.Snapshot.Time.ToUnixTimeMilliseconds()
             : 0;
+    }
 
     /// <summary>Returns the time of the newest data that the target has once the plan is carried out.</summary>
     /// <param name="logSaved">Up to when the source had every commit. An idle database saves no log snapshots.</param>

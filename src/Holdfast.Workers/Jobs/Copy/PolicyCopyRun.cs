@@ -65,7 +65,7 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
             ("addedBytes", copied.Sum(outcome => outcome.AddedBytes)),
             (CopyJob.MissedFigure, plan.AfterGaps.Count),
             (CopyJob.CopiedBackFigure, returned),
-            (CopyJob.LastLogFigure, plan.LastLog()),
+            (CopyJob.LastLogFigure, plan.LastLog(job, present)),
             (DatabaseJob.SecuredUntilFigure, secured?.ToUnixTimeMilliseconds() ?? 0),
             (DatabaseJob.VaultFigure, job.Vault.Digest())
         );
